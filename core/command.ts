@@ -11,7 +11,8 @@
  * `session` is the log index of the session's REGISTER entry (Raft thesis §6.3), and `lease` that of its GRANT.
  *
  * Before a command of a session may stand its position in the client's window, as an integer from 1 to 15 in one byte: so
- * many commands before it may still be open (decision 27). Or an opening stands there (core/opening.ts).
+ * many commands before it may still be open (docs/internals/design.md#a-window-of-writes). Or an opening stands there
+ * (core/opening.ts).
  */
 import { assert } from "./assert";
 import { writeStringHeader } from "./byte-string";

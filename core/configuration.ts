@@ -13,7 +13,10 @@ export const ROLE_NONE = 0;
 export const ROLE_VOTER = 1;
 /** Receives the log but counts in no quorum (thesis §4.2.1). */
 export const ROLE_LEARNER = 2;
-/** Votes, and acknowledges entries by index and term, but keeps no state and never leads (decision 11). */
+/**
+ * Votes, and acknowledges entries by index and term, but keeps no state and never leads
+ * (docs/internals/protocol.md#witnesses).
+ */
 export const ROLE_WITNESS = 3;
 /** Receives what a witness receives but counts in no quorum. A new witness joins and catches up in this role. */
 export const ROLE_WITNESS_LEARNER = 4;

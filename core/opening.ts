@@ -1,7 +1,8 @@
 /**
- * The "opening": a prefix that opens a client session, available from cluster level 3 on (decision 40). With it, a
- * client needs no separate round trip to register. In a log entry, it either precedes a command or stands alone instead
- * of a REGISTER. It is a CBOR byte string, most significant bytes first:
+ * The "opening": a prefix that opens a client session, available from cluster level 3 on
+ * (docs/internals/design.md#sessions). With it, a client needs no separate round trip to register. In a log entry, it
+ * either precedes a command or stands alone instead of a REGISTER. It is a CBOR byte string, most significant bytes
+ * first:
  *
  *   | 0x4a | owner 2 | nonce 8 | command …
  *

@@ -66,7 +66,7 @@ export const FLASH_WORN_TEXT =
  * The power may fail during any call. Once a call has returned, its cells are stable: they read the same until the next
  * call that changes them. After a call that did not return, its cells may read as anything, and differently at each
  * read, until an erase of their sector returns. So the caller programs a sector only if it has erased it since boot
- * (docs/decisions/0014-erases-that-were-cut-off.md).
+ * (docs/internals/design.md#half-written-cells).
  */
 export interface Flash {
 	/** Bytes in the partition, a multiple of `sectorSize`. */
@@ -79,7 +79,7 @@ export interface Flash {
 	readonly pageBytes?: number;
 	/**
 	 * Only for a disk: a `program` call within one aligned block of this many bytes is atomic. The journal then writes a
-	 * short record and its trailer in one call (decision 31).
+	 * short record and its trailer in one call (docs/internals/design.md#records).
 	 */
 	readonly atomicBytes?: number;
 	read(offset: number, target: Uint8Array, targetOffset: number, length: number): void;

@@ -1,7 +1,7 @@
 /**
  * The reserved keys of the store under which a cluster with a cluster key keeps the records of its users
  * (core/replica/kv/users.ts). They are replicated in entries and snapshots like any other key, but ranges, watches and
- * deletions skip them (decision 39).
+ * deletions skip them (docs/internals/design.md#users).
  */
 
 const USER_KEY_BYTES = 4;

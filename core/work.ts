@@ -2,7 +2,7 @@
  * The work budget of a turn, which is one bounded run of a node's main loop. Each part of a node charges the budget for
  * what it does. When the budget is spent, the part stops and continues in a later turn, so long work never holds up
  * heartbeats. The budget decides only when something is done, never the result
- * (docs/decisions/0035-the-work-of-a-turn.md).
+ * (docs/internals/design.md#a-turn).
  *
  *   inbox, half at most │ timers, sends, writes │ applying → snapshots → merges → reads → watches
  *

@@ -11,7 +11,7 @@ export interface ClientLimits {
 	readonly members: number;
 	/** The most writes that are queued or in flight. The store applies them in the order in which they were started. */
 	readonly writes: number;
-	/** How many writes may be in flight at once, up to 16; by default 1 (decision 27). */
+	/** How many writes may be in flight at once, up to 16; by default 1 (docs/internals/design.md#a-window-of-writes). */
 	readonly window?: number;
 	/** The most reads and status requests in flight. */
 	readonly reads: number;

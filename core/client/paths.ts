@@ -1,7 +1,7 @@
 /**
- * Finds out how long a datagram may be on the path to each member (docs/protocol.md, "Path"). The answer to a range
- * fills a datagram, and a path with a small MTU silently drops it. So the client repeats an unanswered range with half
- * the page size, and doubles the size again after some pages have arrived.
+ * Finds out how long a datagram may be on the path to each member (docs/internals/design.md#path-mtu). The answer to a
+ * range fills a datagram, and a path with a small MTU silently drops it. So the client repeats an unanswered range with
+ * half the page size, and doubles the size again after some pages have arrived.
  *
  * A request, and the answer to a get, cannot be made shorter. For these, the client also asks the silent member for its
  * status. If the status arrives but the call's answer does not, the path carries only short datagrams.

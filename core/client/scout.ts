@@ -1,6 +1,7 @@
 /**
- * Keeps a client's addresses current while a router gives the members new ones (docs/protocol.md, "Clients"). The scout
- * asks members where the others are. What they report, or what mDNS reports, is only a rumour:
+ * Keeps a client's addresses current while a router gives the members new ones
+ * (docs/internals/design.md#addresses-at-a-client). The scout asks members where the others are. What they report, or
+ * what mDNS reports, is only a rumour:
  *
  *   client                                     member 3 was at R, and is now at S
  *     "where are the members?"   ─────────▶    member 1

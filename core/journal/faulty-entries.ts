@@ -1,6 +1,6 @@
 /**
  * Tracks the entries of the log whose bytes have rotted on flash. Their indexes and terms are still known, so they stay
- * part of the log (docs/decisions/0024-rotten-entries-are-repaired.md). To repair them, a repair record with a good
+ * part of the log (docs/internals/design.md#corrupt-entries). To repair them, a repair record with a good
  * copy is written at the head of the log:
  *
  *   the log    1 2 3 4 5 6 7 8 9 …        entries 4 to 6 have rotted

@@ -1,8 +1,8 @@
 /**
- * Moves the snapshot slots through the log's ring, so that the slots and the log share their wear (decision 37). A slot
- * that has moved is swapped with one window of the ring (layout.ts). It advances by one window just before it is
- * overwritten, provided that the log needs neither the old nor the new window. So no data is copied, and a move is a
- * single write of the hard state.
+ * Moves the snapshot slots through the log's ring, so that the slots and the log share their wear
+ * (docs/internals/design.md#wear). A slot that has moved is swapped with one window of the ring (layout.ts). It
+ * advances by one window just before it is overwritten, provided that the log needs neither the old nor the new window.
+ * So no data is copied, and a move is a single write of the hard state.
  *
  *   before   | window 0 | slot 1 | slot 0   | window 3 | … | window 2 | window 1 |
  *   after    | window 0 | slot 1 | window 2 | slot 0   | … | window 3 | window 1 |

@@ -7,7 +7,7 @@
  *
  * Each checksum is seeded with the node's identity and the offset in the flash, so bytes that were written by another
  * node or for another offset are rejected. The index and the filter only save reads: if either is corrupt, a lookup
- * reads the blocks instead. docs/flash-format.md has the details.
+ * reads the blocks instead. docs/internals/flash-format.md has the details.
  */
 import { assert } from "../assert";
 import { CRC32C_RESIDUE, crc32c, isFilled, probe, search } from "../bytes";

@@ -1,7 +1,7 @@
 /**
  * A log-structured merge (LSM) tree on NOR flash, in fixed memory: a memtable and a stack of sorted runs (runs.ts). The
  * tree knows nothing of commands or the Raft log. It becomes durable only through manifests (manifest.ts), which the
- * caller stores in its snapshots. docs/decisions/0032-keys-on-flash.md gives the reasons for this design. In this
+ * caller stores in its snapshots. docs/internals/design.md#keys-on-flash gives the reasons for this design. In this
  * folder, "level" always means an LSM level.
  *
  * To keep each call short, the caller asks `admits` before each command and calls `step` in its turns. Then no call

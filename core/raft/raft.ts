@@ -6,7 +6,8 @@
  *
  * Two terms are used throughout. A "call" is a number that the caller chooses for a request, and gets back with the
  * outcome. A "round" is a number that the leader increments with each heartbeat or batch of reads. Responses echo the
- * round, so the leader knows that a response was sent after a given moment. "Pitfall N" cites docs/pitfalls.md.
+ * round, so the leader knows that a response was sent after a given moment. "Pitfall N" cites
+ * docs/internals/pitfalls.md.
  */
 import { assert } from "../assert";
 import { type Configuration, NOBODY } from "../configuration";

@@ -1,7 +1,7 @@
 /**
  * Keeps the replies to a session's earlier commands for as long as the client may ask for them again (Raft thesis §6.3;
- * decision 27). A client that has several commands in flight needs a window, which is a ring of such replies. Few
- * sessions write that fast at the same time, so all sessions share a small pool of windows.
+ * docs/internals/design.md#a-window-of-writes). A client that has several commands in flight needs a window, which is a
+ * ring of such replies. Few sessions write that fast at the same time, so all sessions share a small pool of windows.
  */
 import { WINDOW } from "../command";
 import type { Limits } from "../limits";

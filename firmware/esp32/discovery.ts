@@ -3,7 +3,7 @@
  * `balsa-MAC.local`. Both names are unique by construction, so the board does not probe for them.
  *
  * A node without a leader asks for the others. Anyone can forge a response, so it is only a rumour: the node asks at that
- * address, and believes the member's own answer (docs/decisions/0015-addresses.md).
+ * address, and believes the member's own answer (docs/internals/design.md#addresses).
  */
 import { NOBODY } from "../../core/configuration";
 import { endpointOf } from "../../core/replica/effects/addresses";

@@ -322,7 +322,10 @@ export class Invariants {
 		return test(leader.configuration) || test(leader.previous);
 	}
 
-	/** A node learns an address only from an answer (decision 15), so it never learns one that no board had. */
+	/**
+	 * A node learns an address only from an answer (docs/internals/design.md#addresses), so it never learns one that no
+	 * board had.
+	 */
 	private checkAddress(node: SimulatedNode, slot: number, address: number): void {
 		const home = node.replica?.member?.addresses.homes[slot] ?? 0;
 		// A node that waits to be added knows no address, and takes the first one that it sees.

@@ -1,5 +1,6 @@
 /**
- * Boards that differ in a value that all members must share (decision 19). Some were formatted that way before the run:
+ * Boards that differ in a value that all members must share (docs/internals/design.md#equal-limits). Some were
+ * formatted that way before the run:
  * by a build with other limits, or with other first members. They may take no part: no vote, no entry, no answer to a
  * client. They never promised anything, so a person who reads the name of the difference formats them again with the
  * same incarnation. Any board may also restart with a build of other limits: it does not run until it has the right

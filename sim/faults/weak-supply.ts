@@ -1,6 +1,7 @@
 /**
  * A power supply that is too weak for boards that work: all boards lose power as soon as one of them leads, again and
- * again. The entries that such a leader has written are never committed, and must not use up the log (decision 20).
+ * again. The entries that such a leader has written are never committed, and must not use up the log
+ * (docs/internals/design.md#short-boots).
  */
 import { LEADER } from "../../core/raft/data/role";
 import type { SimulatedNode } from "../world/node";

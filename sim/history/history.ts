@@ -1,6 +1,6 @@
 /**
  * The requests and answers of a run's clients: the history that must be linearizable (Herlihy and Wing 1990). It is
- * written and read as JSON lines; docs/history-format.md explains each field.
+ * written and read as JSON lines; docs/internals/history-format.md explains each field.
  */
 import type { Call } from "../../core/client/call";
 import { CONFLICT, DONE, isRefusal, KEY_NOT_FOUND, reasonName } from "../../core/reasons";

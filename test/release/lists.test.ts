@@ -17,7 +17,7 @@ function isOfModules(line: string): boolean {
 }
 
 function assertNone(lost: readonly string[], version: string): void {
-	const advice = "Keep the old form, and add the new one beside it (docs/compatibility.md)";
+	const advice = "Keep the old form, and add the new one beside it (docs/internals/releases.md)";
 	if (lost.length > 0) assert.fail(`programs of ${version} rely on these lines. ${advice}:\n${lost.join("\n")}`);
 }
 

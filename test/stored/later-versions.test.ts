@@ -18,7 +18,7 @@ import { runCommand } from "../host/cli/in-process";
 import { FIRST_RELEASE as golden, Scratch } from "./golden";
 import { CLUSTER_ID, PEERS, TASK_WATCHDOG } from "./samples";
 
-/** The places in these tests are those of docs/flash-format.md. */
+/** The places in these tests are those of docs/internals/flash-format.md. */
 const KEY_RECORD = 512;
 const SUPERBLOCKS = [0, SECTOR_BYTES];
 const ADVICE = /(take|flash) a newer Balsa/;

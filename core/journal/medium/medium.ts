@@ -1,6 +1,6 @@
 /**
  * The journal's access to the flash, with what all its parts share: a scratch buffer for reads, the seed of all
- * checksums, and counters. It also replaces a worn-out sector with the spare sector (decision 29).
+ * checksums, and counters. It also replaces a worn-out sector with the spare sector (docs/internals/design.md#wear).
  */
 import { assert } from "../../assert";
 import { compare, isFilled } from "../../bytes";

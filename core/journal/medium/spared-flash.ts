@@ -1,6 +1,6 @@
 /**
- * A view of a flash in which the last sector replaces a worn-out sector (decision 29). It is used only once a sector
- * has worn out.
+ * A view of a flash in which the last sector replaces a worn-out sector (docs/internals/design.md#wear). It is used
+ * only once a sector has worn out.
  */
 import type { Flash } from "../../ports";
 

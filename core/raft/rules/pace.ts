@@ -11,7 +11,7 @@
  * So the leader postpones its snapshots, and throttles writers to a share of the member's progress. Further proposals
  * get BUSY. The leader does this only for a member that responds and makes progress. A member that keeps starting over,
  * or keeps the log full, collects a penalty (its "debt") and gets no help for a while. All of this is evaluated at
- * heartbeats (docs/decisions/0034-members-catch-up.md).
+ * heartbeats (docs/internals/protocol.md#letting-a-member-catch-up).
  *
  * Writers are throttled only for a member that was away. A member that falls behind although it responds has a weak
  * link or a slow flash. It would slow the writers permanently, which is worse than a dead member. So for such a member,

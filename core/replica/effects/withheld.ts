@@ -1,4 +1,4 @@
-/** Takes commands and state out of the messages to a witness (decision 11). */
+/** Takes commands and state out of the messages to a witness (docs/internals/protocol.md#witnesses). */
 import { copy } from "../../bytes";
 import {
 	ENTRY_COMMAND,

@@ -1,6 +1,7 @@
 /**
  * Decides when a node may check a user's rights, and makes sure that the verdict still holds when the answer is sent
- * (decision 39). The guard (access.ts) says what a given state allows. This class makes sure that the state is current:
+ * (docs/internals/design.md#users). The guard (access.ts) says what a given state allows. This class makes sure that
+ * the state is current:
  *
  *   a write    waits until the log has no entry that could change the verdict
  *   a read     is confirmed by the leader, and answered only if the user's record is still the same

@@ -1,8 +1,8 @@
 /**
- * At the leader, finds a session slot for a new client (decision 40). The store measures a session's age in log
- * entries, and an idle log gets none. So the leader also uses its clock, and lets a client wait until some session is
- * idle. The clock decides only when a session may be evicted. The log alone makes sure that no command is applied
- * twice.
+ * At the leader, finds a session slot for a new client (docs/internals/design.md#sessions). The store measures a
+ * session's age in log entries, and an idle log gets none. So the leader also uses its clock, and lets a client wait
+ * until some session is idle. The clock decides only when a session may be evicted. The log alone makes sure that no
+ * command is applied twice.
  *
  * From cluster level 3 on, a client needs no log entry just to register. The leader answers with an "offer": its commit
  * index. The client then sends its first write with that index and an "opening", a prefix that opens the session

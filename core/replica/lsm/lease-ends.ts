@@ -1,7 +1,7 @@
 /**
  * Spaces out the entries that end large leases, on a node with its keys on flash. Such an entry (EXPIRE or REVOKE, an
  * "end") has only a few bytes, but applying it may read the whole tree, and a boot has time to replay only one
- * (docs/decisions/0035-the-work-of-a-turn.md). So a snapshot must come between two of them:
+ * (docs/internals/design.md#the-end-of-a-lease). So a snapshot must come between two of them:
  *
  *   … puts ── snapshot ── END ── snapshot ── END ── snapshot ── puts …
  *
@@ -122,7 +122,10 @@ export class TreeLeaseEnds implements LeaseEnds {
 		return this.proposeFirst() === DONE;
 	}
 
-	/** A CLOSE must not overtake a revocation: the store would refuse to open the revocation's session (decision 40). */
+	/**
+	 * A CLOSE must not overtake a revocation: the store would refuse to open the revocation's session
+	 * (docs/internals/design.md#sessions).
+	 */
 	private mustQueue(bytes: Uint8Array, offset: number, length: number): boolean {
 		if (this.isLarge(this.leaseEndedBy(bytes, offset, length))) return true;
 		return (

@@ -7,7 +7,7 @@
  *   member    marks its own state when it has applied entry 812, and answers:          812, hash 9c…
  *
  * A question only says which entry to compare. A member that sees a hash other than its own asks all other members, and
- * judges its own state by their answers (docs/decisions/0021-states-are-compared.md):
+ * judges its own state by their answers (docs/internals/design.md#comparing-states):
  *
  *   most have another state                                    the node rebuilds its state from its snapshot and log
  *   then it still differs from more than half of the voters    the node serves no client, and takes the leader's state

@@ -3,7 +3,7 @@
  * drives the LED, and when it dies the next one takes over, with a larger token. It shows a recipe with only the
  * library; examples/pump does the same with the module `balsa`.
  *
- * 1. Flash examples/pump, which has profile A. Type `format` on each board's console (docs/esp32.md), but not `key`: a
+ * 1. Flash examples/pump, which has profile A. Type `format` on each console (docs/esp32-console.md), but not `key`: a
  *    client on a `SharedNetwork` cannot have one.
  * 2. Flash this program without erasing the flash: `mcconfig -m -p esp32 ssid=NAME password=WORD`.
  */

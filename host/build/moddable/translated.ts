@@ -1,7 +1,8 @@
 /**
  * Writes a manifest for the Moddable SDK that includes another one, and puts a bundle with translated functions in the
- * place of Balsa's modules (decision 33). The first module, and each one that the program imports, get a stand-in that
- * exports from the bundle. The bundler follows their imports, so no list says what an image needs.
+ * place of Balsa's modules (docs/internals/design.md#compact-code). The first module, and each one that the program
+ * imports, get a stand-in that exports from the bundle. The bundler follows their imports, so no list says what an
+ * image needs.
  */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

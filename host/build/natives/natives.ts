@@ -1,6 +1,6 @@
 /**
  * Turns functions of a bundle into natives with compact code, for an engine that we cannot change: that of the Moddable
- * SDK. Decision 33 explains it.
+ * SDK. docs/internals/design.md#compact-code explains it.
  *
  * The bundle stays as it is, and the natives replace its functions only at the end. So its top level runs the JavaScript,
  * as it must in the SDK's linker, which has no natives.

@@ -96,8 +96,8 @@ function checkFormat(options: FormatOptions): void {
 		return;
 	}
 	if (options.witness) throw usage("--witness needs --join: a cluster begins without witnesses");
-	// The other members list this one with its first incarnation, and two different lists make two clusters (decision
-	// 19).
+	// The other members list this one with its first incarnation, and two different lists make two clusters
+	// (docs/internals/design.md#equal-limits).
 	if (incarnation !== 1)
 		throw usage("--incarnation needs --join: a new cluster begins with incarnation 1 of each member");
 	if (peers === undefined) throw usage("give --peers for a new cluster, or --join for an existing one");

@@ -1,5 +1,6 @@
 /*
- * The compact code that host/build/natives makes of a function, and the functions that run it. Decision 33 has the design.
+ * The compact code that host/build/natives makes of a function, and the functions that run it.
+ * docs/internals/design.md#compact-code has the design.
  *
  * A function's code begins with two bytes: the number of its parameters, and of its registers. A method's first parameter
  * is `this`. A register is a slot on the engine's stack, so the collector sees it. An instruction is a byte at an even

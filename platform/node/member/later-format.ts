@@ -1,4 +1,4 @@
-/** Names the part of a flash that a newer Balsa wrote (docs/flash-format.md, "Versions"). */
+/** Names the part of a flash that a newer Balsa wrote (docs/internals/flash-format.md#versions). */
 import { HardState } from "../../../core/journal/hard-state";
 import { identitySeed } from "../../../core/journal/identity";
 import { Layout, SNAPSHOT_HEADER_BYTES, TABLE_VERSION } from "../../../core/journal/medium/layout";

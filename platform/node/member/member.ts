@@ -53,8 +53,9 @@ export interface MemberOptions {
 	/** True if frames between members are authenticated but not encrypted. All members must agree. */
 	readonly integrityOnly?: boolean;
 	/**
-	 * Lets a member that may have forgotten a promise return by itself (decision 26). `open` then waits for the leader, as
-	 * long as this answers true. Without it, `open` refuses such a member by the name of its damage.
+	 * Lets a member that may have forgotten a promise return by itself (docs/internals/design.md#amnesia). `open` then
+	 * waits for the leader, as long as this answers true. Without it, `open` refuses such a member by the name of its
+	 * damage.
 	 */
 	readonly waitsToReturn?: () => boolean;
 	/** Called when an assertion or an error of the disk has stopped the member. */

@@ -1,6 +1,6 @@
 /**
  * The profiles that a member on Node.js can have. All members of a cluster have the same one, because its limits decide
- * the outcome of commands (docs/decisions/0019-what-all-members-share.md). `balsa format` chooses it. Later the flash
+ * the outcome of commands (docs/internals/design.md#equal-limits). `balsa format` chooses it. Later the flash
  * itself shows it, by its LSM tree, or by the size of its snapshots or its partition.
  */
 import { closeSync, constants, openSync, readSync } from "node:fs";

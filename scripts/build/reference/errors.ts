@@ -61,7 +61,7 @@ const EXPLAINED: { readonly [name: string]: string } = {
 	NO_BROKER:
 		"`balsa mqtt` cannot connect to the broker, and the message says why. Check the broker's address, the user and the certificates (docs/mqtt.md).",
 	SMALL_STACK:
-		"The manifest gives XS too small a stack. Raise `stack` under `creation` to the size that the message names (docs/esp32.md).",
+		"The manifest gives XS too small a stack. Raise `stack` under `creation` to the size that the message names (docs/esp32-builds.md).",
 	STOPPED:
 		"The member of `balsa serve` has stopped because of the error that the message quotes, such as a failed disk. Fix the cause, and start the member again.",
 };
@@ -123,8 +123,8 @@ export function errorsPage(): string {
 		"A member that cannot use its flash leaves the flash unchanged, and reports one of these states.",
 		codeTable(flashStatuses()),
 		"## Errors on the console of a board",
-		"[When a node does not start](../esp32.md#when-a-node-does-not-start) explains what an ESP32 prints if it cannot run as a member. " +
-			"`SELF_TEST_FAILED` concerns [the release of the SDK](../esp32.md#other-releases-of-the-sdk). " +
+		"[When a node does not start](../esp32-console.md#when-a-node-does-not-start) explains what an ESP32 prints if it cannot run as a member. " +
+			"`SELF_TEST_FAILED` concerns [the release of the SDK](../esp32-builds.md#other-releases-of-the-sdk). " +
 			"A board of profile F restarts with `TABLE_DAMAGED` if keys on its flash are corrupt. If that happens again, replace the board.",
 		messageTable(messagesIn(["core/lsm"])),
 		"## Other errors of the command and of Node.js programs",

@@ -9,10 +9,13 @@ export function code(language: string, text: string): string {
 	return `\`\`\`${language}\n${text}\n\`\`\``;
 }
 
-/** Makes plain text safe for Markdown, and turns each `docs/x.md` into a link. Text between backticks stays as it is. */
+/**
+ * Makes plain text safe for Markdown, and turns each `docs/store.md` into a link. Text between backticks stays as it
+ * is.
+ */
 export function prose(text: string): string {
 	const outside = (part: string) =>
-		part.replace(/[<*]/g, "\\$&").replace(/(?<![\w/])docs\/([\w/-]+\.md)/g, "[docs/$1](../$1)");
+		part.replace(/[<*]/g, "\\$&").replace(/(?<![\w/])docs\/([\w/-]+\.md(?:#[\w-]+)?)/g, "[docs/$1](../$1)");
 	return text
 		.split(/(`[^`]*`)/)
 		.map((part, at) => (at % 2 === 0 ? outside(part) : part))

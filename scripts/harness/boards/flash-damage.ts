@@ -63,7 +63,7 @@ export class FlashDamage {
 	/** Lets the board acknowledge more entries, in half of the rounds in another boot. */
 	async #outdate(id: number): Promise<void> {
 		const member = this.#boards.cluster.member(id);
-		// A leader's image of its last boot is one that no member can contradict (decision 28).
+		// A leader's image of its last boot is one that no member can contradict (docs/internals/design.md#old-images).
 		if ((await this.#boards.elected()).id === id || this.#random.chance(500)) {
 			await member.switchOff();
 			await member.switchOn();

@@ -1,4 +1,4 @@
-/** A client with several writes under way, against whole replicas (decision 27). */
+/** A client with several writes under way, against whole replicas (docs/internals/design.md#a-window-of-writes). */
 import assert from "node:assert/strict";
 import { WINDOW } from "../../../core/command";
 import { PROFILE_M } from "../../../core/limits";

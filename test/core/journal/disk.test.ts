@@ -1,4 +1,4 @@
-/** A journal on a disk, whose blocks are written as a whole or not at all (decision 31). */
+/** A journal on a disk, whose blocks are written as a whole or not at all (docs/internals/design.md#records). */
 import assert from "node:assert/strict";
 import { PowerCut } from "../../../sim/flash/memory-flash";
 import { append, entry, formatted, opened } from "./model";

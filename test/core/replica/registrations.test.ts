@@ -1,4 +1,4 @@
-/** Clients that come and go, at whole members (decision 40). */
+/** Clients that come and go, at whole members (docs/internals/design.md#sessions). */
 import assert from "node:assert/strict";
 import { OPENINGS_LEVEL } from "../../../core/level";
 import { PROFILE_S } from "../../../core/limits";

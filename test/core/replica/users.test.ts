@@ -1,4 +1,4 @@
-/** Whole members with a key, and users with rights of their own (decision 39). */
+/** Whole members with a key, and users with rights of their own (docs/internals/design.md#users). */
 import assert from "node:assert/strict";
 import type { Call } from "../../../core/client/call";
 import { changeKeys } from "../../../core/client/node-calls";

@@ -1,4 +1,4 @@
-/** A node whose spare sector is in use spares its flash (decision 29). */
+/** A node whose spare sector is in use spares its flash (docs/internals/design.md#wear). */
 import assert from "node:assert/strict";
 import { COMPACT } from "../../../core/command";
 import { drain } from "../../../core/raft/hand-over";

@@ -1,4 +1,4 @@
-/** Commands with a position in their client's window (decision 27). */
+/** Commands with a position in their client's window (docs/internals/design.md#a-window-of-writes). */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { DELETE, EXPIRE, PUT, REGISTER, WINDOW } from "../../../core/command";

@@ -121,7 +121,10 @@ interface RecoveryReport {
 	readonly firstIndex?: number;
 	readonly lastIndex?: number;
 	readonly lastTerm?: number;
-	/** The first entry that has rotted and was not repaired; the log still counts it (decision 24). */
+	/**
+	 * The first entry that has rotted and was not repaired; the log still counts it
+	 * (docs/internals/design.md#corrupt-entries).
+	 */
 	readonly firstFaulty?: number;
 	/** False if the log does not continue the snapshot, so that it restarts after it. */
 	readonly keepsLog?: boolean;

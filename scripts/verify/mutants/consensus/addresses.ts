@@ -1,4 +1,6 @@
-/** Mistakes with the addresses of members. They are not in the list of pitfalls: 115 is of decision 15. */
+/**
+ * Mistakes with the addresses of members (docs/internals/design.md#addresses). They are not in the list of pitfalls.
+ */
 import type { Mutant } from "../mutant";
 
 export const ADDRESS_MUTANTS: readonly Mutant[] = [

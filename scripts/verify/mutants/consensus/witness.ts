@@ -1,4 +1,4 @@
-/** Mistakes with witnesses. They are rules of this project: 111 is of decision 11. */
+/** Mistakes with witnesses (docs/internals/protocol.md#witnesses). They are not in the list of pitfalls. */
 import type { Mutant } from "../mutant";
 
 export const WITNESS_MUTANTS: readonly Mutant[] = [

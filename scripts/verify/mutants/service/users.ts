@@ -1,4 +1,7 @@
-/** Mistakes with users and sessions (decisions 39 and 40). They are not in the list of pitfalls: numbers from 390 on. */
+/**
+ * Mistakes with users and sessions (docs/internals/design.md#users). They are not in the list of pitfalls: numbers from
+ * 390 on.
+ */
 import type { Mutant } from "../mutant";
 
 export const USER_MUTANTS: readonly Mutant[] = [

@@ -1,4 +1,4 @@
-/** Mistakes in the window of writes (decision 27). */
+/** Mistakes in the window of writes (docs/internals/design.md#a-window-of-writes). */
 import type { Mutant } from "../mutant";
 
 export const WINDOW_MUTANTS: readonly Mutant[] = [

@@ -1,4 +1,4 @@
-/** Mistakes with nodes that may have forgotten a promise (decision 26). */
+/** Mistakes with nodes that may have forgotten a promise (docs/internals/design.md#amnesia). */
 import type { Mutant } from "../mutant";
 
 export const AMNESIA_MUTANTS: readonly Mutant[] = [

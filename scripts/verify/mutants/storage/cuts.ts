@@ -1,4 +1,7 @@
-/** Mistakes that a power cut in the middle of a flash operation reveals: decision 14, and pitfalls 58 to 67. */
+/**
+ * Mistakes that a power cut in the middle of a flash operation reveals: docs/internals/design.md#half-written-cells,
+ * and pitfalls 58 to 67.
+ */
 import type { Mutant } from "../mutant";
 
 /** In `Log.write`. */

@@ -1,4 +1,4 @@
-/** Mistakes with entries that have rotted on flash (decision 24). */
+/** Mistakes with entries that have rotted on flash (docs/internals/design.md#corrupt-entries). */
 import type { Mutant } from "../mutant";
 
 export const ROT_MUTANTS: readonly Mutant[] = [

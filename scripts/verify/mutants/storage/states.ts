@@ -1,4 +1,4 @@
-/** Mistakes with states that are compared (decision 21). They are no rows of the list. */
+/** Mistakes with states that are compared (docs/internals/design.md#comparing-states). They are no rows of the list. */
 import type { Mutant } from "../mutant";
 
 export const STATE_MUTANTS: readonly Mutant[] = [
