@@ -18,7 +18,7 @@ import { translateFunction } from "./statements";
 export interface Natives {
 	/** The bundle without the JavaScript that never runs if `install` follows its top level at once. It has the same lines. */
 	readonly remainder: string;
-	/** Of the self-test, for the top level of the bundle. */
+	/** Of the natives and of their self-test. XS accepts a native only at the top level of a module. */
 	readonly declarations: string;
 	/** Statements in the scope of the bundle, which put the natives in the places of the functions. */
 	readonly install: string;
@@ -140,23 +140,25 @@ function linesOfC(blocks: readonly Block[], offsets: Map<string, number>, chosen
 	];
 }
 
-/** @returns the statement that puts a native in a function's place. A variable or a new name for it would cost flash */
+/** A variable or a new name for each native would cost flash. */
+const nativeFor = ({ name }: Declaration, row: number): string =>
+	`function ${isValidIdentifier(name) ? name : `$${name}`}() @ "xs_compact${row}"`;
+
+/** @returns the statement that puts a native in a function's place */
 function replacement({ name, node, owner }: Declaration, row: number): string {
-	const native = `function ${isValidIdentifier(name) ? name : `$${name}`}() @ "xs_compact${row}"`;
-	if (node.type !== "ClassMethod") return `${name} = $native(${native});`;
-	return `$${node.kind}(${owner}, "${name}", ${native});`;
+	return node.type === "ClassMethod" ? `$${node.kind}(${owner}, "${name}", ${row});` : `${name} = $native(${row});`;
 }
 
 /** XS makes a native a primitive, which can have no property. */
 function installLines(chosen: readonly Declaration[], constants: readonly string[]): string[] {
 	// A constant may be a replaced function, so the constants come last.
 	return [
-		"{ const $constants = [], $native = (native) => Object.assign(Object(native), { constants: $constants });",
-		"const $method = (owner, name, native) => Object.defineProperty(owner.prototype, name, { value: $native(native) });",
-		"const $get = (owner, name, native) => Object.defineProperty(owner.prototype, name, { get: $native(native) });",
+		"{ const $constants = [], $native = (row) => Object.assign(Object($natives[row]), { constants: $constants });",
+		"const $method = (owner, name, row) => Object.defineProperty(owner.prototype, name, { value: $native(row) });",
+		"const $get = (owner, name, row) => Object.defineProperty(owner.prototype, name, { get: $native(row) });",
 		...chosen.map(replacement),
 		`for (const $constant of [${constants.join(",\n")}]) $constants.push($constant);`,
-		"Object.freeze($constants); }",
+		"$natives.length = 0; Object.freeze($natives); Object.freeze($constants); }",
 	];
 }
 
@@ -203,7 +205,7 @@ export function translateToNatives(bundle: Bundle, chooses: (title: string) => b
 	const unused = own.filter(({ name, owner }) => !declarations.meaning.early.has(owner ?? name));
 	return {
 		remainder: withoutBodies(bundle.code, unused, blocks),
-		declarations: `${SELF_TEST_CODE}\n${PROBE_DECLARATION}`,
+		declarations: `${SELF_TEST_CODE}\n${PROBE_DECLARATION}\nconst $natives = [${chosen.map(nativeFor).join(",\n")}];`,
 		install,
 		c,
 		translated: own.map(({ title }) => title),
