@@ -22,6 +22,8 @@ const { outputFiles } = await build({
 	write: false,
 	...FOR_NODE,
 	packages: "external",
+	// Only a bundler can follow the imports of that file.
+	alias: { "jsonc-parser/lib/esm/main.js": "jsonc-parser" },
 	plugins: [beside(FOLDER)],
 });
 mkdirSync(FOLDER, { recursive: true });
