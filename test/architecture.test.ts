@@ -24,7 +24,7 @@ interface Import {
 function importsOf(path: string): Import[] {
 	const text = readFileSync(join(ROOT, path), "utf8");
 	const found: Import[] = [];
-	for (const match of text.matchAll(/^(?:import|export)\s+(?:[^;"]*?from\s+)?"([^"]+)";|\bimport\("([^"]+)"\)/gms)) {
+	for (const match of text.matchAll(/^(?:import|export)\s+(?:[^;"`]*?from\s+)?"([^"]+)";|\bimport\("([^"]+)"\)/gms)) {
 		const specifier = match[1] ?? match[2];
 		const target = specifier.startsWith(".") ? relative(ROOT, join(ROOT, dirname(path), specifier)) : specifier;
 		found.push({ from: path.replace(SUFFIX, ""), specifier, target: target.replace(SUFFIX, "") });
