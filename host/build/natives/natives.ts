@@ -18,7 +18,7 @@ import { translateFunction } from "./statements";
 export interface Natives {
 	/** The bundle without the JavaScript that never runs if `install` follows its top level at once. It has the same lines. */
 	readonly remainder: string;
-	/** Of the natives and of their self-test. XS accepts a native only at the top level of a module. */
+	/** Of the natives and of their self-test. XS 13 accepts a native only at the top level of a module. */
 	readonly declarations: string;
 	/** Statements in the scope of the bundle, which put the natives in the places of the functions. */
 	readonly install: string;
