@@ -180,8 +180,14 @@ export class Lease extends Chore implements Activity {
 
 	begin(client: Client, call: number): number {
 		if (this.id === 0) return grant(client, call, this.seconds);
-		if (this.isEnding && this.jobs === 0) return revoke(client, call, this.id);
-		const { holdsJob, host } = this.runtime;
+		const { holdsJob, host, nowMs } = this.runtime;
+		if (this.isEnding && this.jobs === 0) {
+			// To confirm the session would cost a round trip on a link that is already too slow, while the job stands still.
+			// A member sees in its own store whether its session was evicted.
+			const { session } = client.attempts;
+			if (!host.remote && this.isWanted && session.offer === 0) session.used(nowMs);
+			return revoke(client, call, this.id);
+		}
 		const flags = (this.isExact ? KEEP_ALIVE_EXACT : 0) | (holdsJob ? KEEP_ALIVE_HOLDER : 0);
 		return client.ask(call, client.question(OPERATION_KEEP_ALIVE, host.remote ? 0 : host.id).at(this.id, flags));
 	}

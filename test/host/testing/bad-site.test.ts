@@ -65,7 +65,7 @@ async function writeFor(boards: Boards, writers: readonly Board[], ms: number, v
 }
 
 describe("a job on a bad site", () => {
-	for (const delayMs of [400, 800, 1200, 3000])
+	for (const delayMs of [400, 800, 1200, 3000, 5000])
 		it(`stops for a lease and an election at most if its board gets ${delayMs} ms of delay each way`, async () => {
 			const boards = await settled(pumping());
 			boards.high(PIN)[0].setLink({ delayMs });
