@@ -77,7 +77,7 @@ export function datagramsDropped(cause: number): number;
 
 /** @returns the channel that the radio is on, joined or not; 0 if it does not say */
 export function radioChannel(): number;
-/** Tunes a station that neither scans, connects nor is joined. @returns false if the radio is not on that channel now */
+/** Tunes a station that is not scanning, connecting or joined. @returns false if the radio is not on that channel now */
 export function radioSetChannel(channel: number): boolean;
 /** Fills `bssid` with that of the joined access point. @returns its channel, 0 if the station is not associated */
 export function radioAccessPoint(bssid: Uint8Array): number;

@@ -30,7 +30,7 @@ const RETRY_MS = 5000;
 const ANSWER_MS = 2000;
 /** After a correction backwards of up to this much, the time stands still, so that a schedule sees no minute twice. */
 const STANDSTILL_MS_MAX = 60_000;
-/** How often in a row a board asks anew because its request needed a retry. On a slow link each request does. */
+/** How often in a row a board asks again because its request needed a retry. On a slow link each request does. */
 const DISCARDS_MAX = 3;
 const INTEGER_BYTES_MAX = 9;
 

@@ -38,7 +38,7 @@
  *    the holder began to count, even if this one is deposed and does not know it (130).
  * 3. That leader counts the lease's whole time from then on, and allows for the drift of both clocks (130p, 130e).
  * 4. It renews no lease whose EXPIRE may still be applied, whether its own or an older leader's (130b, 130d).
- * 5. Every later leader starts to count anew, and the checkpoint gives it the whole time (130c, 130q).
+ * 5. Every later leader counts from the start, and the checkpoint gives it the whole time (130c, 130q).
  */
 
 import { assert } from "../../assert";

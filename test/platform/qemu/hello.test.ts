@@ -121,7 +121,7 @@ describeXs("a board under QEMU", () => {
 		peer.send(BOARD, command(RAISE));
 		await restarted(SOON_MS);
 		assert.match(board.output, /uncaught exception: RangeError: flash: a program cannot raise a bit/);
-		assert.match(board.output, /^ at program\$\d+ \(\)$/m, "compact code has a name, but no line");
+		assert.match(board.output, /^ at program \(\)$/m, "compact code has a name, but no line");
 		assert.match(board.output, frame("raiseBit", "test/platform/qemu/probe.firmware.ts"));
 	});
 
