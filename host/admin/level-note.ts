@@ -29,12 +29,14 @@ function gainsOf(commands: Commands): Gain[] {
  * Advises to raise the cluster's level if all members speak a higher one.
  * @param peers what the leader reports about all members
  * @param commands the table of the store's commands
+ * @param enough a cluster at this level gets no advice
  * @returns one line, or none
  */
 export async function levelNotes(
 	client: Pick<BalsaClient, "members">,
 	peers: readonly Peer[],
 	commands: Commands = COMMANDS,
+	enough = Infinity,
 ): Promise<string[]> {
 	const spoken = gainsOf(commands).filter(
 		({ level }) => peers.length > 0 && peers.every((peer) => peer["level"] >= level),
@@ -42,7 +44,7 @@ export async function levelNotes(
 	if (spoken.length === 0) return [];
 	const present = (await client.members()).membership?.configuration.level ?? Infinity;
 	const above = spoken.filter(({ level }) => level > present);
-	if (above.length === 0) return [];
+	if (above.length === 0 || present >= enough) return [];
 	const { level } = above[above.length - 1];
 	const gains = [...new Set(above.map(({ gain }) => gain))].join(" and ");
 	return [

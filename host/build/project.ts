@@ -1,6 +1,7 @@
 /** Reads the manifest.json of a user's project. It names the target as `"balsa": { "target": "esp32/esp32c6" }`. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { HIGHEST_LEVEL } from "../../core/level";
 import { CHIP_NAMES, type ChipName } from "../../platform/hardware/chips";
 import { Refusal } from "../../platform/node/refusal";
 import { readText } from "../system/text-file";
@@ -25,6 +26,25 @@ export function manifestIn(folder: string): Readonly<Record<string, unknown>> {
 	}
 }
 
+/** An emulated board and `balsa serve` need no manifest, so a file that lacks the wanted field need not be valid. */
+function manifestWith(field: string, folder: string): Readonly<Record<string, unknown>> {
+	const path = join(folder, "manifest.json");
+	const hasField = existsSync(path) && readFileSync(path, "latin1").replaceAll("\0", "").includes(`"${field}"`);
+	return hasField ? manifestIn(folder) : {};
+}
+
+/**
+ * @returns the level at which the project's boards found a cluster; undefined if it names none
+ * @throws Refusal BAD_PROGRAM
+ */
+export function clusterLevelIn(folder: string): number | undefined {
+	const { clusterLevel } = Object(manifestWith("clusterLevel", folder)["config"]);
+	if (clusterLevel === undefined) return undefined;
+	const level = Number(String(clusterLevel));
+	if (Number.isInteger(level) && level >= 1 && level <= HIGHEST_LEVEL) return level;
+	throw refusal(folder, `must give "clusterLevel" as a whole number from 1 to ${HIGHEST_LEVEL}`);
+}
+
 /** A test has no SDK to look a target up in, but most targets have their chip in their name. */
 function chipInName(target: string): string | undefined {
 	if (target === "esp32" || target === "esp32/nodemcu") return "esp32";
@@ -37,10 +57,7 @@ function chipInName(target: string): string | undefined {
  * @throws Refusal BAD_PROGRAM
  */
 export function targetIn(folder: string): Target | undefined {
-	const path = join(folder, "manifest.json");
-	// An emulated board and `balsa serve` need no manifest, so a file that names no target need not be valid.
-	if (!existsSync(path) || !readFileSync(path, "latin1").replaceAll("\0", "").includes('"balsa"')) return undefined;
-	const { balsa } = manifestIn(folder);
+	const { balsa } = manifestWith("balsa", folder);
 	if (balsa === undefined) return undefined;
 	const { target, chip = chipInName(String(target)), ...others } = Object(balsa);
 	if (typeof target !== "string" || !/^esp32($|[/:].)/.test(target) || Object.keys(others).length > 0)

@@ -1,5 +1,6 @@
 /** The command status: one line for each member. */
 import type { Command } from "commander";
+import { OPENINGS_LEVEL } from "../../core/level";
 import { DONE, UNREACHABLE } from "../../core/reasons";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { levelNotes } from "../admin/level-note";
@@ -50,7 +51,9 @@ function textOf(
 async function status(client: BalsaClient, target: Target, options: JsonOptions, output: Output): Promise<void> {
 	const found = await survey(client, target, options.timeout);
 	const problems = allProblems(found);
-	const advice = options.json ? [] : await levelNotes(client, found.peers);
+	// The level at which `balsa start` founds a cluster is no sign of an unfinished update.
+	const enough = target.control === undefined ? Infinity : OPENINGS_LEVEL;
+	const advice = options.json ? [] : await levelNotes(client, found.peers, undefined, enough);
 	output.out(`${options.json ? jsonOf(found, problems) : textOf(found, problems, advice)}\n`);
 	if (found.rows.every(({ answer }) => answer.reason !== DONE)) throw failureOf(UNREACHABLE);
 	const worst = problems.find(({ isOfCluster }) => isOfCluster);

@@ -49,6 +49,8 @@ export interface ClusterOptions {
 	readonly members: readonly number[];
 	/** Of a new cluster; by default those of boards. */
 	readonly timeouts?: Timeouts | undefined;
+	/** Of a new cluster. */
+	readonly level?: number | undefined;
 	/** Creates the flash content of a new member. */
 	readonly format: (member: NewMember) => Uint8Array;
 	/** Folder for flash images, logs and the state file; CLUSTER_FOLDER by default. */
@@ -120,7 +122,7 @@ export class Cluster {
 		let sockets: string | undefined;
 		try {
 			removeLeftovers(folder);
-			const identity = ensureIdentity(folder, options.members, options.timeouts);
+			const identity = ensureIdentity(folder, options.members, options.timeouts, options.level);
 			sockets = mkdtempSync(join(tmpdir(), FOLDER_PREFIX));
 			checkSocketPath(join(sockets, "99.machine"));
 			const members = boardsOf(identity).filter((board) => board.isGone !== true);

@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Configuration } from "../../core/configuration";
-import { BUILD } from "../../core/raft/data/levels";
+import { OPENINGS_LEVEL } from "../../core/level";
 import { type ClusterId, randomClusterId } from "../../platform/node/drivers/cluster-id";
 import { writeWhole } from "../../platform/node/files/durable-file";
 import { Refusal } from "../../platform/node/refusal";
@@ -59,10 +59,16 @@ export function writeBoard(folder: string, identity: ClusterIdentity, board: Boa
 
 /**
  * @param timeouts of a new cluster
+ * @param level of a new cluster. Scripts rely on the default, so it stays when a build speaks a higher level
  * @returns the folder's identity, or a new one, which is written to the folder
  * @throws Refusal if the folder belongs to a cluster with other members
  */
-export function ensureIdentity(folder: string, members: readonly number[], timeouts?: Timeouts): ClusterIdentity {
+export function ensureIdentity(
+	folder: string,
+	members: readonly number[],
+	timeouts?: Timeouts,
+	level = OPENINGS_LEVEL,
+): ClusterIdentity {
 	const path = join(folder, "identity.json");
 	const found = read(path);
 	if (found !== undefined) {
@@ -73,8 +79,7 @@ export function ensureIdentity(folder: string, members: readonly number[], timeo
 			`${folder} holds a cluster of the members ${both}: start it with those members, or give another --folder for a new cluster`,
 		);
 	}
-	// All boards of a new cluster get this build, so none has an old image to return to.
-	const identity = { ...randomClusterId(), members: [...members], level: BUILD.highest, ...(timeouts && { timeouts }) };
+	const identity = { ...randomClusterId(), members: [...members], level, ...(timeouts && { timeouts }) };
 	write(path, identity);
 	return identity;
 }

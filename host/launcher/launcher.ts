@@ -1,12 +1,13 @@
 /** Builds the firmware, boots five members, waits for their leader, and shows what they do until Ctrl-C. */
 import { existsSync, writeFileSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { createLogUpdate } from "log-update";
 import { makeFolder } from "../../platform/node/files/durable-file";
 import { profileNamed } from "../../platform/node/member/profile";
 import { Refusal } from "../../platform/node/refusal";
 import { TIMEOUTS } from "../admin/timeouts";
 import type { LocalProfile } from "../build/board-options";
+import { clusterLevelIn } from "../build/project";
 import type { Cluster } from "../cluster/cluster";
 import { ensureKey } from "../cluster/cluster-key";
 import { waitFor } from "../cluster/expect";
@@ -152,6 +153,7 @@ async function start(options: StartOptions, typedIn: string): Promise<void> {
 	const crashes = new Crashes();
 	const usual = app === undefined ? "M" : "A";
 	const profile = project ? profileOfProject(project, options.profile) : profileIn(folder, options.profile, usual);
+	const level = app === undefined ? undefined : clusterLevelIn(dirname(app));
 	const firstImage = restore === undefined ? undefined : imagesOfBackup(restore, folder, profileNamed(profile));
 	const bootClient = client === undefined ? undefined : await buildClient(client, options, folder);
 	const firmware = processes ? undefined : await build(options, folder, profile);
@@ -164,6 +166,7 @@ async function start(options: StartOptions, typedIn: string): Promise<void> {
 			folder,
 			firstImage,
 			hasKey: key,
+			level,
 			timeouts: TIMEOUTS[options.timeouts ?? (processes ? "hosts" : "boards")],
 			say: (id, text, console) => {
 				if (console) unusable.hear(id, text);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { clusterLevelIn } from "../../../host/build/project";
 import { BoundedLog } from "../../../host/cluster/bounded-log";
 import { ensureFlash, FLASH_FILE_BYTES, writeEraseTime, writeSeed } from "../../../host/cluster/flash-file";
 import { ensureIdentity } from "../../../host/cluster/identity";
@@ -56,6 +57,23 @@ describe("cluster: files", () => {
 		assert.notDeepEqual(first.subarray(control + 16, control + 32), Buffer.alloc(16));
 		before.copy(first, control, control, control + 32);
 		assert.deepEqual(first, before);
+	});
+
+	it("gives a new cluster level 3, unless its program asks for another", () => {
+		assert.equal(ensureIdentity(folder, [1]).level, 3);
+		assert.equal(ensureIdentity(folder, [1], undefined, 4).level, 3);
+		rmSync(join(folder, "identity.json"));
+		assert.equal(ensureIdentity(folder, [1], undefined, 4).level, 4);
+	});
+
+	it("takes that level from a manifest, as a text or a number", () => {
+		const levelOf = (clusterLevel: unknown) => {
+			writeFileSync(join(folder, "manifest.json"), `\ufeff${JSON.stringify({ config: { clusterLevel } })}\r\n`);
+			return clusterLevelIn(folder);
+		};
+		assert.deepEqual(["4", 4, undefined].map(levelOf), [4, 4, undefined]);
+		for (const bad of ["four", 0, 99, true, null])
+			assert.throws(() => levelOf(bad), /"clusterLevel" as a whole number/);
 	});
 
 	it("keeps the identity of a folder, and refuses the folder for other members", () => {
