@@ -90,6 +90,23 @@ await tryFaults({ program: "node_modules/balsa/examples/pump/main.js", seeds: 1,
 console.log("one pump");
 `;
 
+describe("the list of the package's files", () => {
+	it("has none of the secrets and images that commands leave in an example", async () => {
+		const folder = mkdtempSync(join(tmpdir(), "balsa-files-"));
+		try {
+			const { files, name, version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+			writeFileSync(join(folder, "package.json"), JSON.stringify({ files, name, version }));
+			mkdirSync(join(folder, "examples/pump/build"), { recursive: true });
+			for (const file of ["main.js", "build/image.bin", "cluster.key", "cluster.env", "links.json"])
+				writeFileSync(join(folder, "examples/pump", file), "");
+			const { stdout } = await run("npm", ["pack", "--dry-run", "--json"], { cwd: folder });
+			assert.deepEqual(stdout.match(/examples[^"]+/g), ["examples/pump/main.js"]);
+		} finally {
+			rmSync(folder, { recursive: true });
+		}
+	}).timeout(60_000);
+});
+
 describe("the package", () => {
 	let folder: string;
 
