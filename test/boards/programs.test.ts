@@ -1,6 +1,6 @@
 /** The door, the sensor and the chargers of examples/, unchanged, on emulated boards with a key. */
 import assert from "node:assert/strict";
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { main } from "../../host/cli/main";
@@ -109,9 +109,12 @@ describe("the examples on emulated boards", () => {
 	});
 
 	it("two chargers share the fuse, and a client board wakes from its sleep as from a reset", async () => {
-		const napper = join(folder, "napper.js");
+		const [chargers, napper] = [join(folder, "chargers.js"), join(folder, "napper.js")];
+		copyFileSync("examples/chargers/main.js", chargers);
 		writeFileSync(napper, NAPPER);
-		await start("--app", "examples/chargers/main.js", "--client", napper);
+		// The client shares the time of day with the members, which needs level 4.
+		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ config: { clusterLevel: "4" } }));
+		await start("--app", chargers, "--client", napper);
 		for (const id of [1, 2, 3]) await balsa(`node pin ${id} 0 0`);
 		await launcher.until(() => high(2).length === 2);
 		const [leaving] = high(2);
