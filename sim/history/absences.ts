@@ -7,40 +7,29 @@ import type { Answered } from "./history";
 import type { Timeline } from "./timeline";
 
 export class Absences {
-	/** By key, then by slot: the next slot at which the key was missing, or Infinity. */
-	private readonly missing = new Map<string, number[]>();
-	/** By key, then by slot: how many of the slots up to there may have deleted the key. */
-	private readonly deletions = new Map<string, number[]>();
-	private readonly timeline: Timeline;
+	/** By key, then by slot: 1 if the key is missed from there on, before any write can have deleted it. */
+	private readonly missed = new Map<string, Uint8Array>();
 
 	constructor(timeline: Timeline, keys: readonly string[]) {
-		this.timeline = timeline;
-		for (let i = 0; i < keys.length; i++) this.addKey(keys[i]);
-	}
-
-	private addKey(key: string): void {
-		const { last, observers, writers } = this.timeline;
-		const missing: number[] = [];
-		const deletions: number[] = [];
-		let count = 0;
-		for (let slot = 0; slot <= last; slot++) {
-			const writer = writers[slot];
-			if (slot > 0 && (writer === null || mayDelete(writer, key))) count++;
-			deletions.push(count);
-			missing.push(observers[slot].some((observer) => isMissing(observer, key)) ? slot : Infinity);
-		}
-		for (let slot = last - 1; slot >= 0; slot--) missing[slot] = Math.min(missing[slot], missing[slot + 1]);
-		this.missing.set(key, missing);
-		this.deletions.set(key, deletions);
+		for (let i = 0; i < keys.length; i++) this.missed.set(keys[i], missedSlots(timeline, keys[i]));
 	}
 
 	/** @returns false if a key that is there after a slot cannot be gone when it was missed */
 	admit(key: string, slot: number): boolean {
-		const next = (this.missing.get(key) as number[])[slot];
-		if (next === Infinity) return true;
-		const deletions = this.deletions.get(key) as number[];
-		return deletions[next] > deletions[slot];
+		return (this.missed.get(key) as Uint8Array)[slot] === 0;
 	}
+}
+
+function missedSlots({ last, observers, writers }: Timeline, key: string): Uint8Array {
+	const missed = new Uint8Array(last + 1);
+	let isMissed = false;
+	for (let slot = last; slot >= 0; slot--) {
+		if (observers[slot].some((observer) => isMissing(observer, key))) isMissed = true;
+		missed[slot] = isMissed ? 1 : 0;
+		const writer = writers[slot];
+		if (writer === null || mayDelete(writer, key)) isMissed = false;
+	}
+	return missed;
 }
 
 function mayDelete(write: Answered, key: string): boolean {

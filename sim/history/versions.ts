@@ -18,7 +18,11 @@ class Sights {
 	/** In ascending order of `modified`. */
 	readonly sights: Sight[] = [];
 	/** By slot: number of answered writes of the key up to there. */
-	readonly answered: number[] = [];
+	readonly answered: Uint32Array;
+
+	constructor(slots: number) {
+		this.answered = new Uint32Array(slots);
+	}
 
 	/** @returns the first description that includes a write at this slot or later, or null */
 	next(slot: number): Sight | null {
@@ -43,10 +47,10 @@ export class Versions {
 
 	/** Notes how an answer described the key. */
 	note(key: string, createRevision: number, modRevision: number, version: number): void {
-		const { first } = this.timeline;
+		const { first, last } = this.timeline;
 		let known = this.keys.get(key);
 		if (known === undefined) {
-			known = new Sights();
+			known = new Sights(last + 1);
 			this.keys.set(key, known);
 		}
 		known.sights.push({ created: createRevision - first, modified: modRevision - first, version });
@@ -61,7 +65,7 @@ export class Versions {
 			for (let slot = 0; slot <= last; slot++) {
 				const writer = writers[slot];
 				if (writer !== null && hasWritten(writer, key)) count++;
-				known.answered.push(count);
+				known.answered[slot] = count;
 			}
 		});
 	}

@@ -68,6 +68,11 @@ describe("npm run sim:xs", () => {
 		assert.match(stdout, /^seed 3 xs-host scarce: \w+ equal, .* [1-9]\d* collections/m);
 	});
 
+	itXs("has room in scarce memory for the checker's tables of a long history", () => {
+		const { status, stderr, stdout } = run("--seed", "94", "--memory", "scarce");
+		assert.equal(status, 0, stdout + stderr);
+	});
+
 	it("prints its help", () => {
 		const { status, stdout } = run("--help");
 		assert.equal(status, 0);
