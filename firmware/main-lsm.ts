@@ -2,7 +2,7 @@
 import { PROFILE_F } from "../core/limits";
 import { LsmReplica } from "../core/replica/lsm/replica";
 import { limitTrial } from "../platform/native/update";
-import { Board } from "./esp32/board";
+import { Board } from "./board/board";
 
 export default function main(): void {
 	limitTrial();

@@ -5,8 +5,8 @@ import { callbackCount, resetReason, startIpStack, timeReceive, timeSend } from 
 import { DeviceTextStore } from "../../platform/moddable/settings-store";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { limitTrial } from "../../platform/native/update";
-import { type AbortHook, printAbort, printLine, restartNow } from "../esp32/abort";
-import type { TextStore } from "../esp32/settings";
+import { type AbortHook, printAbort, printLine, restartNow } from "../board/abort";
+import type { TextStore } from "../board/settings";
 import { type Platform, Supervisor } from "./supervisor";
 
 /** Modules are frozen into flash, so these are globals. */

@@ -6,7 +6,7 @@ import { Cluster } from "../../core/application/cluster";
 import { type ClusterOptions, checkClusterOptions } from "../../core/application/options";
 import type { Limits } from "../../core/limits";
 import type { Replica } from "../../core/replica/replica";
-import { isReserved } from "../esp32/serial/console";
+import { isReserved } from "../board/serial/console";
 import { ApplicationBoard } from "./board";
 import { memberSupervisor } from "./chip";
 

@@ -26,9 +26,9 @@ import {
 	PROGRAM_LEFT_OUT,
 	PROGRAM_ROLLED_BACK,
 } from "../../core/wire/records";
-import { CALM_MS, Crashes } from "../esp32/crashes";
-import type { TextStore } from "../esp32/settings";
-import { framesOf, messageOf } from "../esp32/text";
+import { CALM_MS, Crashes } from "../board/crashes";
+import type { TextStore } from "../board/settings";
+import { framesOf, messageOf } from "../board/text";
 
 /** A setting: whether the member can run without the program. It is missing until a program has made its `Cluster`. */
 const NEEDS = "program";

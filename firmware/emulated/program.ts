@@ -1,4 +1,4 @@
-/** Runs a user's program on an emulated board. host/cluster/application-lines.ts reads what it prints. */
+/** Runs a user's program on an emulated board. host/emulator/application-lines.ts reads what it prints. */
 import type { Cluster } from "../../core/application/cluster";
 import { ClusterError } from "../../core/application/errors";
 import * as recipes from "../../core/application/recipes/all";
@@ -8,8 +8,8 @@ import program from "../../platform/qemu/application/program";
 import { BoardWiring } from "../../platform/qemu/application/wiring";
 import { print, restart } from "../../platform/qemu/board";
 import type { Platform, Supervisor } from "../application/supervisor";
-import { CALM_MS } from "../esp32/crashes";
-import { messageOf } from "../esp32/text";
+import { CALM_MS } from "../board/crashes";
+import { messageOf } from "../board/text";
 
 /** Prints lines that the launcher shows as the program's own. */
 export function say(text: string): void {

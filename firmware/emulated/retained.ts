@@ -1,6 +1,6 @@
 /** The settings of an emulated board. They are in RAM that outlasts a restart, but not a power cut. */
 import { retain, retained } from "../../platform/qemu/application/natives";
-import type { TextStore } from "../esp32/settings";
+import type { TextStore } from "../board/settings";
 
 /** Each line is a key, a space and a text. */
 export const RETAINED: TextStore = Object.freeze({

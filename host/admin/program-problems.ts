@@ -1,5 +1,5 @@
 /** Asks members whether their programs have failed, and words the answers as problems. */
-import { inert } from "../../firmware/esp32/text";
+import { inert } from "../../firmware/board/text";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { type ProgramFailure, readProgramFailure } from "../../platform/node/client/records";
 import type { Problem } from "./status-problems";

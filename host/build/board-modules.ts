@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { BuildOptions, Plugin } from "esbuild";
 import * as recipes from "../../core/application/recipes/all";
-import { ANY_CHIP, CHIP_MODELS } from "../../platform/hardware/chips";
+import { ANY_CHIP, CHIP_MODELS } from "../../platform/simulated/chips";
 import { ROOT } from "../paths";
 import { targetIn } from "./project";
 
@@ -17,7 +17,7 @@ const PROVIDED: Exported = Object.freeze({
 	timer: ["default"],
 });
 
-/** By name in the SDK: the file in platform/hardware/modules that is bundled with the program in its place. */
+/** By name in the SDK: the file in platform/simulated/modules that is bundled with the program in its place. */
 export const SIMULATED: Readonly<Record<string, string>> = Object.freeze({
 	"pins/digital": "pins-digital",
 	time: "time",
@@ -92,7 +92,7 @@ export function resolving(
 	mainFile: string,
 	others: Exported = {},
 ): Required<Pick<BuildOptions, "define" | "inject" | "nodePaths" | "plugins">> {
-	const hardware = join(ROOT, "platform/hardware/modules");
+	const hardware = join(ROOT, "platform/simulated/modules");
 	return {
 		define: { "ArrayBuffer.fromString": "$fromString", "String.fromArrayBuffer": "$fromArrayBuffer" },
 		inject: [join(hardware, "globals")],

@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { HIGHEST_LEVEL } from "../../core/level";
-import { CHIP_NAMES, type ChipName } from "../../platform/hardware/chips";
 import { Refusal } from "../../platform/node/refusal";
+import { CHIP_NAMES, type ChipName } from "../../platform/simulated/chips";
 import { readText } from "../system/text-file";
 
 export interface Target {

@@ -12,7 +12,7 @@ const CONTAINED = ["preact", "@fontsource-variable/inter"];
 
 const git = spawnSync("git", ["rev-parse", "--short=8", "HEAD"], { cwd: ROOT, encoding: "utf8" });
 const { outputFiles } = await build({
-	absWorkingDir: join(ROOT, "host/site/view"),
+	absWorkingDir: join(ROOT, "host/page/browser"),
 	entryPoints: [
 		...["index.html", "main.tsx", "worker.ts", "style.css"],
 		...["index.html", "main.tsx", "style.css"].map((name) => ({ in: `overview/${name}`, out: "overview" })),

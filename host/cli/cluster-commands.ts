@@ -1,9 +1,9 @@
 /** The commands node and net, for the boards and cables of the local cluster. */
 import { resolve } from "node:path";
 import { type Command, InvalidArgumentError } from "commander";
-import { MILLIVOLTS_MAX, PINS } from "../cluster/flash-file";
-import type { ControlRequest } from "../cluster/requests";
 import { control } from "../connect/control";
+import { MILLIVOLTS_MAX, PINS } from "../emulator/flash-file";
+import type { ControlRequest } from "../emulator/requests";
 import { usage } from "../terminal/exit";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";

@@ -1,9 +1,9 @@
 /** The command mqtt: a bridge to an MQTT broker and to Home Assistant. */
 import { type Command, InvalidArgumentError } from "commander";
 import { addConnectionOptions, type ConnectionOptions, withAwaitedClient } from "../connect/connection";
+import { readEntities } from "../entities/entities-file";
+import { isSensor } from "../entities/model";
 import type { Login } from "../mqtt/broker";
-import { readEntities } from "../overview/entities-file";
-import { isSensor } from "../overview/model";
 import { readText } from "../system/text-file";
 import { usage } from "../terminal/exit";
 import { example } from "../terminal/help";

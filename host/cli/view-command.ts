@@ -1,16 +1,16 @@
 /** The command view: the cluster in a browser. */
 import type { Command } from "commander";
 import { addConnectionOptions } from "../connect/connection";
+import type { ViewOptions } from "../page/server/serve";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
-import type { ViewOptions } from "../view/serve";
 import { listenAddress } from "./gateway-command";
 import { untilEnded } from "./keys/watch-command";
 
 const TIMEOUT_MS = 1500;
 
 async function view(options: ViewOptions, output: Output): Promise<void> {
-	const { serve } = await import("../view/serve");
+	const { serve } = await import("../page/server/serve");
 	await untilEnded((signal) => serve(options, output, signal));
 }
 

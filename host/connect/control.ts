@@ -3,9 +3,9 @@
  * request, one as reply, then both sides close.
  */
 import { createConnection } from "node:net";
-import type { ControlReply } from "../cluster/control-server";
-import type { ControlRequest } from "../cluster/requests";
-import { START } from "../cluster/state";
+import type { ControlReply } from "../emulator/control-server";
+import type { ControlRequest } from "../emulator/requests";
+import { START } from "../emulator/state";
 import { refused } from "../terminal/exit";
 import { localTarget } from "./target";
 

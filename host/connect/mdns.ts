@@ -1,4 +1,4 @@
-/** Finds boards by multicast DNS (firmware/esp32/discovery.ts), with one-shot queries (RFC 6762 §5.1). */
+/** Finds boards by multicast DNS (firmware/board/discovery.ts), with one-shot queries (RFC 6762 §5.1). */
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { networkInterfaces } from "node:os";

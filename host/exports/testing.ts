@@ -5,7 +5,7 @@
  * "pump". Unless an example starts its own boards, `boards` is three boards that run this program, and one of them
  * already drives the pump. `assert` is that of `node:assert/strict`.
  */
-export type { Connections, I2CDevice, SerialDevice } from "../../platform/hardware/wiring";
+export type { Connections, I2CDevice, SerialDevice } from "../../platform/simulated/wiring";
 export type { Board, Link } from "../testing/board";
 export { Boards, type BoardsOptions, type Rule } from "../testing/boards";
 export type { ClientsOptions } from "../testing/clients";

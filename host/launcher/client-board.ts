@@ -9,8 +9,8 @@ import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { clusterIdText } from "../../platform/node/drivers/cluster-id";
 import { readSecretFile } from "../../platform/node/files/secret-file";
 import { encode, freeId, keyOf, usersOf } from "../admin/user-records";
-import type { ClusterState } from "../cluster/state";
-import { MEMBER_PORT } from "../cluster/switch/addresses";
+import type { ClusterState } from "../emulator/state";
+import { MEMBER_PORT } from "../emulator/switch/addresses";
 import { failureOf } from "../terminal/exit";
 
 /** Its name in `balsa user list`. Each start replaces the key of that name. */

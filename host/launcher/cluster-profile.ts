@@ -5,8 +5,8 @@ import { readLimited } from "../../platform/node/files/limited-file";
 import { profileOfFile } from "../../platform/node/member/profile";
 import { Refusal } from "../../platform/node/refusal";
 import type { LocalProfile } from "../build/board-options";
-import { FLASH_FILE_BYTES } from "../cluster/flash-file";
-import type { Project } from "../cluster/project";
+import { FLASH_FILE_BYTES } from "../emulator/flash-file";
+import type { Project } from "../emulator/project";
 import { formatOf, OLD_FORMAT } from "../migration/old-member";
 
 /**

@@ -5,8 +5,8 @@ import type { Profile } from "../../platform/node/member/profile";
 import { lastIndexOf, restoredImage, storeOf } from "../../platform/node/member/restored-image";
 import { Refusal } from "../../platform/node/refusal";
 import { readBackupFile, SHARED_NUMBERS } from "../admin/backup/file";
-import type { FirstImage } from "../cluster/local-cluster";
-import { hasCluster } from "../cluster/project";
+import type { FirstImage } from "../emulator/local-cluster";
+import { hasCluster } from "../emulator/project";
 
 /**
  * @param path of the backup

@@ -2,7 +2,7 @@
 import { type Command, Option } from "commander";
 import { type TimeoutsName, timeoutsOption } from "../admin/timeouts";
 import { INTERPRETER_HELP, LOCAL_PROFILES, type LocalProfile } from "../build/board-options";
-import { CLUSTER_FOLDER } from "../cluster/state";
+import { CLUSTER_FOLDER } from "../emulator/state";
 
 export interface StartOptions {
 	readonly app?: string;

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from "node:path";
 import { incarnationName } from "../../platform/node/client/membership";
 import { clusterIdText } from "../../platform/node/drivers/cluster-id";
 import { Refusal } from "../../platform/node/refusal";
-import { isAlive } from "../cluster/state";
+import { isAlive } from "../emulator/state";
 import { readText } from "../system/text-file";
 import { Unreadable } from "./items";
 import { formatOf, OLD_FORMAT, type OldMember, readOldMember } from "./old-member";

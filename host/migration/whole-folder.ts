@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } f
 import { basename, dirname, join } from "node:path";
 import { makeFolder, realPath, syncFolder, writeWhole } from "../../platform/node/files/durable-file";
 import { Refusal } from "../../platform/node/refusal";
-import { FLASH_FILE_BYTES } from "../cluster/flash-file";
+import { FLASH_FILE_BYTES } from "../emulator/flash-file";
 
 export interface NewFile {
 	/** From the folder on. */

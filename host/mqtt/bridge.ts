@@ -2,10 +2,10 @@
 import { FORBIDDEN } from "../../core/reasons";
 import { type BalsaClient, withPrefix } from "../../platform/node/client/client";
 import type { Target } from "../connect/target";
-import { Health } from "../overview/health";
-import { Leases } from "../overview/jobs";
-import type { Entity } from "../overview/model";
-import { Writer } from "../overview/writer";
+import { Health } from "../entities/health";
+import { Leases } from "../entities/jobs";
+import type { Entity } from "../entities/model";
+import { Writer } from "../entities/writer";
 import { failureOf } from "../terminal/exit";
 import { Broker, type BrokerOptions } from "./broker";
 import { type Command, Commands } from "./commands";

@@ -1,8 +1,8 @@
 /** Turns the messages on command topics into writes. */
 
-import { checkCommand } from "../overview/entities";
-import type { Entity } from "../overview/model";
-import type { Writer } from "../overview/writer";
+import { checkCommand } from "../entities/entities";
+import type { Entity } from "../entities/model";
+import type { Writer } from "../entities/writer";
 import { keyAt } from "./topics";
 
 export interface Command {

@@ -1,7 +1,7 @@
 /** The messages by which Home Assistant discovers the cluster: https://www.home-assistant.io/integrations/mqtt/ */
 
-import { QUANTITIES } from "../overview/device-classes";
-import { type Entity, isSensor } from "../overview/model";
+import { QUANTITIES } from "../entities/device-classes";
+import { type Entity, isSensor } from "../entities/model";
 import { VERSION } from "../paths";
 import { escaped } from "../terminal/terminal-text";
 import { idOf, type Topics } from "./topics";

@@ -2,8 +2,8 @@
 
 import { isBookkeeping, isWaiter, spelledLease } from "../../core/client/keys";
 import type { Pair, WatchEvent } from "../../platform/node/client/client";
-import { jobsOf, type Leases } from "../overview/jobs";
-import type { BoardHealth, Entity } from "../overview/model";
+import { jobsOf, type Leases } from "../entities/jobs";
+import type { BoardHealth, Entity } from "../entities/model";
 import type { Discovery, Message } from "./discovery";
 import type { Retained } from "./retained";
 import type { Topics } from "./topics";

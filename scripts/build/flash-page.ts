@@ -1,4 +1,4 @@
-/** Builds the page that flashes an ESP32 (host/site/flash). A browser opens it from a web server, or as a file. */
+/** Builds the page that flashes an ESP32 (host/page/flasher). A browser opens it from a web server, or as a file. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
@@ -17,7 +17,7 @@ function licenceOf(folder: string): string {
 export async function buildFlashPage(): Promise<string> {
 	const { metafile } = await build({
 		absWorkingDir: ROOT,
-		entryPoints: ["host/site/flash/index.html", "host/site/flash/main.ts"],
+		entryPoints: ["host/page/flasher/index.html", "host/page/flasher/main.ts"],
 		outdir: FOLDER,
 		bundle: true,
 		minify: true,

@@ -3,8 +3,8 @@
  * nothing, neither for an entry nor for a message, so that there is never any garbage to collect.
  */
 import { PROFILE_M } from "../../core/limits";
-import { expect } from "../../host/cluster/expect";
-import { MEMBERS } from "../../host/cluster/local-cluster";
+import { expect } from "../../host/emulator/expect";
+import { MEMBERS } from "../../host/emulator/local-cluster";
 import { isProgram, npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import type { Status } from "../../platform/node/client/client";

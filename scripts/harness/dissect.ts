@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { decode } from "cbor-x";
 import { BODY_OFFSET, CLIENT_ID, TAG_BYTES } from "../../core/wire/frame";
-import { MEMBER_PORT } from "../../host/cluster/switch/addresses";
+import { MEMBER_PORT } from "../../host/emulator/switch/addresses";
 import { isProgram, npmCommand } from "../../host/terminal/npm-command";
 
 const PCAP_HEADER_BYTES = 24;

@@ -6,7 +6,7 @@ import { buildBoard } from "../../host/build/emulated/build";
 import { EmulatedBoard } from "../../host/build/emulated/emulator";
 import { WIDE_MEMORY } from "../../host/build/toolchain/memory";
 import type { Processor } from "../../host/build/toolchain/processors";
-import { writeFlash } from "../../host/cluster/flash-file";
+import { writeFlash } from "../../host/emulator/flash-file";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { type WorstCase, worstFlashes } from "../../sim/bench/aging";
 import type { Bounds } from "../../sim/bench/bounds";

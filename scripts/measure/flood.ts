@@ -4,8 +4,8 @@
  * the same run. The exit code is 0 only if each kind of flood leaves clients enough.
  */
 
-import { expect, pause } from "../../host/cluster/expect";
-import { MEMBERS } from "../../host/cluster/local-cluster";
+import { expect, pause } from "../../host/emulator/expect";
+import { MEMBERS } from "../../host/emulator/local-cluster";
 import { isProgram, npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { type Boards, type Statuses, withBoards } from "../harness/boards/boards";

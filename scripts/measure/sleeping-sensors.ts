@@ -1,6 +1,6 @@
 /** Runs examples/sensor on boards that are only clients, beside three members with the pump, and measures each waking. */
 import assert from "node:assert/strict";
-import { DEFAULT_PORT } from "../../firmware/esp32/identity";
+import { DEFAULT_PORT } from "../../firmware/board/identity";
 import type { Board } from "../../host/testing/board";
 import { Boards, type BoardsOptions } from "../../host/testing/boards";
 import { addressNumber } from "../../platform/node/drivers/network";

@@ -1,11 +1,11 @@
 /** `npm run site`: builds the page, and on request shows it, measures it, or takes its picture. */
 import { join, relative } from "node:path";
+import { compressedBytes, pageFiles, SITE_FOLDER } from "../../host/page/server/files";
+import { openPage } from "../../host/page/server/open";
+import { ViewServer } from "../../host/page/server/server";
 import { ROOT } from "../../host/paths";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
-import { compressedBytes, pageFiles, SITE_FOLDER } from "../../host/view/files";
-import { openPage } from "../../host/view/open";
-import { ViewServer } from "../../host/view/server";
 import { buildFlashPage } from "../build/flash-page";
 import { launch, newPage, visit } from "../harness/browser";
 import { measurePage } from "../measure/page";

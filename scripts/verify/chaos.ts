@@ -4,9 +4,9 @@
  * write exactly once.
  */
 
-import { expect, pause, waitFor } from "../../host/cluster/expect";
-import { writeTornByte } from "../../host/cluster/flash-file";
-import { MEMBERS } from "../../host/cluster/local-cluster";
+import { expect, pause, waitFor } from "../../host/emulator/expect";
+import { writeTornByte } from "../../host/emulator/flash-file";
+import { MEMBERS } from "../../host/emulator/local-cluster";
 import { isProgram, npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { Random } from "../../sim/random";

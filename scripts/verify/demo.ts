@@ -5,9 +5,9 @@
  */
 import { LEADER } from "../../core/raft/data/role";
 import { DONE, KEY_NOT_FOUND, reasonName } from "../../core/reasons";
-import { expect } from "../../host/cluster/expect";
-import { ERASE_MS_MAX } from "../../host/cluster/flash-file";
-import { MEMBERS } from "../../host/cluster/local-cluster";
+import { expect } from "../../host/emulator/expect";
+import { ERASE_MS_MAX } from "../../host/emulator/flash-file";
+import { MEMBERS } from "../../host/emulator/local-cluster";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { type Boards, describe, ELECTION_MS_MAX, withBoards } from "../harness/boards/boards";

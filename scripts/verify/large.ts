@@ -5,9 +5,9 @@
 import { PROFILE_F } from "../../core/limits";
 import { DONE, reasonName } from "../../core/reasons";
 import { METRIC_LONGEST_TURN } from "../../core/wire/records";
-import { expect, waitFor } from "../../host/cluster/expect";
-import { ERASE_MS_MAX } from "../../host/cluster/flash-file";
-import { MEMBERS } from "../../host/cluster/local-cluster";
+import { expect, waitFor } from "../../host/emulator/expect";
+import { ERASE_MS_MAX } from "../../host/emulator/flash-file";
+import { MEMBERS } from "../../host/emulator/local-cluster";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import type { BalsaClient } from "../../platform/node/client/client";

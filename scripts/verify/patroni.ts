@@ -3,7 +3,7 @@
  * keep its primary when the leading board is killed, and fail over when the primary is.
  */
 
-import { expect, pause, waitFor } from "../../host/cluster/expect";
+import { expect, pause, waitFor } from "../../host/emulator/expect";
 import { check } from "../../host/gateway/failure";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { withPrefix } from "../../platform/node/client/client";

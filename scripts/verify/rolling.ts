@@ -5,8 +5,8 @@
  * than an election.
  */
 
-import { expect, pause, waitFor } from "../../host/cluster/expect";
-import { MEMBERS } from "../../host/cluster/local-cluster";
+import { expect, pause, waitFor } from "../../host/emulator/expect";
+import { MEMBERS } from "../../host/emulator/local-cluster";
 import { isProgram, npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { type Boards, ELECTION_MS_MAX, ELECTION_TIMEOUT_MS, type Statuses, withBoards } from "../harness/boards/boards";

@@ -1,6 +1,6 @@
 /** Five boards keep contact when addresses change, or only seem to. */
 import assert from "node:assert/strict";
-import { MEMBERS } from "../../host/cluster/local-cluster";
+import { MEMBERS } from "../../host/emulator/local-cluster";
 import type { Boards } from "../../scripts/harness/boards/boards";
 import { Flooder } from "../../scripts/harness/boards/flooder";
 import { recordDatagrams } from "../../scripts/harness/boards/recorded";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
 import { DONE, reasonName } from "../../core/reasons";
 import { type BoardProfile, buildFirmware, buildProgress } from "../../host/build/board-firmware";
-import { MEMBERS } from "../../host/cluster/local-cluster";
+import { MEMBERS } from "../../host/emulator/local-cluster";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { PARTITION_BYTES } from "../../platform/node/drivers/flash";
 import { Aging } from "../../scripts/harness/boards/aging";

@@ -4,8 +4,8 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { LOG_SECTOR, SUPERBLOCK_SECTORS } from "../../core/journal/medium/layout";
-import { waitFor } from "../../host/cluster/expect";
-import { startLocalCluster } from "../../host/cluster/local-cluster";
+import { waitFor } from "../../host/emulator/expect";
+import { startLocalCluster } from "../../host/emulator/local-cluster";
 import { SECTOR_BYTES } from "../../platform/node/drivers/flash";
 import { firmware } from "../../scripts/harness/boards/boards";
 

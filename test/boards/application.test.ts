@@ -5,16 +5,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { hasApplication, imageOf } from "../../host/admin/update/image";
 import { main } from "../../host/cli/main";
-import { waitFor } from "../../host/cluster/expect";
-import { MEMBERS } from "../../host/cluster/local-cluster";
-import { statePath } from "../../host/cluster/state";
 import { localTarget } from "../../host/connect/target";
+import { waitFor } from "../../host/emulator/expect";
+import { MEMBERS } from "../../host/emulator/local-cluster";
+import { statePath } from "../../host/emulator/state";
 import { BUILD, ROOT } from "../../host/paths";
 import { BalsaClient } from "../../platform/node/client/client";
 import { Writer } from "../../scripts/harness/boards/writer";
 import { CHROMIUM, launch, newPage, visit } from "../../scripts/harness/browser";
 import { HAS_MOSQUITTO, Mosquitto } from "../host/mqtt/mosquitto";
-import { button, PHONE, see } from "../host/site/panes";
+import { button, PHONE, see } from "../host/page/panes";
 import { Program } from "./program";
 
 const PUMP = join(ROOT, "examples/pump/main.js");
@@ -302,7 +302,7 @@ describe("the pump on five emulated boards", () => {
 	});
 
 	it("gives way to the table of cases, in which the board gives what a chip gives", async () => {
-		await done("update", join(ROOT, "test/platform/hardware/cases.js"), "--only", 2, "--trial", 0);
+		await done("update", join(ROOT, "test/platform/simulated/cases.js"), "--only", 2, "--trial", 0);
 		await launcher.until(/board 2: \d\d cases have run/);
 		assert.deepEqual(launcher.output.match(/differs: .*/g), null);
 	});

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { DONE } from "../../core/reasons";
 import { COMMAND_BYTES } from "../../examples/counter";
 import { buildBoard } from "../../host/build/emulated/build";
-import type { Cluster } from "../../host/cluster/cluster";
-import { waitFor } from "../../host/cluster/expect";
-import { startLocalCluster } from "../../host/cluster/local-cluster";
+import type { Cluster } from "../../host/emulator/cluster";
+import { waitFor } from "../../host/emulator/expect";
+import { startLocalCluster } from "../../host/emulator/local-cluster";
 import { BalsaClient } from "../../platform/node/client/client";
 
 const MEMBERS = [1, 2, 3];

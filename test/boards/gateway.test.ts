@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { MEMBERS } from "../../host/cluster/local-cluster";
+import { MEMBERS } from "../../host/emulator/local-cluster";
 import type { Gateway } from "../../host/gateway/gateway";
 import { Boards, ELECTION_TIMEOUT_MS } from "../../scripts/harness/boards/boards";
 import { balsa } from "../../scripts/harness/boards/command";

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { PROFILE_S } from "../../core/limits";
 import { buildBoard } from "../../host/build/emulated/build";
 import { CLIENT_MEMORY } from "../../host/build/toolchain/memory";
-import type { Cluster } from "../../host/cluster/cluster";
-import { waitFor } from "../../host/cluster/expect";
-import { startLocalCluster } from "../../host/cluster/local-cluster";
+import type { Cluster } from "../../host/emulator/cluster";
+import { waitFor } from "../../host/emulator/expect";
+import { startLocalCluster } from "../../host/emulator/local-cluster";
 
 const LIMIT_MS = 180_000;
 

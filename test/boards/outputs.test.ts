@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { statePath } from "../../host/cluster/state";
+import { statePath } from "../../host/emulator/state";
 import { Program } from "./program";
 
 /** With `seconds: 3`, the deadline comes two seconds or more before the board's watchdog. */

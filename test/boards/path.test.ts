@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { PROFILE_M } from "../../core/limits";
-import { MEMBERS } from "../../host/cluster/local-cluster";
+import { MEMBERS } from "../../host/emulator/local-cluster";
 import { balsa } from "../../scripts/harness/boards/command";
 import { LEADER_MS, WRITES_OF_A_LOG, withWriters } from "./with-writers";
 

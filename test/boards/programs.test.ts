@@ -4,8 +4,8 @@ import { copyFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { main } from "../../host/cli/main";
-import { waitFor } from "../../host/cluster/expect";
-import { statePath } from "../../host/cluster/state";
+import { waitFor } from "../../host/emulator/expect";
+import { statePath } from "../../host/emulator/state";
 import { Program } from "./program";
 
 const PATIENCE_MS = 60_000;

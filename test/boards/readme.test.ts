@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { statePath } from "../../host/cluster/state";
+import { statePath } from "../../host/emulator/state";
 import { ROOT } from "../../host/paths";
 import { blocksOf, pumpsIn } from "./blocks";
 import { membersIn, Program } from "./program";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
-import { waitFor } from "../../host/cluster/expect";
+import { waitFor } from "../../host/emulator/expect";
 import { type Boards, withBoards } from "../../scripts/harness/boards/boards";
 import { balsa } from "../../scripts/harness/boards/command";
 import { Writers } from "../../scripts/harness/boards/writers";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readState, statePath } from "../../host/cluster/state";
+import { readState, statePath } from "../../host/emulator/state";
 import { membersIn, Program } from "./program";
 
 const START = ["--import", "tsx", "scripts/start/start.ts"];

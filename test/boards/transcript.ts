@@ -8,7 +8,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { statePath } from "../../host/cluster/state";
+import { statePath } from "../../host/emulator/state";
 import { ROOT } from "../../host/paths";
 import { clusterIdText } from "../../platform/node/drivers/cluster-id";
 import type { Boards } from "../../scripts/harness/boards/boards";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { MEMBERS } from "../../host/cluster/local-cluster";
+import { MEMBERS } from "../../host/emulator/local-cluster";
 import { Boards } from "../../scripts/harness/boards/boards";
 import { balsa } from "../../scripts/harness/boards/command";
 import { Writers } from "../../scripts/harness/boards/writers";

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { DONE } from "../../core/reasons";
-import { waitFor } from "../../host/cluster/expect";
-import { statePath } from "../../host/cluster/state";
+import { waitFor } from "../../host/emulator/expect";
+import { statePath } from "../../host/emulator/state";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { Boards } from "../../scripts/harness/boards/boards";
 import { drawn, launch, newPage, visit } from "../../scripts/harness/browser";
-import { button, describeInBrowser, see, seeAllPanes } from "../host/site/panes";
+import { button, describeInBrowser, see, seeAllPanes } from "../host/page/panes";
 import { Program } from "./program";
 
 const WAIT_MS = 60_000;

@@ -1,5 +1,5 @@
 /** Five boards with a leader, and clients that write to them. */
-import { MEMBERS } from "../../host/cluster/local-cluster";
+import { MEMBERS } from "../../host/emulator/local-cluster";
 import { type Boards, ELECTION_TIMEOUT_MS, withBoards } from "../../scripts/harness/boards/boards";
 import { Writers } from "../../scripts/harness/boards/writers";
 

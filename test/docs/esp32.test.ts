@@ -27,6 +27,6 @@ describe("the instructions for an ESP32", () => {
 	});
 
 	it("name a project's folder on the page that flashes", () => {
-		assert.match(read("host/site/flash/index.html"), /build\/image/);
+		assert.match(read("host/page/flasher/index.html"), /build\/image/);
 	});
 });

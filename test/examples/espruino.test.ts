@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { parse } from "acorn";
 import { Lock } from "../../core/client/recipes/lock";
 import { DONE } from "../../core/reasons";
-import { pause, waitFor } from "../../host/cluster/expect";
+import { pause, waitFor } from "../../host/emulator/expect";
 import { spawnTied } from "../../host/system/tied";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { espruinoModule } from "../../scripts/build/espruino";

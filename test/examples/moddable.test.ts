@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { TICK_MS } from "../../host/testing/esp32/air";
 import type { Chip } from "../../host/testing/esp32/chip";
 import { compileFirmware } from "../../host/testing/esp32/firmware";
-import { Bench, CLUSTER } from "../firmware/esp32/bench";
+import { Bench, CLUSTER } from "../firmware/board/bench";
 
 const MEMBERS = "1=192.168.1.11 2=192.168.1.12 3=192.168.1.13";
 

@@ -1,6 +1,6 @@
 /** What an ESP32's console says about the flash of another release. */
 import assert from "node:assert/strict";
-import { journalOwner } from "../../firmware/esp32/journal-owner";
+import { journalOwner } from "../../firmware/board/journal-owner";
 import { ImageFlash } from "../../platform/node/member/image";
 import { golden } from "./old-clusters";
 

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { DROP_OLD_RELEASE } from "../../core/wire/drops";
 import { CLIENT_ID, isOfOldRelease, SENDER_AT } from "../../core/wire/frame";
 import { dropsOf } from "../../host/admin/drops";
-import { waitFor } from "../../host/cluster/expect";
+import { waitFor } from "../../host/emulator/expect";
 import { makeSecretFile } from "../../platform/node/files/secret-file";
 import { BalsaMember } from "../../platform/node/member/member";
 import { runCommand } from "../host/cli/in-process";

@@ -1,4 +1,4 @@
-import { Timeline } from "../../host/site/view/timeline";
+import { Timeline } from "../../host/page/browser/timeline";
 import { record } from "../../sim/stories/record";
 import type { Simulated } from "../../sim/stream/link";
 

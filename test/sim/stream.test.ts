@@ -1,6 +1,6 @@
 /** The stream of a run, the faults of the palette in it, and links to it. */
 import assert from "node:assert/strict";
-import { Timeline } from "../../host/site/view/timeline";
+import { Timeline } from "../../host/page/browser/timeline";
 import { parse } from "../../scripts/verify/sim/command-line";
 import { commandOf } from "../../sim/options/command";
 import { drawOptions, type Overrides } from "../../sim/options/options";

@@ -1,7 +1,7 @@
 /** Today's boards go on from what the program of make-application.ts has stored with a release. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { readEntities } from "../../host/overview/entities-file";
+import { readEntities } from "../../host/entities/entities-file";
 import { type Kit, PIN, PROGRAM, Site } from "../release/behaviour/site";
 import { Golden } from "./golden";
 import type { Texts } from "./samples";

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { readSecrets } from "../../core/journal/secret";
 import { RECOVERY_STEP } from "../../core/replica/recover";
-import { parseKey } from "../../firmware/esp32/key";
-import { ADMITTED, PREPARED, PREPARING, Settings } from "../../firmware/esp32/settings";
+import { parseKey } from "../../firmware/board/key";
+import { ADMITTED, PREPARED, PREPARING, Settings } from "../../firmware/board/settings";
 import { readSecretFile } from "../../platform/node/files/secret-file";
 import { ImageFlash } from "../../platform/node/member/image";
-import { KEY } from "../firmware/esp32/bench";
+import { KEY } from "../firmware/board/bench";
 import { runCommand } from "../host/cli/in-process";
 import { Golden, Scratch } from "./golden";
 import { BOUND, type Content, derivations, LoneMember, MAC, PEERS, RECOVERY, storeOf, type Texts } from "./samples";

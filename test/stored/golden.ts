@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { Bench } from "../firmware/esp32/bench";
+import { Bench } from "../firmware/board/bench";
 import type { Texts } from "./samples";
 
 /** The golden files of one released commit. */

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { Bench } from "../firmware/esp32/bench";
+import { Bench } from "../firmware/board/bench";
 import { runCommand } from "../host/cli/in-process";
 import { CLUSTER_ID, derivations, LoneMember, PEERS, settingsByState } from "./samples";
 

@@ -15,12 +15,12 @@ import {
 import { DeviceNetwork } from "../../../platform/moddable/network";
 import { deepSleep } from "../../../platform/moddable/sleep/natives";
 import { NATIVE_CIPHER } from "../../../platform/native/cipher";
-import { CALM_MS } from "../../esp32/crashes";
-import { askForMembers, FLAG_RESPONSE, readMembers } from "../../esp32/discovery";
-import { DnsReader, HEADER_BYTES } from "../../esp32/dns";
-import { formatCluster, formatMac } from "../../esp32/identity";
-import { Settings } from "../../esp32/settings";
-import { messageOf } from "../../esp32/text";
+import { CALM_MS } from "../../board/crashes";
+import { askForMembers, FLAG_RESPONSE, readMembers } from "../../board/discovery";
+import { DnsReader, HEADER_BYTES } from "../../board/dns";
+import { formatCluster, formatMac } from "../../board/identity";
+import { Settings } from "../../board/settings";
+import { messageOf } from "../../board/text";
 import { CHIP, supervisorOfBoot, timeSocketOf } from "../chip";
 import { type Adoptee, ClientConsole } from "./console";
 import { CONTACTS, contactsText, ENROLMENT, type Enrolment, parseContacts, parseEnrolment } from "./enrolment";

@@ -1,11 +1,11 @@
-/** The serial line of a board that is only a client. It takes the requests of `balsa adopt --client` (../../esp32/serial/adoption.ts). */
+/** The serial line of a board that is only a client. It takes the requests of `balsa adopt --client` (../../board/serial/adoption.ts). */
 import { consoleOpen, consoleRead, consoleWrite } from "../../../platform/moddable/natives";
-import { printLine } from "../../esp32/abort";
-import { formatCluster } from "../../esp32/identity";
-import { CHECKED, checkedLine, checkedWords } from "../../esp32/serial/checked-line";
-import { LineReader } from "../../esp32/serial/line";
-import { checkNetwork, type Settings, type TextStore } from "../../esp32/settings";
-import { messageOf } from "../../esp32/text";
+import { printLine } from "../../board/abort";
+import { formatCluster } from "../../board/identity";
+import { CHECKED, checkedLine, checkedWords } from "../../board/serial/checked-line";
+import { LineReader } from "../../board/serial/line";
+import { checkNetwork, type Settings, type TextStore } from "../../board/settings";
+import { messageOf } from "../../board/text";
 import { CLIENT, CONTACTS, ENROLMENT, parseContacts, parseEnrolment } from "./enrolment";
 
 const READ_BYTES = 256;

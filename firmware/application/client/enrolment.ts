@@ -5,8 +5,8 @@
  *   contacts   ID=ADDRESS:PORT,…                where the members were last, the leader first
  */
 import type { Contact, Credentials } from "../../../core/application/remote-link";
-import { parseEndpoint, parseJoiner } from "../../esp32/identity";
-import { parseKey } from "../../esp32/key";
+import { parseEndpoint, parseJoiner } from "../../board/identity";
+import { parseKey } from "../../board/key";
 
 export const ENROLMENT = "client";
 export const CONTACTS = "contacts";

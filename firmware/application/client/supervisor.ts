@@ -3,7 +3,7 @@
 import type { ClusterOptions } from "../../../core/application/options";
 import type { Runtime } from "../../../core/application/runtime";
 import { RESET_DEEP_SLEEP } from "../../../core/text/resets";
-import type { TextStore } from "../../esp32/settings";
+import type { TextStore } from "../../board/settings";
 import { type Platform, Supervisor } from "../supervisor";
 
 /** A setting: how many wakings in a row have failed. It stops at FAILED_MAX, so a lasting failure does not wear the flash. */

@@ -11,7 +11,7 @@ import { NATIVE_CIPHER } from "../../../platform/native/cipher";
 import type { Plan } from "../../../platform/qemu/chip/plan";
 import { BoardEntropy } from "../../../platform/qemu/entropy";
 import { BoardFlash } from "../../../platform/qemu/flash";
-import { DEFAULT_PORT } from "../../esp32/identity";
+import { DEFAULT_PORT } from "../../board/identity";
 
 const STEP_MS = 20;
 const START_MS_MAX = 60_000;

@@ -3,11 +3,6 @@
  * host/build/chip/memory.ts reads the lines that begin with "chip: ".
  */
 
-import LocalDate from "../../../platform/hardware/modules/date";
-import { fromArrayBuffer, fromString } from "../../../platform/hardware/modules/text";
-import { SimulatedTimeServer } from "../../../platform/hardware/time-server";
-import type { Timers } from "../../../platform/hardware/timers";
-import type { Connections } from "../../../platform/hardware/wiring";
 import { collectGarbage, runJobs } from "../../../platform/qemu/application/natives";
 import {
 	CHUNK_BYTES_CAPACITY,
@@ -22,8 +17,13 @@ import {
 } from "../../../platform/qemu/board";
 import plan from "../../../platform/qemu/chip/plan";
 import wiring, { INPUT_MS, rewire } from "../../../platform/qemu/chip/wiring";
+import LocalDate from "../../../platform/simulated/modules/date";
+import { fromArrayBuffer, fromString } from "../../../platform/simulated/modules/text";
+import { SimulatedTimeServer } from "../../../platform/simulated/time-server";
+import type { Timers } from "../../../platform/simulated/timers";
+import type { Connections } from "../../../platform/simulated/wiring";
 import type { Supervisor } from "../../application/supervisor";
-import type { AbortHook } from "../../esp32/abort";
+import type { AbortHook } from "../../board/abort";
 import type { ServingMember } from "./member";
 import { native as loneNative, SDK as SMALL_SDK, state } from "./stand-ins";
 
@@ -137,7 +137,7 @@ export function native(name: string): unknown {
 	return NATIVES[name] ?? loneNative(name as never);
 }
 
-/** The default exports of the SDK's modules that platform/hardware lacks. */
+/** The default exports of the SDK's modules that platform/simulated lacks. */
 export const SDK = Object.freeze({
 	...SMALL_SDK,
 	timer: Object.freeze({

@@ -1,7 +1,7 @@
 /** The natives of an ESP32 and the modules of its SDK, on the emulated board. They take as little memory as they can. */
 
 import { flashErase, flashProgram, flashRead, flashSize, print, random32 } from "../../../platform/qemu/board";
-import { bytesOf } from "../../esp32/text";
+import { bytesOf } from "../../board/text";
 
 interface Alarm {
 	readonly callback: () => void;

@@ -4,7 +4,7 @@ import { SECRET_BYTES } from "../../../core/journal/secret";
 import { MAY_READ, MAY_WRITE, SALT_BYTES } from "../../../core/replica/kv/users";
 import { keyOfUser } from "../../../core/secure/keys";
 import { CONTACTS, ENROLMENT, enrolmentText } from "../../../firmware/application/client/enrolment";
-import { DEFAULT_PORT, parseAddress, parseJoiner } from "../../../firmware/esp32/identity";
+import { DEFAULT_PORT, parseAddress, parseJoiner } from "../../../firmware/board/identity";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { formattedImage } from "../../../platform/node/member/image";
 import { profileNamed } from "../../../platform/node/member/profile";

@@ -5,9 +5,9 @@
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Plugin } from "esbuild";
-import { CHIP_MODELS } from "../../../platform/hardware/chips";
 import { Refusal } from "../../../platform/node/refusal";
 import type { Plan } from "../../../platform/qemu/chip/plan";
+import { CHIP_MODELS } from "../../../platform/simulated/chips";
 import { NATIVE, QEMU, ROOT } from "../../paths";
 import { devicesOf, SIMULATED } from "../board-modules";
 import { linkBoard } from "../emulated/build";
@@ -19,7 +19,7 @@ import { compileBytecode } from "../toolchain/bytecode";
 import type { Report } from "../toolchain/engine";
 import { loadedBy, type Module, translate } from "./modules";
 
-const HARDWARE = join(ROOT, "platform/hardware/modules");
+const HARDWARE = join(ROOT, "platform/simulated/modules");
 const JOBS = join(QEMU, "application/natives");
 /** The bundle of all stand-ins. No manifest has a name that begins like this. */
 const CHIP = "$chip";

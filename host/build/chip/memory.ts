@@ -1,9 +1,9 @@
 /** Runs a project's image in XS, with the pools of its manifest, and says how much memory stays free. */
 import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { CALM_MS } from "../../../firmware/esp32/crashes";
+import { CALM_MS } from "../../../firmware/board/crashes";
 import { Refusal } from "../../../platform/node/refusal";
-import { writeFlash } from "../../cluster/flash-file";
+import { writeFlash } from "../../emulator/flash-file";
 import { run } from "../../system/process";
 import { boardParameters } from "../emulated/emulator";
 import { chipOf } from "../moddable/chips";

@@ -1,4 +1,4 @@
-/** One emulated board as a process, for builds, tests and benchmarks. host/cluster has the launcher of clusters. */
+/** One emulated board as a process, for builds, tests and benchmarks. host/emulator has the launcher of clusters. */
 import type { ChildProcess } from "node:child_process";
 import { spawnTied } from "../../system/tied";
 import { CORTEX_M, type Machine, type Processor } from "../toolchain/processors";

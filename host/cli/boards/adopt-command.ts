@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { PROFILE_M } from "../../../core/limits";
 import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../../core/replica/kv/users";
-import { parseSpareChannel } from "../../../firmware/esp32/settings";
+import { parseSpareChannel } from "../../../firmware/board/settings";
 import type { Endpoint } from "../../../platform/node/drivers/network";
 import { readSecretFile } from "../../../platform/node/files/secret-file";
 import { addConnectionOptions } from "../../connect/connection";

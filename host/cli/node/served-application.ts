@@ -5,13 +5,13 @@ import { type ClusterOptions, checkClusterOptions } from "../../../core/applicat
 import * as recipes from "../../../core/application/recipes/all";
 import { RESET_POWER_ON } from "../../../core/text/resets";
 import { Supervisor } from "../../../firmware/application/supervisor";
-import { messageOf } from "../../../firmware/esp32/text";
-import { SimulatedOutputs } from "../../../platform/hardware/outputs";
-import { Timers } from "../../../platform/hardware/timers";
-import { Wiring } from "../../../platform/hardware/wiring";
+import { messageOf } from "../../../firmware/board/text";
 import { NodeHost } from "../../../platform/node/member/application";
 import type { BalsaMember, MemberOptions } from "../../../platform/node/member/member";
 import { Refusal } from "../../../platform/node/refusal";
+import { SimulatedOutputs } from "../../../platform/simulated/outputs";
+import { Timers } from "../../../platform/simulated/timers";
+import { Wiring } from "../../../platform/simulated/wiring";
 import type { Output } from "../../terminal/output";
 import { compileProgram, type Program, programPath } from "../../testing/program";
 

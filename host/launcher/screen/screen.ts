@@ -4,8 +4,8 @@ import { LEADER } from "../../../core/raft/data/role";
 import type { StatusAnswer } from "../../../platform/node/client/client";
 import type { Endpoint } from "../../../platform/node/drivers/network";
 import { STATUS_COLUMNS } from "../../admin/status-table";
-import type { PinLevels } from "../../cluster/application-lines";
-import type { MemberState } from "../../cluster/state";
+import type { PinLevels } from "../../emulator/application-lines";
+import type { MemberState } from "../../emulator/state";
 import { IS_INSTALLED } from "../../paths";
 
 export interface MemberView extends Endpoint {

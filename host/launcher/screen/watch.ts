@@ -2,12 +2,12 @@
 import { UNREACHABLE } from "../../../core/reasons";
 import { refusal } from "../../../platform/node/client/answers";
 import { BalsaClient, type StatusAnswer } from "../../../platform/node/client/client";
-import { applicationText } from "../../cluster/application-lines";
-import type { Cluster } from "../../cluster/cluster";
-import { keyOf } from "../../cluster/cluster-key";
-import { pause } from "../../cluster/expect";
-import type { Member } from "../../cluster/member";
-import type { MemberState } from "../../cluster/state";
+import { applicationText } from "../../emulator/application-lines";
+import type { Cluster } from "../../emulator/cluster";
+import { keyOf } from "../../emulator/cluster-key";
+import { pause } from "../../emulator/expect";
+import type { Member } from "../../emulator/member";
+import type { MemberState } from "../../emulator/state";
 import { inert } from "../../terminal/terminal-text";
 import { inPlainWords } from "./plain-words";
 import type { MemberView } from "./screen";

@@ -1,14 +1,14 @@
 /** A simulated ESP32 that runs the real firmware. Its power can fail in the middle of any write to flash or settings. */
 
 import { RESET_DEEP_SLEEP, RESET_POWER_ON, RESET_SOFTWARE } from "../../../core/text/resets";
-import type { AbortHook } from "../../../firmware/esp32/abort";
-import type { SimulatedOutputs } from "../../../platform/hardware/outputs";
-import { SimulatedTimeServer } from "../../../platform/hardware/time-server";
-import { Timers } from "../../../platform/hardware/timers";
+import type { AbortHook } from "../../../firmware/board/abort";
 import type * as Natives from "../../../platform/moddable/natives";
 import type * as Sleep from "../../../platform/moddable/sleep/natives";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { PARTITION_BYTES } from "../../../platform/node/drivers/flash";
+import type { SimulatedOutputs } from "../../../platform/simulated/outputs";
+import { SimulatedTimeServer } from "../../../platform/simulated/time-server";
+import { Timers } from "../../../platform/simulated/timers";
 import { PowerCut } from "../../../sim/flash/memory-flash";
 import { cutsErase, SimulatedFlash, TORN_FAULTS } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
@@ -133,7 +133,7 @@ export class Chip {
 	}
 
 	/**
-	 * Handles an exception that nobody has caught, as `fxAbort` of the SDK does (firmware/esp32/abort.ts).
+	 * Handles an exception that nobody has caught, as `fxAbort` of the SDK does (firmware/board/abort.ts).
 	 * @param onStop is called unless the boot goes on
 	 */
 	abort({ abort: hook }: AbortHook, thrown: unknown, onStop: () => void): void {

@@ -2,7 +2,7 @@
 import { FIRMWARE_PHASE, PHASE_CONFIRMED, PHASE_ON_TRIAL } from "../../../core/ports";
 import { PROGRAM_ENDED } from "../../../core/wire/records";
 import type { Supervisor } from "../../../firmware/application/supervisor";
-import type { Timers } from "../../../platform/hardware/timers";
+import type { Timers } from "../../../platform/simulated/timers";
 import { isMistake, TRIAL_SECONDS } from "../../admin/update/verdict";
 
 /** As platform/native/update.c waits before a restart, and for the confirmation of an image. */

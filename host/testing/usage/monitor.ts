@@ -1,5 +1,5 @@
 /** Watches one boot of a program from inside. */
-import type { Timers } from "../../../platform/hardware/timers";
+import type { Timers } from "../../../platform/simulated/timers";
 import type { Flash } from "../language/preloading";
 import type { Probe } from "../language/probes";
 import type { Program } from "../program";

@@ -1,5 +1,5 @@
 /** The module `timer` as a program gets it. It keeps track of the program's timers, apart from those of the firmware. */
-import type { Timer, Timers } from "../../../platform/hardware/timers";
+import type { Timer, Timers } from "../../../platform/simulated/timers";
 import type { TimerKind, Usage } from "./usage";
 
 /** The ordinary faults of a run leave enough time for shorter timers. */

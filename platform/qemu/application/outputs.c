@@ -9,7 +9,7 @@
 
 enum { TIMER_CONTROL = 0x00, TIMER_RELOAD = 0x08, TIMER_CLEAR = 0x0c };
 
-/* host/cluster/application-lines.ts reads these lines. */
+/* host/emulator/application-lines.ts reads these lines. */
 static void tell(unsigned pin, const char* verb, bool level)
 {
 	char line[32];

@@ -1,6 +1,6 @@
 /** The wiring of the emulated board. An output is a line on the console, and the host gives the inputs and the time. */
-import { Timers } from "../../hardware/timers";
-import { Wiring } from "../../hardware/wiring";
+import { Timers } from "../../simulated/timers";
+import { Wiring } from "../../simulated/wiring";
 import { milliseconds, print } from "../board";
 import { hostSeconds, inputLevel, inputMillivolts, outputLevel, outputOpen } from "./natives";
 

@@ -13,5 +13,5 @@ mkdirSync(FOLDER);
 for (const [name, text] of pages) writeFileSync(join(FOLDER, name), text);
 console.log(`docs/reference: ${[...pages.keys()].join(", ")}`);
 
-const improv = join(ROOT, "firmware/esp32/serial/improv.ts");
+const improv = join(ROOT, "firmware/board/serial/improv.ts");
 writeFileSync(improv, readFileSync(improv, "utf8").replace(/(?<=const VERSION = ")[^"]*/, VERSION));

@@ -1,7 +1,7 @@
 /** Runs the `balsa` command as people type it, with the cluster of a test. */
 import { main } from "../../../host/cli/main";
-import { expect } from "../../../host/cluster/expect";
-import { statePath } from "../../../host/cluster/state";
+import { expect } from "../../../host/emulator/expect";
+import { statePath } from "../../../host/emulator/state";
 import type { Boards } from "./boards";
 
 export interface CommandReport {

@@ -1,8 +1,8 @@
 /** Damages the flash file of a board without power, and does what the board's refusal says, if there is one. */
 import { closeSync, openSync, readFileSync, truncateSync, writeSync } from "node:fs";
 import { ROLE_VOTER } from "../../../core/configuration";
-import { expect, waitFor } from "../../../host/cluster/expect";
-import { MEMBERS } from "../../../host/cluster/local-cluster";
+import { expect, waitFor } from "../../../host/emulator/expect";
+import { MEMBERS } from "../../../host/emulator/local-cluster";
 import { PARTITION_BYTES } from "../../../platform/node/drivers/flash";
 import { Refusal } from "../../../platform/node/refusal";
 import type { Random } from "../../../sim/random";

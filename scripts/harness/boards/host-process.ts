@@ -3,8 +3,8 @@ import type { ChildProcess } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { dirname, join } from "node:path";
-import type { Cluster } from "../../../host/cluster/cluster";
-import { Unmet } from "../../../host/cluster/expect";
+import type { Cluster } from "../../../host/emulator/cluster";
+import { Unmet } from "../../../host/emulator/expect";
 import { ROOT } from "../../../host/paths";
 import { spawnTied } from "../../../host/system/tied";
 

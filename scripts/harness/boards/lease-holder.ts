@@ -1,6 +1,6 @@
 /** A client with many leases, which it keeps alive one after the other. */
 import { DONE } from "../../../core/reasons";
-import { expect } from "../../../host/cluster/expect";
+import { expect } from "../../../host/emulator/expect";
 import type { BalsaClient } from "../../../platform/node/client/client";
 import type { Boards } from "./boards";
 

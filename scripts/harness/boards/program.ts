@@ -1,6 +1,6 @@
 /** Shared by the commands with five boards: `npm run demo`, chaos, rolling, allocation and flood. */
 import type { Command } from "commander";
-import { checkTools } from "../../../host/cluster/machines/emulator";
+import { checkTools } from "../../../host/emulator/machines/emulator";
 import { endingCode, onEnding } from "../../../host/system/ending";
 import { Boards, firmware } from "./boards";
 

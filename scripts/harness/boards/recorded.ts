@@ -2,7 +2,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame";
-import { pause } from "../../../host/cluster/expect";
+import { pause } from "../../../host/emulator/expect";
 import { datagramsOf } from "../dissect";
 import type { Boards } from "./boards";
 

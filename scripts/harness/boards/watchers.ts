@@ -3,7 +3,7 @@
  * the writers ends as COMPACTED, and begins again.
  */
 import { COMPACTED } from "../../../core/reasons";
-import { expect } from "../../../host/cluster/expect";
+import { expect } from "../../../host/emulator/expect";
 import type { BalsaClient } from "../../../platform/node/client/client";
 import { WatchFailure } from "../../../platform/node/client/watch";
 import type { Boards } from "./boards";

@@ -3,7 +3,7 @@
  * and that no write was applied twice.
  */
 import { DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, reasonName } from "../../../core/reasons";
-import { expect, pause } from "../../../host/cluster/expect";
+import { expect, pause } from "../../../host/emulator/expect";
 import type { Answer, BalsaClient } from "../../../platform/node/client/client";
 
 /** What a key must hold: its version counts the writes that were applied to it. */

@@ -1,5 +1,5 @@
 /** Several clients that write at the same time, and the sum of their results. */
-import { waitFor } from "../../../host/cluster/expect";
+import { waitFor } from "../../../host/emulator/expect";
 import { type Boards, ELECTION_MS_MAX } from "./boards";
 import { Writer } from "./writer";
 

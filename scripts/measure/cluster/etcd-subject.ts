@@ -1,6 +1,6 @@
 /** etcd for the benchmark: processes on loopback with its defaults, so with synchronous writes. Clients ask the leader. */
 import { once } from "node:events";
-import { waitFor } from "../../../host/cluster/expect";
+import { waitFor } from "../../../host/emulator/expect";
 import { EtcdClient } from "../../harness/etcd-client";
 import { EtcdProgram, findEtcd } from "../../harness/etcd-program";
 import type { Caller, Watched } from "./subject";

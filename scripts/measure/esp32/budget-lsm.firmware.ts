@@ -1,8 +1,8 @@
 /** As budget.firmware.ts, for profile F. A board does not recover that by force. */
 import { PROFILE_F } from "../../../core/limits";
 import { LsmReplica } from "../../../core/replica/lsm/replica";
+import { Board } from "../../../firmware/board/board";
 import { state } from "../../../firmware/emulated/chip/stand-ins";
-import { Board } from "../../../firmware/esp32/board";
 import { exit } from "../../../platform/qemu/board";
 import { runBoard } from "./budget.firmware";
 

@@ -1,9 +1,9 @@
 /** Leads the ESP32's firmware through what takes most memory. A node takes all of its own at its start, so it stays empty. */
 
+import { Board } from "../../../firmware/board/board";
+import { checkedLine } from "../../../firmware/board/serial/checked-line";
+import { LINE_BYTES_MAX } from "../../../firmware/board/serial/line";
 import { state } from "../../../firmware/emulated/chip/stand-ins";
-import { Board } from "../../../firmware/esp32/board";
-import { checkedLine } from "../../../firmware/esp32/serial/checked-line";
-import { LINE_BYTES_MAX } from "../../../firmware/esp32/serial/line";
 import { exit, flashSetTimes, stopWatchdog } from "../../../platform/qemu/board";
 import { report } from "../firmware/footprint.firmware";
 

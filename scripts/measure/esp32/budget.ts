@@ -8,7 +8,7 @@ import { buildBoard } from "../../../host/build/emulated/build";
 import { EmulatedBoard } from "../../../host/build/emulated/emulator";
 import { KEYED_MEMORY } from "../../../host/build/toolchain/memory";
 import type { Processor } from "../../../host/build/toolchain/processors";
-import { writeFlash } from "../../../host/cluster/flash-file";
+import { writeFlash } from "../../../host/emulator/flash-file";
 import { ROOT } from "../../../host/paths";
 import { profileNamed } from "../../../platform/node/member/profile";
 

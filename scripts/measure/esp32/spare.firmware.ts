@@ -1,8 +1,8 @@
 /** Runs two boards without and with the spare path, and counts what they allocate while only that path connects them. */
 import { PROFILE_A } from "../../../core/limits";
 import { Replica } from "../../../core/replica/replica";
+import { Board } from "../../../firmware/board/board";
 import { state } from "../../../firmware/emulated/chip/stand-ins";
-import { Board } from "../../../firmware/esp32/board";
 import { IDLE } from "../../../platform/moddable/backoff";
 import {
 	CHUNK_BYTES_ALLOCATED,

@@ -131,7 +131,7 @@ export function runNode(flash: Flash, kind: typeof Replica, limits: Limits): boo
 	return false;
 }
 
-/** Does what a board's console does after the node was stopped (firmware/esp32/recovery.ts). */
+/** Does what a board's console does after the node was stopped (firmware/board/recovery.ts). */
 function recover(flash: Flash): void {
 	const survivor = readSurvivor(flash, PROFILE_M);
 	if (typeof survivor === "number") throw new Error("the journal does not open");

@@ -19,7 +19,7 @@ export async function main(argv: readonly string[], bundled: () => Promise<Bundl
 	const request = parse(argv);
 	if (request.evidenceTable) return printEvidence(request.evidenceFile);
 	if (request.open) {
-		const { openSeed } = await import("../../../host/view/open");
+		const { openSeed } = await import("../../../host/page/server/open");
 		await openSeed(request.from, request.overrides);
 		return 0;
 	}

@@ -76,7 +76,7 @@ const ONLY_WITH_ALL = [
 	"core/journal/wear",
 	"core/replica/catch-up",
 	"core/replica/profile-l",
-	"firmware/esp32/recovery",
+	"firmware/board/recovery",
 	"ops",
 	"package",
 	"platform/moddable/",
@@ -84,7 +84,7 @@ const ONLY_WITH_ALL = [
 	ON_RISCV,
 	"host/build/esp32",
 	"host/build/translator/",
-	"host/cluster/cluster",
+	"host/emulator/cluster",
 	"host/gateway/",
 	"host/connect/moves",
 	"host/mqtt/bridge",
@@ -93,12 +93,12 @@ const ONLY_WITH_ALL = [
 	"scripts/verify/sim/command",
 	"scripts/verify/sim-xs/runs",
 	...["aged", "election", "explore/", "levels", "members", "retries", "run", "services"].map((name) => `sim/${name}`),
-	"host/site/",
+	"host/page/",
 ];
 
 const STATIC: Lane = [
 	step("types", "all but the page", tool("tsc", "--noEmit")),
-	step("page-types", "the page", tool("tsc", "-p", "host/site/view")),
+	step("page-types", "the page", tool("tsc", "-p", "host/page/browser")),
 	step("board-types", "a program in TypeScript for a board", tool("tsc", "-p", "examples/greenhouse")),
 	step("lint", "lint and format", tool("biome", "check", ".")),
 	step("unused", "no unused exports, files or dependencies", tool("knip", "--no-progress")),

@@ -9,7 +9,7 @@ import { RESET_POWER_ON } from "../../../core/text/resets";
 import { Supervisor } from "../../../firmware/application/supervisor";
 import { configure, findSdk } from "../../../host/build/moddable/build";
 import { ROOT } from "../../../host/paths";
-import { Timers } from "../../../platform/hardware/timers";
+import { Timers } from "../../../platform/simulated/timers";
 
 const SDK = findSdk();
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");

@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Cluster } from "../../../core/application/cluster";
-import { DEFAULT_PORT } from "../../../firmware/esp32/identity";
+import { DEFAULT_PORT } from "../../../firmware/board/identity";
 import { adopt, keyWord } from "../../../host/cli/boards/adopt/adopt";
 import type { Air, Datagram } from "../../../host/testing/esp32/air";
 import { compileFirmware } from "../../../host/testing/esp32/firmware";

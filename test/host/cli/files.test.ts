@@ -14,8 +14,8 @@ import {
 	truncateSync,
 } from "node:fs";
 import { backupText, readBackup } from "../../../host/admin/backup/file";
-import { ensureKey } from "../../../host/cluster/cluster-key";
-import { writeFlash } from "../../../host/cluster/flash-file";
+import { ensureKey } from "../../../host/emulator/cluster-key";
+import { writeFlash } from "../../../host/emulator/flash-file";
 import { credentialsOf } from "../../../host/gateway/credentials";
 import { NodeFlash } from "../../../platform/node/drivers/flash";
 import { makeSecretFile } from "../../../platform/node/files/secret-file";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseRequest } from "../../../host/cluster/requests";
+import { parseRequest } from "../../../host/emulator/requests";
 import { UdpCluster } from "../../platform/node/udp-cluster";
 import { runCommand } from "./in-process";
 

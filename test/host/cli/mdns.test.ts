@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { targetOf } from "../../../host/connect/target";
 import { clusterId } from "../../../host/terminal/parse";
 import { MDNS_GROUP, MDNS_PORT } from "../../../host/testing/esp32/radio";
-import { Bench, CLUSTER, COMPUTER } from "../../firmware/esp32/bench";
+import { Bench, CLUSTER, COMPUTER } from "../../firmware/board/bench";
 import { runCommand } from "./in-process";
 
 const OTHER = "0123456789abcdef";

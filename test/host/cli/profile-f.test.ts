@@ -16,7 +16,7 @@ import { Store } from "../../../core/store/store";
 import { type Backup, backupText, fieldsOf, readBackup, SHARED_NUMBERS } from "../../../host/admin/backup/file";
 import { Progress } from "../../../host/admin/backup/progress";
 import { takeBackup } from "../../../host/admin/backup/state";
-import { FLASH_FILE_BYTES, writeFlash } from "../../../host/cluster/flash-file";
+import { FLASH_FILE_BYTES, writeFlash } from "../../../host/emulator/flash-file";
 import { profileIn, profileOfProject } from "../../../host/launcher/cluster-profile";
 import type { Pair } from "../../../platform/node/client/answers";
 import { BalsaClient } from "../../../platform/node/client/client";

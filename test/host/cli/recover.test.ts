@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { ensureFlash, FLASH_FILE_BYTES } from "../../../host/cluster/flash-file";
+import { ensureFlash, FLASH_FILE_BYTES } from "../../../host/emulator/flash-file";
 import { formattedImage } from "../../../platform/node/member/image";
 import { type Outcome, runCommand } from "./in-process";
 import { balsa, Processes } from "./processes";

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { readFileSync, truncateSync } from "node:fs";
 import { readBackup } from "../../../host/admin/backup/file";
-import { ensureIdentity } from "../../../host/cluster/identity";
-import { projectAround } from "../../../host/cluster/project";
-import { readState } from "../../../host/cluster/state";
 import { localTarget } from "../../../host/connect/target";
+import { ensureIdentity } from "../../../host/emulator/identity";
+import { projectAround } from "../../../host/emulator/project";
+import { readState } from "../../../host/emulator/state";
 import { credentialsOf } from "../../../host/gateway/credentials";
 import { FIRST_RELEASE as golden, Scratch } from "../../stored/golden";
 import { CLUSTER_ID, PEERS } from "../../stored/samples";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LEADER } from "../../../core/raft/data/role";
-import { waitFor } from "../../../host/cluster/expect";
+import { waitFor } from "../../../host/emulator/expect";
 import { flipValue } from "../../../sim/faults/memory-strikes";
 import { CLUSTER_ID, HostCluster } from "./host-cluster";
 import { type Outcome, runCommand } from "./in-process";

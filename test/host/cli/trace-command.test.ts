@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { WRITE_ROWS } from "../../../core/wire/records";
 import type { WriteTrace } from "../../../host/admin/traces";
-import { waitFor } from "../../../host/cluster/expect";
+import { waitFor } from "../../../host/emulator/expect";
 import type { BalsaClient } from "../../../platform/node/client/client";
 import { ServedCluster } from "../gateway/served-cluster";
 

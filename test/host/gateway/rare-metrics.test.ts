@@ -5,7 +5,7 @@ import { mock } from "node:test";
 import { DATAGRAM_BYTES } from "../../../core/limits";
 import { COLUMNS_MAX, VOTE_RESPONSE } from "../../../core/raft/data/messages";
 import { Codec } from "../../../core/wire/codec";
-import { pause, waitFor } from "../../../host/cluster/expect";
+import { pause, waitFor } from "../../../host/emulator/expect";
 import { NodeClock } from "../../../platform/node/drivers/clock";
 import { ServedCluster } from "./served-cluster";
 

@@ -4,12 +4,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { DONE } from "../../../core/reasons";
 import { PROGRAM_ENDED } from "../../../core/wire/records";
-import { waitFor } from "../../../host/cluster/expect";
+import { waitFor } from "../../../host/emulator/expect";
 import type { BalsaClient } from "../../../platform/node/client/client";
 import { Program } from "../../boards/program";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
-import { withProgram } from "../overview/failed-program";
-import { putWaiter } from "../overview/waiter";
+import { withProgram } from "../entities/failed-program";
+import { putWaiter } from "../entities/waiter";
 import { HAS_MOSQUITTO, Mosquitto } from "./mosquitto";
 import { Relay } from "./relay";
 

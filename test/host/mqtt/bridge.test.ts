@@ -5,13 +5,13 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { DONE } from "../../../core/reasons";
-import { waitFor } from "../../../host/cluster/expect";
+import { waitFor } from "../../../host/emulator/expect";
 import { ROOT, VERSION } from "../../../host/paths";
 import { BalsaClient, type Data } from "../../../platform/node/client/client";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
 import { Program } from "../../boards/program";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
-import { putWaiter } from "../overview/waiter";
+import { putWaiter } from "../entities/waiter";
 import { HAS_MOSQUITTO, Mosquitto, passwordFile } from "./mosquitto";
 
 const WAIT_MS = 60_000;

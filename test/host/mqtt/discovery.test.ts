@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { entityOf } from "../../../host/entities/entities";
 import { Discovery } from "../../../host/mqtt/discovery";
 import { Topics } from "../../../host/mqtt/topics";
-import { entityOf } from "../../../host/overview/entities";
 import { BUILD } from "../../../host/paths";
 
 const MODULES = join(BUILD, "jinja/usr/lib/python3/dist-packages");

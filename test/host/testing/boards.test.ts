@@ -1,7 +1,7 @@
 /** `balsa/testing`, and with it the module "balsa" of an ESP32. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { checkedLine } from "../../../firmware/esp32/serial/checked-line";
+import { checkedLine } from "../../../firmware/board/serial/checked-line";
 import { Boards, RuleBroken, tryFaults } from "../../../host/exports/testing";
 import { startFirmware } from "../../../host/testing/esp32/firmware";
 import { optionsOf } from "../../../scripts/verify/bugs/table";

@@ -28,7 +28,7 @@ describe("a simulated board", () => {
 	}
 
 	it("gives what a chip gives in each case of the table", async () => {
-		const program = new URL("../../platform/hardware/cases.js", import.meta.url);
+		const program = new URL("../../platform/simulated/cases.js", import.meta.url);
 		const boards = await Boards.start({ program, boards: 1 });
 		const told = () => boards.all[0].lines.filter((line) => /^differs|cases have run/.test(line));
 		await boards.until(() => told().some((line) => line.endsWith("have run")));

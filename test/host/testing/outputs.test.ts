@@ -5,7 +5,7 @@ import type { Cluster } from "../../../core/application/cluster";
 import type { Output } from "../../../core/application/output";
 import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
-import type { Timers } from "../../../platform/hardware/timers";
+import type { Timers } from "../../../platform/simulated/timers";
 import { tryFailingHolders } from "../../../scripts/verify/sick/failing-holders";
 
 const PIN = 5;

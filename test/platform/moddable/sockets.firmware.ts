@@ -3,7 +3,7 @@
 import { compare } from "../../../core/bytes";
 import { DROP_TAG } from "../../../core/wire/drops";
 import { CLIENT_ID, Frame } from "../../../core/wire/frame";
-import { bytesOf } from "../../../firmware/esp32/text";
+import { bytesOf } from "../../../firmware/board/text";
 import {
 	datagramsDropped,
 	multicastAddress,

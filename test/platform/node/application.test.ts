@@ -128,7 +128,7 @@ describe("an application on Node.js", () => {
 	});
 
 	it("gives what a chip gives in each case of the table", async () => {
-		const served = serve(join(ROOT, "test/platform/hardware/cases.js"));
+		const served = serve(join(ROOT, "test/platform/simulated/cases.js"));
 		await until(() => served.output.includes("cases have run"));
 		process.emit("SIGTERM");
 		assert.deepEqual([served.output.match(/differs: .*/g), await served.ended], [null, 0]);

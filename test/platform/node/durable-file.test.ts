@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { writeFlash } from "../../../host/cluster/flash-file";
+import { writeFlash } from "../../../host/emulator/flash-file";
 import { NodeFlash } from "../../../platform/node/drivers/flash";
 import { bytesWriter, inFolder, makeFolder, writeFiles, writeWhole } from "../../../platform/node/files/durable-file";
 import { openLocked } from "../../../platform/node/files/locked-file";

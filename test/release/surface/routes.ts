@@ -5,7 +5,7 @@ import { Client, credentials } from "@grpc/grpc-js";
 import { loadSync, type MethodDefinition } from "@grpc/proto-loader";
 import { Gateway } from "../../../host/gateway/gateway";
 import { ROUTES } from "../../../host/gateway/json/routes";
-import { ViewServer } from "../../../host/view/server";
+import { ViewServer } from "../../../host/page/server/server";
 import type { ClientOptions } from "../../../platform/node/client/client";
 
 const GATEWAY = join(import.meta.dirname, "../../../host/gateway");

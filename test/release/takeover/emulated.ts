@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { statePath } from "../../../host/cluster/state";
+import { statePath } from "../../../host/emulator/state";
 import { ROOT } from "../../../host/paths";
 import { Program } from "../../boards/program";
 import type { Terms } from "./site";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { EVENT_LEADER, EVENT_SNAPSHOT_INSTALLED } from "../../../core/events";
 import { ConsoleTrace } from "../../../firmware/shared/events";
-import { Unmet } from "../../../host/cluster/expect";
+import { Unmet } from "../../../host/emulator/expect";
 import { Consoles } from "../../../scripts/harness/boards/consoles";
 
 function heard(...events: [number, number, number][]): Consoles {

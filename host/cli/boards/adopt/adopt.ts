@@ -1,11 +1,11 @@
 /**
- * Makes a cluster of the boards at some serial ports, by a two-phase commit (firmware/esp32/serial/adoption.ts). The boards hold the
+ * Makes a cluster of the boards at some serial ports, by a two-phase commit (firmware/board/serial/adoption.ts). The boards hold the
  * decision: if one of them is committed, all were prepared, and a later run only commits the rest. If none is, no node has
  * run, and a later run begins again with another cluster id.
  */
 import { existsSync } from "node:fs";
 import type { Secret } from "../../../../core/journal/secret";
-import { keyName } from "../../../../firmware/esp32/key";
+import { keyName } from "../../../../firmware/board/key";
 import { clusterIdText, randomClusterId } from "../../../../platform/node/drivers/cluster-id";
 import { makeSecretFile, readSecretFile } from "../../../../platform/node/files/secret-file";
 import { refused } from "../../../terminal/exit";

@@ -1,8 +1,8 @@
-/** Requests to the console of one board (firmware/esp32/serial/adoption.ts), repeated until the board responds. */
+/** Requests to the console of one board (firmware/board/serial/adoption.ts), repeated until the board responds. */
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { checkedLine, checkedWords } from "../../../../firmware/esp32/serial/checked-line";
-import { LINE_BYTES_MAX } from "../../../../firmware/esp32/serial/line";
+import { checkedLine, checkedWords } from "../../../../firmware/board/serial/checked-line";
+import { LINE_BYTES_MAX } from "../../../../firmware/board/serial/line";
 import { refused } from "../../../terminal/exit";
 import { SerialPort } from "./serial-port";
 
@@ -16,7 +16,7 @@ export interface BoardState {
 	readonly port: number;
 	/** The leader's id, 0 for none. */
 	readonly leader: number;
-	/** A name of firmware/esp32/settings.ts, or DAMAGED. */
+	/** A name of firmware/board/settings.ts, or DAMAGED. */
 	readonly admission: string;
 	/** "" and 0 without a journal. */
 	readonly cluster: string;

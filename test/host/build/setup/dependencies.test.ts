@@ -11,8 +11,8 @@ const OF_THE_COMMAND = [
 	"host/cli/main.ts",
 	"host/build/site.mjs",
 	"host/exports/testing.ts",
-	"host/site/view/main.tsx",
-	"host/site/view/worker.ts",
+	"host/page/browser/main.tsx",
+	"host/page/browser/worker.ts",
 ];
 
 describe("the dependencies", () => {

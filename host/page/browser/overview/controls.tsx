@@ -1,0 +1,154 @@
+/** The entities: switches, numbers, choices and readings. A control shows what the boards have stored, not what was tapped. */
+import { useState } from "preact/hooks";
+import { type BoardHealth, type EntityRow, isSensor, type KeysReply } from "../../../entities/model";
+import { Receipt, useSaving } from "./saving";
+import { isMissing, isUnexpected } from "./summary";
+
+interface Input<Type> {
+	readonly row: EntityRow & { type: Type };
+	readonly set: (value: string) => Promise<boolean>;
+}
+
+/** By device class: better words than "On" and "Off" for a binary sensor. */
+const WORDS: Readonly<Record<string, readonly [on: string, off: string]>> = {
+	battery: ["Low", "Normal"],
+	door: ["Open", "Closed"],
+	garage_door: ["Open", "Closed"],
+	lock: ["Unlocked", "Locked"],
+	moisture: ["Wet", "Dry"],
+	opening: ["Open", "Closed"],
+	problem: ["Problem", "OK"],
+	running: ["Running", "Not running"],
+	window: ["Open", "Closed"],
+};
+
+function readingOf(row: EntityRow): string {
+	if (row.value === undefined) return isSensor(row) ? "No reading" : "Not set";
+	if (isUnexpected(row)) return `“${row.value}”`;
+	if ("on" in row) return (WORDS[row.device_class ?? ""] ?? ["On", "Off"])[row.value === row.on ? 0 : 1];
+	return row.unit === undefined ? row.value : `${row.value} ${row.unit}`;
+}
+
+/** @returns the line below the name */
+function remarkOn(row: EntityRow, { isCurrent, jobs, readMs }: KeysReply, boards?: readonly BoardHealth[]): string {
+	if (!isCurrent) return readMs === 0 ? "" : `Last known: ${readingOf(row)}`;
+	if (isUnexpected(row)) return `Unexpected value: ${readingOf(row)}`;
+	if (row.job === undefined) return "";
+	if (row.type === "switch" && row.value === row.off) return "Switched off";
+	const holder = jobs.find(({ name }) => name === row.job)?.holder;
+	if (holder === undefined) return "Stopped: no board is in charge";
+	if (isMissing(holder, boards)) return "Waiting for another board";
+	return `${row.type === "switch" && row.value === row.on ? "Running on" : "Controlled by"} ${holder || "a board"}`;
+}
+
+function Switch({ row: { name, off, on, value }, set }: Input<"switch" | "binary_sensor">) {
+	const isOn = value === on;
+	if (isOn || value === off)
+		return (
+			<button type="button" role="switch" aria-label={name} aria-checked={isOn} onClick={() => set(isOn ? off : on)}>
+				<span aria-hidden="true">{isOn ? "On" : "Off"}</span>
+			</button>
+		);
+	// A switch would have to stand on one side, and the other side would take two taps.
+	return (
+		<>
+			<button type="button" onClick={() => set(off)}>
+				Turn off
+			</button>
+			<button type="button" onClick={() => set(on)}>
+				Turn on
+			</button>
+		</>
+	);
+}
+
+function Choice({ row, set }: Input<"select">) {
+	const chosen = isUnexpected(row) ? "" : (row.value ?? "");
+	return (
+		<select aria-label={row.name} value={chosen} onChange={({ currentTarget }) => set(currentTarget.value)}>
+			{chosen === "" && (
+				<option value="" disabled>
+					Choose…
+				</option>
+			)}
+			{row.options.map((option) => (
+				<option key={option} value={option}>
+					{option}
+				</option>
+			))}
+		</select>
+	);
+}
+
+function Amount({ row: { max, min, name, unit, value = "" }, set }: Input<"number">) {
+	const [typed, setTyped] = useState<string>();
+	const save = async (event: SubmitEvent) => {
+		event.preventDefault();
+		// This closes the keypad. The next tap then selects the number again, so that typing replaces it.
+		(event.target as HTMLFormElement).querySelector("input")?.blur();
+		// Many keypads have only a comma. It is left alone, and so refused, where it could separate thousands.
+		if (typed !== undefined && (await set(typed.trim().replace(/,(?!\d{3}$)/, ".")))) setTyped(undefined);
+	};
+	return (
+		<form onSubmit={save}>
+			<input
+				type="text"
+				aria-label={name}
+				// The decimal keypad of an iPhone has no minus sign.
+				inputMode={min < 0 ? "text" : "decimal"}
+				autocomplete="off"
+				placeholder="Not set"
+				value={typed ?? value}
+				onFocus={({ currentTarget }) => currentTarget.select()}
+				onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+			/>
+			{unit && <bdi>{unit}</bdi>}
+			{typed !== undefined && (
+				<div class="buttons">
+					<span class="hint name">
+						From {min} to {max}
+					</span>
+					<button type="button" onClick={() => setTyped(undefined)}>
+						Cancel
+					</button>
+					<button type="submit">Save</button>
+				</div>
+			)}
+		</form>
+	);
+}
+
+export function Control({
+	boards,
+	keys,
+	row,
+}: {
+	row: EntityRow;
+	keys: KeysReply;
+	boards: readonly BoardHealth[] | undefined;
+}) {
+	const [saving, save] = useSaving("control", keys);
+	const set = (value: string) => save({ key: row.key, value });
+	const remark = remarkOn(row, keys, boards);
+	return (
+		<li>
+			<div class="name">
+				<bdi class="title">{row.name}</bdi>
+				<Receipt {...saving} />
+				{remark && <p class="hint">{remark}</p>}
+			</div>
+			{!keys.isCurrent ? (
+				<span class="unknown">Unknown</span>
+			) : !keys.mayWrite || isSensor(row) ? (
+				<bdi class="value">{readingOf(row)}</bdi>
+			) : (
+				<>
+					{row.type === "switch" && <Switch row={row} set={set} />}
+					{row.type === "select" && <Choice row={row} set={set} />}
+					{row.type === "number" && <Amount row={row} set={set} />}
+				</>
+			)}
+			{saving.problem && <p role="alert">{saving.problem}</p>}
+		</li>
+	);
+}

@@ -1,0 +1,77 @@
+/** The overview's questions and orders to `balsa view`. */
+import { type BoardsReply, KEYS_FRESH_MS, type KeysReply } from "../../../entities/model";
+
+const POLL_MS = 1000;
+const SILENCE_MS = 20_000;
+
+export const TOKEN = new URLSearchParams(location.hash.slice(1)).get("live");
+
+interface Outcome {
+	/** That of HTTP, or 0 if no answer came. */
+	readonly status: number;
+	readonly text: string;
+}
+
+async function call(method: string, path: string, fields: Record<string, string> = {}): Promise<Outcome> {
+	try {
+		const url = `${path}?${new URLSearchParams({ token: `${TOKEN}`, ...fields })}`;
+		const response = await fetch(url, { method, signal: AbortSignal.timeout(SILENCE_MS) });
+		return { status: response.status, text: await response.text() };
+	} catch {
+		return { status: 0, text: "No answer came." };
+	}
+}
+
+export function order(path: string, fields: Record<string, string>): Promise<Outcome> {
+	return call("POST", path, fields);
+}
+
+/** The latest reply to a question that the page asks again and again. */
+class Polled<Reply> {
+	reply: Reply | undefined;
+	/** That of the latest outcome. */
+	status = 200;
+	readonly #path: string;
+	readonly #freshMs: number;
+	#onChange = () => {};
+	#questions = 0;
+	/** The number of the question that was answered last, and when it was asked. Only `Date` runs while a phone sleeps. */
+	#answered = { question: 0, ms: 0 };
+
+	/** @param freshMs how long a reply counts as current, from the moment of its question */
+	constructor(path: string, freshMs: number) {
+		this.#path = path;
+		this.#freshMs = freshMs;
+	}
+
+	get isFresh(): boolean {
+		return this.status === 200 && Math.abs(Date.now() - this.#answered.ms) < this.#freshMs;
+	}
+
+	async ask(): Promise<void> {
+		const asked = { question: ++this.#questions, ms: Date.now() };
+		const { status, text } = await call("GET", this.#path);
+		if (asked.question < this.#answered.question) return;
+		[this.status, this.#answered] = [status, asked];
+		try {
+			if (status === 200) this.reply = JSON.parse(text);
+		} catch {
+			// The login page of a guest network has answered instead.
+			this.status = 0;
+		}
+		this.#onChange();
+	}
+
+	/** Asks while the page is visible: a hidden page gets no frames. */
+	async poll(onChange: () => void): Promise<void> {
+		this.#onChange = onChange;
+		for (;;) {
+			await this.ask();
+			await new Promise((resolve) => setTimeout(() => requestAnimationFrame(resolve), POLL_MS));
+		}
+	}
+}
+
+export const KEYS = new Polled<KeysReply>("keys", KEYS_FRESH_MS);
+/** The server waits some seconds for each silent board. */
+export const BOARDS = new Polled<BoardsReply>("boards", 15_000);

@@ -1,0 +1,109 @@
+/** `balsa view`: serves the page of a cluster, and prints the links to it. */
+import { existsSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { renderUnicodeCompact } from "uqr";
+import type { BalsaClient } from "../../../platform/node/client/client";
+import { type ConnectionOptions, withAwaitedClient, withClient } from "../../connect/connection";
+import type { Target } from "../../connect/target";
+import { projectAround } from "../../emulator/project";
+import { readEntities } from "../../entities/entities-file";
+import type { Entity } from "../../entities/model";
+import { refused, usage } from "../../terminal/exit";
+import type { Output } from "../../terminal/output";
+import { setInput } from "./emulated";
+import { Live } from "./live";
+import { Overview } from "./overview";
+import { newToken, ViewServer } from "./server";
+import { reachable, tokensIn } from "./share";
+
+export interface ViewOptions extends ConnectionOptions {
+	listen?: string;
+	prefix: string;
+	allowWrites?: boolean;
+	entities?: string;
+	share?: string;
+	keepTrying?: boolean;
+}
+
+const SHARED_ADDRESS = "0.0.0.0:7080";
+const PROJECT_ENTITIES = "entities.json";
+/** A revoked link works for at most this long. */
+const LINKS_MS = 1000;
+
+/** Nobody has asked for a project's own file, so a mistake in it is only a warning. */
+function entitiesOf({ entities, prefix, warn }: ViewOptions): Entity[] {
+	if (entities !== undefined) return readEntities(entities, prefix, warn);
+	if (!existsSync(PROJECT_ENTITIES) || projectAround(".") === undefined) return [];
+	try {
+		return readEntities(PROJECT_ENTITIES, prefix, warn);
+	} catch (error) {
+		warn?.(`the page has no controls: ${(error as Error).message}`);
+		return [];
+	}
+}
+
+function linksOf({ token, url, writeToken }: ViewServer, share: string | undefined): string {
+	const [first, second] = [writeToken ?? token, token].map((each) => `${reachable(url)}#live=${each}`);
+	const lines = [`Open ${first}`];
+	if (writeToken !== undefined) lines.push(`That link can change values. This one cannot: ${second}`);
+	if (share !== undefined) {
+		lines.push(renderUnicodeCompact(first, { border: 4 }));
+		lines.push(`The QR code has the first link. It lasts through restarts. To revoke all links, delete ${share}`);
+		if (/\/\/(127\.|\[::1\])/.test(first))
+			lines.push("A phone cannot reach this address. Check --listen and this computer's network.");
+	}
+	return `${lines.join("\n")}\n`;
+}
+
+/** Prints the links, and again whenever their file or this computer's address has changed. */
+async function offerLinks(
+	server: ViewServer,
+	options: ViewOptions,
+	output: Output,
+	signal: AbortSignal,
+): Promise<void> {
+	const { allowWrites, share } = options;
+	const passing = { read: newToken(), write: newToken() };
+	for (let printed = ""; !signal.aborted; await sleep(LINKS_MS, 0, { signal }).catch(() => {})) {
+		const { read, write } = share === undefined ? passing : tokensIn(share);
+		server.setTokens(read, allowWrites ? write : undefined);
+		const links = linksOf(server, share);
+		if (links !== printed) output.out(links);
+		printed = links;
+	}
+}
+
+/** Serves until the signal. @throws CommandFailure */
+export async function serve(options: ViewOptions, output: Output, outer: AbortSignal): Promise<void> {
+	const { prefix, share, timeout } = options;
+	const listen = options.listen ?? (share === undefined ? undefined : SHARED_ADDRESS);
+	if (share !== undefined && /:0+$/.test(`${listen}`))
+		throw usage("a link that lasts needs a fixed port: give --listen a port other than 0");
+	const entities = entitiesOf(options);
+	const ended = new AbortController();
+	const signal = AbortSignal.any([outer, ended.signal]);
+
+	async function withServer(task: (server: ViewServer) => Promise<void>): Promise<void> {
+		const server = await ViewServer.open(listen).catch((error: Error) => {
+			throw refused(`NO_VIEW: ${error.message}; if the address is in use, give another with --listen`);
+		});
+		server.isForOwner = options.allowWrites === true || share !== undefined || entities.length > 0;
+		await Promise.all([offerLinks(server, options, output, signal), task(server)]).finally(() => {
+			ended.abort();
+			server.close();
+		});
+	}
+
+	async function show(server: ViewServer, client: BalsaClient, target: Target): Promise<void> {
+		const live = new Live(client, target, prefix);
+		server.strike = live.emulated?.strike.bind(live.emulated);
+		server.setInput = live.emulated && setInput;
+		server.overview = new Overview(client, target, prefix, timeout, entities);
+		await live.run((events) => server.publish(events), signal);
+	}
+
+	// A bookmark must also open while the boards are off, so a command that waits for them starts its server first.
+	if (options.keepTrying || share !== undefined)
+		await withServer((server) => withAwaitedClient(options, signal, (client, target) => show(server, client, target)));
+	else await withClient(options, (client, target) => withServer((server) => show(server, client, target)));
+}

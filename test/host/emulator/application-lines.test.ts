@@ -1,0 +1,57 @@
+/** What the launcher makes of the console of a board with an application. */
+import assert from "node:assert/strict";
+import { ApplicationOutput } from "../../../host/emulator/application-lines";
+import { Crashes } from "../../../host/launcher/screen/crashes";
+import { Watch } from "../../../host/launcher/screen/watch";
+
+/** @returns what people read of these lines of board 3, without the time of day */
+function told(...lines: string[]): string[] {
+	const watch = new Watch();
+	const output = new ApplicationOutput((line) => watch.hear(3, line, true));
+	for (const line of lines) output.hear(line);
+	return watch.events.map((event) => event.replace(/^\S+ +/, ""));
+}
+
+describe("the console of a board with an application", () => {
+	it("tells each change of a pin once, also that of a restart", () =>
+		assert.deepEqual(told("pin 4 is 1", "firmware: starts the application", "pin 4 is 0"), [
+			"board 3: pin 4 is 1",
+			"board 3: pin 4 is 0",
+		]));
+
+	it("tells each line of the program as it is, also a repeated one, but no control character", () => {
+		const lines = ["node 2 (wet)", "node 2 (wet)", "votes for ui-a module", "\u001b[2J"];
+		assert.deepEqual(
+			told(...lines.map((line) => `application: ${line}`)),
+			[...lines.slice(0, 3), " [2J"].map((line) => `board 3: ${line}`),
+		);
+	});
+
+	it("keeps the file in a line of a stack", () =>
+		assert.deepEqual(told("at open (./valve.js:5)"), ["3 at open (./valve.js:5)"]));
+
+	it("keeps an exception as the last line, and not a frame of its stack", () => {
+		const output = new ApplicationOutput(() => {});
+		for (const line of ["onStop has thrown 7", "  at onStop (./main.js:9)"]) output.hear(`application: ${line}`);
+		assert.equal(output.lastLine, "onStop has thrown 7");
+	});
+
+	it("ends the start with the stack when a majority has crashed twice", () => {
+		const crashes = new Crashes();
+		for (const id of [1, 2, 3, 4, 5, 1, 2, 3]) {
+			crashes.check(5);
+			for (const line of ["uncaught exception: Error: dry", "at main (./main.js:2)"]) crashes.hear(id, line);
+		}
+		assert.throws(() => crashes.check(5), /PROGRAM_CRASHES: .*Error: dry\n {2}at main \(\.\/main\.js:2\)\nCorrect/s);
+	});
+});
+
+describe("an output that is active low", () => {
+	it("counts as on while its pin is low, and as off without power", () => {
+		const output = new ApplicationOutput(() => {});
+		for (const line of ["pin 4 rests at 1", "pin 4 is 0"]) output.hear(line);
+		assert.deepEqual([output.pins, output.loads], [{ 4: 0 }, { 4: 1 }]);
+		output.reset();
+		assert.deepEqual([output.pins, output.loads], [{ 4: 1 }, { 4: 0 }]);
+	});
+});

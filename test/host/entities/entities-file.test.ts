@@ -1,0 +1,61 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { readEntities } from "../../../host/entities/entities-file";
+
+const CLEAN = '{\n"a": { "type": "sensor", "name": "Küche €", "unit": "°C" }\n}';
+const ENTITY = { key: "a", type: "sensor", name: "Küche €", unit: "°C" };
+
+function read(content: string | Buffer) {
+	const folder = mkdtempSync(join(tmpdir(), "balsa-"));
+	let warning = "";
+	try {
+		writeFileSync(join(folder, "file"), content);
+		return { entities: readEntities(join(folder, "file"), "a", (text) => (warning += text)), warning };
+	} finally {
+		rmSync(folder, { recursive: true });
+	}
+}
+
+describe("an entities file", () => {
+	it("reads the same in UTF-16, with a comment, and with a last comma", () => {
+		for (const content of [Buffer.from(`\ufeff${CLEAN}`, "utf16le"), `// a\r\n${CLEAN}`, CLEAN.replace("}", "},")])
+			assert.deepEqual(read(content), { entities: [ENTITY], warning: "" });
+	});
+
+	it("reads the same in Windows-1252, and names that encoding", () => {
+		const { entities, warning } = read(Buffer.from(CLEAN.replace("€", "\x80"), "latin1"));
+		assert.deepEqual(entities, [ENTITY]);
+		assert.match(warning, /Windows-1252/);
+		assert.throws(() => read(Buffer.from(CLEAN, "utf16le")), /UTF-16/);
+	});
+
+	it("warns of a key that is declared twice", () => {
+		const { entities, warning } = read(CLEAN.replace("{", '{ "a": {},'));
+		assert.deepEqual(entities, [ENTITY]);
+		assert.match(warning, /line 2: "a" is declared again/);
+	});
+
+	it("names the line of a mistake", () => {
+		const cases: [string, string, RegExp][] = [
+			["sensor", '"name": "x" "unit": "y"', /not JSON: comma expected/],
+			["sensor", "“name”: 1", /not JSON/],
+			["sensor", '"device_class": "door"', /"device_class" must be one of .*temperature/],
+			["binary_sensor", '"device_class": ""', /"device_class" must be one of .*door/],
+			["sensor", '"device_class": "temperature", "unit": "C"', /must be one of °C, °F, K/],
+			["sensor", '"device_class": "timestamp", "unit": "s"', /neither "unit"/],
+			["sensor", '"state_class": "sum"', /must be one of measurement/],
+			["sensor", '"state_class": "measurement_angle", "unit": "rad"', /must be one of °/],
+			["switch", '"state_class": "total"', /has no "state_class"/],
+			["switch", '"icon": "pump"', /like "mdi:pump"/],
+			["switch", '"default": "auto"', /"default" must be one of on, off/],
+			["switch", '"job": "pump"', /job is not under "a"/],
+		];
+		for (const [type, fields, why] of cases)
+			assert.throws(
+				() => read(`{\r\n"a": { "type": "${type}",\r\n${fields} }\r\n}`),
+				RegExp(`line 3: .*${why.source}`),
+			);
+	});
+});

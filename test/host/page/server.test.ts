@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { ViewServer } from "../../../host/page/server/server";
+import type { StreamEvent } from "../../../sim/stream/stream";
+
+describe("the server of the page", () => {
+	it("does not let a flood of events push the feed out of a late viewer's stream", async () => {
+		const server = await ViewServer.open();
+		const words = ["boots", "leads"].map(
+			(text): StreamEvent => ({ type: "words", ms: 0, node: 1, text, isFault: false }),
+		);
+		let text = "";
+		try {
+			server.publish(words);
+			server.publish(Array.from({ length: 20_000 }, (_, ms) => ({ type: "latency", ms, value: 1 })));
+			for await (const piece of (await fetch(`${server.url}events?token=${server.token}`)).body ?? []) {
+				text += Buffer.from(piece);
+				if (text.endsWith("\n\n")) break;
+			}
+		} finally {
+			server.close();
+		}
+		const events = JSON.parse(text.slice("data: ".length));
+		assert.deepEqual(events.slice(0, 2), words);
+		assert.ok(events.length < 11_000);
+	});
+});
