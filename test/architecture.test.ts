@@ -204,7 +204,7 @@ describe("architecture", () => {
 	});
 
 	it("watches, jobs and recipes know the node only through core/application/member", () => {
-		const hosts = ["member/", "host", "link"].map((name) => `core/application/${name}`);
+		const hosts = ["member/", "host"].map((name) => `core/application/${name}`);
 		const wrong = IMPORTS.filter(
 			({ from, target }) =>
 				from.startsWith("core/application/") &&
@@ -212,6 +212,16 @@ describe("architecture", () => {
 				/^core\/(raft|store|replica|journal)\//.test(target),
 		);
 		assert.deepEqual(wrong, []);
+	});
+
+	it("only the runtime chooses between a member and a client, and all others ask its side", () => {
+		const isSide = (file: string) => /^core\/application\/(member\/|remote\/|runtime\b)/.test(file);
+		const users = SOURCES.filter((path) => path.startsWith("core/application/") && !isSide(path));
+		const reachesPast = /\.(node|remote)\b|\b(node|remote)\b[^{}\n]*\} = |\/(member|remote)\/(copy|side)"/;
+		assert.deepEqual(
+			users.filter((path) => reachesPast.test(readFileSync(join(ROOT, path), "utf8"))),
+			[],
+		);
 	});
 
 	it("no files import each other in a cycle, by types or dynamic imports either", () => {

@@ -3,8 +3,7 @@ import type { Call } from "../client/call";
 import type { Client } from "../client/client";
 import { RETRY_MS_MAX, RETRY_MS_MIN, TIMEOUT_MS } from "../client/timing";
 import { BUSY, DONE, NO_LEADER, SESSION_LIMIT } from "../reasons";
-import type { Host, Route } from "./host";
-import { Link } from "./link";
+import type { Route } from "./host";
 
 /**
  * The pause before another attempt to open a session. It can be short, because each refused attempt is a log entry,
@@ -12,7 +11,11 @@ import { Link } from "./link";
  */
 const SESSION_PAUSE_MS = 50;
 
-interface Sessions {
+/** What the queue needs from the program's side (side.ts). */
+export interface Caller {
+	/** Is called once. The route gives the client's answers to `calls`. */
+	route(calls: Calls): Route;
+	/** @returns true if this board's copy shows that the store has evicted a session */
 	hasEvicted(session: number): boolean;
 }
 
@@ -57,8 +60,8 @@ export class Calls {
 	private pausedUntilMs = 0;
 	private nowMs = 0;
 
-	constructor(host: Host) {
-		this.link = host.remote?.link ?? new Link(host, this);
+	constructor(caller: Caller) {
+		this.link = caller.route(this);
 	}
 
 	/** The timeout of a call unless the program chooses another. */
@@ -111,13 +114,13 @@ export class Calls {
 	}
 
 	/** Begins the requests that can begin, and ends those that have waited too long. */
-	turn(sessions: Sessions): void {
+	turn(caller: Caller): void {
 		const { link, nowMs } = this;
 		const { client } = link;
 		const isPaused = nowMs < this.pausedUntilMs;
 		this.dueMs = isPaused ? this.pausedUntilMs : Infinity;
 		if (this.first === null) return;
-		if (client !== null) dropEvictedSession(client, sessions);
+		if (client !== null) dropEvictedSession(client, caller);
 		for (let request: Request | null = this.first, next = null; request !== null; request = next) {
 			next = request.next as Request | null;
 			if (request.number !== 0) continue;
@@ -154,7 +157,7 @@ function followRoundTrip({ attempts }: Client, tookMs: number): void {
  * Drops the client's session if this board's copy shows that the store has evicted it. A write in that session would
  * otherwise end as OUTCOME_UNKNOWN.
  */
-function dropEvictedSession({ attempts }: Client, sessions: Sessions): void {
+function dropEvictedSession({ attempts }: Client, caller: Caller): void {
 	const { id } = attempts.session;
-	if (id !== 0 && sessions.hasEvicted(id) && attempts.free(true) !== null) attempts.session.gone();
+	if (id !== 0 && caller.hasEvicted(id) && attempts.free(true) !== null) attempts.session.gone();
 }

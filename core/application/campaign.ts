@@ -163,8 +163,7 @@ export class Campaign extends Chore implements Activity, Job {
 
 	/** The value of the key. */
 	protected get label(): string {
-		const { id, remote } = this.runtime.host;
-		return this.options.label ?? remote?.label ?? `board ${id}`;
+		return this.options.label ?? this.runtime.side.label;
 	}
 
 	/** True if the key must be written again, because its label has changed. */

@@ -60,11 +60,11 @@ export abstract class Chore extends Request {
 	 * @returns when it will be due, or Infinity if it waits for something other than time
 	 */
 	protected attempt(nowMs: number, timeoutMs = TIMEOUT_MS): number {
-		const { calls, copy, host } = this.runtime;
+		const { calls, side } = this.runtime;
 		if (this.isUnderWay || !calls.link.hasLeader) return Infinity;
 		if (nowMs < this.dueMs) return this.dueMs;
-		const changes = copy.changes === NO_STATE ? this.changes : copy.changes;
-		const isInVain = !host.remote && this.refusal !== DONE && changes === this.changes;
+		const changes = side.changes === NO_STATE ? this.changes : side.changes;
+		const isInVain = side.isMember && this.refusal !== DONE && changes === this.changes;
 		// Try again after a while even without a change, because sessions are evicted as the log grows, and `changes` does
 		// not count that.
 		if (isInVain && nowMs < this.dueMs + REFUSED_PAUSE_MS_MAX) return Infinity;
@@ -79,9 +79,9 @@ export abstract class Chore extends Request {
 		if (refusal !== DONE && refusal !== this.refusal) this.warn(refusal);
 		this.refusal = refusal;
 		this.isUnderWay = false;
-		const { host, nowMs } = this.runtime;
+		const { nowMs, side } = this.runtime;
 		this.dueMs = isLasting(reason) ? nowMs + REFUSED_PAUSE_MS : 0;
-		if (host.remote) {
+		if (!side.isMember) {
 			this.backoffMs = refusal === DONE ? 0 : doubled(this.backoffMs ?? 0, REFUSED_PAUSE_MS, REFUSED_PAUSE_MS_MAX);
 			if (reason !== DONE) this.dueMs = nowMs + (this.backoffMs || REFUSED_PAUSE_MS);
 		}

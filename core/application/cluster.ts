@@ -83,7 +83,7 @@ export class Cluster {
 	constructor(runtime: Runtime, hasStore: boolean) {
 		this.#runtime = runtime;
 		this.#hasStore = hasStore;
-		if (hasStore && !runtime.host.remote) runtime.begin(new LastBoot(runtime));
+		if (hasStore && runtime.side.isMember) runtime.begin(new LastBoot(runtime));
 	}
 
 	/**
@@ -115,7 +115,7 @@ export class Cluster {
 	 * board has caught up with a leader. It stays true if the board is cut off later.
 	 */
 	get isReady(): boolean {
-		return this.#runtime.copy.finish() !== null;
+		return this.#runtime.side.local() !== undefined;
 	}
 
 	/**
@@ -147,8 +147,7 @@ export class Cluster {
 	get(key: Data, options = {}): string | Uint8Array | undefined {
 		const [bytes, asBytes] = [this.#key(key, "get"), wantsBytes(options)];
 		this.#checkCopy("get");
-		const { copy } = this.#runtime;
-		const entry = copy.finish() ? copy.get(bytes) : undefined;
+		const entry = this.#runtime.side.local()?.get(bytes);
 		return entry && valueAs(entry.value, asBytes);
 	}
 
@@ -166,7 +165,7 @@ export class Cluster {
 	list(prefix: Data, options = {}): Iterable<[string, string | Uint8Array]> {
 		this.#check("list", true);
 		this.#checkCopy("list");
-		return this.#runtime.copy.pairs(bytesFrom(prefix, "the prefix"), wantsBytes(options));
+		return this.#runtime.side.pairs(bytesFrom(prefix, "the prefix"), wantsBytes(options));
 	}
 
 	/**
@@ -427,12 +426,12 @@ export class Cluster {
 	 * await cluster.put("sensors/cellar", "12.5").finally(() => cluster.sleep(60_000));
 	 */
 	sleep(milliseconds: number): void {
-		const { remote } = this.#runtime.host;
-		if (!remote) throw new TypeError("a member must stay awake; build this program with manifest-client.json");
+		const { side } = this.#runtime;
+		if (!side.sleep) throw new TypeError("a member must stay awake; build this program with manifest-client.json");
 		if (!(Number.isInteger(milliseconds) && milliseconds >= 1 && milliseconds <= SLEEP_MS_MAX))
 			throw new RangeError(`sleep takes a whole number of milliseconds from 1 to ${SLEEP_MS_MAX}`);
 		this.close();
-		remote.sleep(milliseconds);
+		side.sleep(milliseconds);
 	}
 
 	/**
@@ -456,8 +455,7 @@ export class Cluster {
 	}
 
 	#checkCopy(verb: string): void {
-		const { remote } = this.#runtime.host;
-		if (remote && !remote.view)
+		if (!this.#runtime.side.hasViews)
 			throw new TypeError(`${verb} needs a copy of the store, which a board that is only a client lacks; use read`);
 	}
 

@@ -1,5 +1,4 @@
 /** The error of a failed call, and the handling of exceptions in the program's callbacks. */
-import { EVENT_EXCEPTION } from "../events";
 import { DONE, OUTCOME_UNKNOWN, reasonName, SESSION_LIMIT } from "../reasons";
 import { ERROR_NAMES } from "../text/thrown";
 import type { Runtime } from "./runtime";
@@ -129,7 +128,7 @@ export function report(runtime: Runtime, kind: number, name: string, thrown: unk
 	if (++runtime.exceptions > EVENTS_AT_ONCE && nowMs < runtime.exceptionEventMs + EVENT_PAUSE_MS) return;
 	runtime.exceptionEventMs = nowMs;
 	const errorKind = Math.max(0, ERROR_NAMES.indexOf(error?.name ?? ""));
-	host.node?.member?.raft.trace.event(EVENT_EXCEPTION, kind, errorKind, runtime.exceptions);
+	runtime.side.noteException(kind, errorKind, runtime.exceptions);
 }
 
 /** Not every object can become a string. */

@@ -76,10 +76,10 @@ export class Expiry extends Wait {
 
 	/** @returns how long this writer leaves the next lease to others. A short timeout must leave time to get one */
 	private patienceMs(found: Entry | undefined): number {
-		const { entropy, remote } = this.runtime.host;
+		const { host, side } = this.runtime;
 		const isAnnounced = found !== undefined && spellingOf(found.value) === GRANTING;
 		return Math.min(
-			(isAnnounced ? PATIENCE_MS : 0) + (remote ? entropy.random32() % SPREAD_MS : 0),
+			(isAnnounced ? PATIENCE_MS : 0) + (side.isMember ? 0 : host.entropy.random32() % SPREAD_MS),
 			this.timeoutMs / 2,
 		);
 	}
@@ -88,8 +88,9 @@ export class Expiry extends Wait {
 	private async announce(key: Uint8Array, found: Entry | undefined): Promise<boolean> {
 		if (await this.replace(key, found, bytesOf(GRANTING))) return true;
 		// A client board would not notice if its session were evicted while it waits, and its put would end in doubt.
-		const attempts = this.runtime.host.remote?.link.client?.attempts;
-		if (attempts?.free(true)) attempts.session.gone();
+		const { calls, side } = this.runtime;
+		const attempts = calls.link.client?.attempts;
+		if (!side.isMember && attempts?.free(true)) attempts.session.gone();
 		return false;
 	}
 

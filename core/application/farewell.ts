@@ -3,7 +3,7 @@
  * a board which stays, so it would push out the members' idle sessions (core/store/sessions.ts).
  */
 import { promise } from "./promised";
-import type { RemoteLink } from "./remote-link";
+import type { RemoteLink } from "./remote/link";
 import type { Runtime } from "./runtime";
 
 /** How long the board waits for the end of its session. */

@@ -9,7 +9,8 @@ import type { Replica } from "../replica/replica";
 import type { View } from "./view";
 
 /**
- * How a program's calls reach the leader: through this board's node (link.ts), or from a client board (remote-link.ts).
+ * How a program's calls reach the leader: through this board's node (member/link.ts), or from a client board
+ * (remote/link.ts).
  */
 export interface Route {
 	/** null until the board knows its cluster. */
@@ -27,7 +28,7 @@ export interface Remote {
 	readonly prefix: string;
 	/** The default label of its jobs. */
 	readonly label?: string;
-	/** As `Runtime.view`. A client board has no views. */
+	/** As `Side.view`. A client board has no views. */
 	view?(from: Uint8Array, to?: Uint8Array): View;
 	/** Puts the board into deep sleep, soon after the caller has returned. */
 	sleep(milliseconds: number): void;

@@ -19,7 +19,6 @@ import { DONE, LEASE_NOT_FOUND } from "../reasons";
 import { KEEP_ALIVE_EXACT, KEEP_ALIVE_HOLDER, OPERATION_KEEP_ALIVE } from "../wire/client-messages";
 import { Chore } from "./chore";
 import { isPassing } from "./errors";
-import { notedLeases, noteLeases } from "./member/lease-notes";
 import type { Activity, Runtime } from "./runtime";
 
 /**
@@ -136,7 +135,7 @@ export class Lease extends Chore implements Activity {
 		if (this.isEnding) return this.revoke(nowMs);
 		// Do not renew while the copy is not keeping up. The board would never see that it is first in the queue, and would
 		// block the others.
-		if (!this.runtime.copy.keepsUp(this.revision)) return Infinity;
+		if (!this.runtime.side.keepsUp(this.revision)) return Infinity;
 		if (this.id === 0) return this.attempt(nowMs);
 		const leftMs = this.renewsUntilMs - nowMs;
 		return leftMs > 0 ? this.attempt(nowMs, Math.min(leftMs, TIMEOUT_MS)) : Infinity;
@@ -148,7 +147,7 @@ export class Lease extends Chore implements Activity {
 	 * restarted the time of every lease anyway. So the board gets one more chance to renew in each term.
 	 */
 	private givesWay(nowMs: number): boolean {
-		const term = this.runtime.copy.termSince(this.renewsUntilMs);
+		const term = this.runtime.side.termSince(this.renewsUntilMs);
 		if (term < 0) return false;
 		if (term <= this.term) return true;
 		this.term = term;
@@ -166,7 +165,7 @@ export class Lease extends Chore implements Activity {
 
 	private revoke(nowMs: number): number {
 		if (this.jobs > 0 || this.isUnderWay) return Infinity;
-		if (!this.runtime.copy.hasEnded(this.id)) return this.attempt(nowMs);
+		if (!this.runtime.side.hasEnded(this.id)) return this.attempt(nowMs);
 		this.forget();
 		return nowMs;
 	}
@@ -180,16 +179,16 @@ export class Lease extends Chore implements Activity {
 
 	begin(client: Client, call: number): number {
 		if (this.id === 0) return grant(client, call, this.seconds);
-		const { holdsJob, host, nowMs } = this.runtime;
+		const { holdsJob, host, nowMs, side } = this.runtime;
 		if (this.isEnding && this.jobs === 0) {
 			// To confirm the session would cost a round trip on a link that is already too slow, while the job stands still.
 			// A member sees in its own store whether its session was evicted.
 			const { session } = client.attempts;
-			if (!host.remote && this.isWanted && session.offer === 0) session.used(nowMs);
+			if (side.isMember && this.isWanted && session.offer === 0) session.used(nowMs);
 			return revoke(client, call, this.id);
 		}
 		const flags = (this.isExact ? KEEP_ALIVE_EXACT : 0) | (holdsJob ? KEEP_ALIVE_HOLDER : 0);
-		return client.ask(call, client.question(OPERATION_KEEP_ALIVE, host.remote ? 0 : host.id).at(this.id, flags));
+		return client.ask(call, client.question(OPERATION_KEEP_ALIVE, side.isMember ? host.id : 0).at(this.id, flags));
 	}
 
 	protected ended(reason: number, call: Call | null): void {
@@ -205,11 +204,8 @@ export class Lease extends Chore implements Activity {
 		this.grantRevision = call.revision;
 		// A lease has the floor until its first renewal.
 		if (this.isExact) this.hurry();
-		const { activities, host } = this.runtime;
-		noteLeases(
-			host,
-			activities.map((one) => (one instanceof Lease ? one.id : 0)),
-		);
+		const { activities, side } = this.runtime;
+		side.noteLeases(activities.map((one) => (one instanceof Lease ? one.id : 0)));
 	}
 }
 
@@ -228,10 +224,11 @@ export class LastBoot implements Activity {
 
 	turn(): number {
 		const { runtime } = this;
-		if (this.isOver || !runtime.host.node?.member) return Infinity;
+		const ids = this.isOver ? undefined : runtime.side.notedLeases();
+		if (ids === undefined) return Infinity;
 		this.isOver = true;
 		// Such a lease has no holder, and no new holder will share it, because its `seconds` is 0.
-		for (const id of notedLeases(runtime.host)) runtime.begin(new Lease(runtime, 0)).id = id;
+		for (const id of ids) runtime.begin(new Lease(runtime, 0)).id = id;
 		return Infinity;
 	}
 }

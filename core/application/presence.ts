@@ -64,7 +64,7 @@ export class Presence extends Chore implements Activity {
 
 	/** The latest revision that the board has heard of. */
 	get known(): number {
-		return Math.max(this.runtime.copy.applied, this.lease.revision);
+		return Math.max(this.runtime.side.applied, this.lease.revision);
 	}
 
 	/** @param call the put, if it has succeeded */
@@ -92,7 +92,7 @@ export class Presence extends Chore implements Activity {
 		if (view.revision < pair.revision) return false;
 		const found = view.find(pair.key);
 		if (!found) return pair.lease !== id || (pair.restore && this.runtime.nowMs >= pair.dueMs);
-		const known = Math.max(pair.known, this.runtime.copy.bootRevision);
+		const known = Math.max(pair.known, this.runtime.side.bootRevision);
 		if (pair.lease === 0 && (found.modRevision <= known || found.lease === id)) return true;
 		// There is no need to look again until the store has changed.
 		pair.revision = view.revision + 1;

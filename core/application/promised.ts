@@ -100,7 +100,7 @@ class Promised<Result> extends Request implements Activity {
 	turn(nowMs: number): number {
 		const { answer, deadlineMs } = this;
 		if (answer === null) return Infinity;
-		if (this.runtime.copy.isBehind(answer.revision) && nowMs < deadlineMs) return deadlineMs;
+		if (this.runtime.side.isBehind(answer.revision) && nowMs < deadlineMs) return deadlineMs;
 		this.isOver = true;
 		this.resolve(answer.result);
 		return Infinity;

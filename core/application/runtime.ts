@@ -1,13 +1,13 @@
 /** Runs everything that a program has started. The program's callbacks run only here, between two turns of the node. */
 
-import { OWN_PREFIX } from "../client/keys";
 import type { Network } from "../ports";
 import { Calls } from "./calls";
 import type { Host } from "./host";
-import type { Link } from "./link";
-import { Copy } from "./member/copy";
-import { HandOver } from "./member/hand-over";
-import { NO_STATE, type View } from "./view";
+import type { Link } from "./member/link";
+import { MemberSide } from "./member/side";
+import { RemoteSide } from "./remote/side";
+import type { Side } from "./side";
+import type { View } from "./view";
 
 const IDLE_MS_MAX = 60_000;
 /** The longest time for which the end of a board or a process waits for the promise of an `onStop`. */
@@ -34,7 +34,7 @@ export interface Activity {
 export class Runtime {
 	readonly host: Host;
 	readonly calls: Calls;
-	readonly copy: Copy;
+	readonly side: Side;
 	/** How many callbacks of the program have thrown. */
 	exceptions = 0;
 	/** When the last exception was logged as an event. */
@@ -44,12 +44,11 @@ export class Runtime {
 	/** Belongs to recipes/receipts.ts. Only a program with recipes pays for the field. */
 	declare receipts?: { readonly key: Uint8Array };
 	readonly activities: Activity[] = [];
-	private readonly handOver = new HandOver();
 
 	constructor(host: Host) {
 		this.host = host;
-		this.calls = new Calls(host);
-		this.copy = new Copy(host);
+		this.side = host.remote ? new RemoteSide(host.remote) : new MemberSide(host);
+		this.calls = new Calls(this.side);
 	}
 
 	/** Whole milliseconds. */
@@ -64,7 +63,7 @@ export class Runtime {
 
 	/** True once a member has its copy, or a client its id and the network. */
 	get isReady(): boolean {
-		return this.host.remote?.link.hasLeader ?? this.copy.revision !== NO_STATE;
+		return this.side.isReady;
 	}
 
 	get holdsJob(): boolean {
@@ -74,12 +73,12 @@ export class Runtime {
 
 	/** Begins the keys that this board keeps for itself. */
 	get prefix(): string {
-		return this.host.remote?.prefix ?? OWN_PREFIX;
+		return this.side.prefix;
 	}
 
 	/** Opens a view of the keys with a prefix, or of those up to `to` exclusive. On a member it takes no memory. */
 	view(from: Uint8Array, to?: Uint8Array): View {
-		return this.host.remote?.view?.(from, to) ?? this.copy;
+		return this.side.view(from, to);
 	}
 
 	/** Lets a platform with memory to spare put the caller's stack into the error of a call. */
@@ -129,21 +128,17 @@ export class Runtime {
 	 * @returns the longest delay until the next turn, in milliseconds
 	 */
 	turn(): number {
-		const { activities, calls } = this;
+		const { activities, calls, side } = this;
 		calls.tick(this.nowMs);
-		this.copy.ask(calls, this.nowMs);
-		this.copy.look();
+		side.beginTurn(calls, this.nowMs);
 		let dueMs = Infinity;
 		for (let at = 0; at < activities.length; at++) {
 			// Each reads the clock again, because a callback before it may have taken long.
 			dueMs = Math.min(dueMs, activities[at].turn(this.nowMs));
 			if (activities[at].isOver) activities.splice(at--, 1);
 		}
-		calls.turn(this.copy);
-		const member = this.host.node?.member;
-		if (member && this.handOver.turn(member, this)) this.host.wake();
-		// A job at a follower outlasts one election, but not always a second one.
-		if (member) dueMs = Math.min(dueMs, member.raft.repeatVoteRequests());
+		calls.turn(side);
+		dueMs = Math.min(dueMs, side.endTurn(this));
 		return Math.max(0, Math.min(Math.min(dueMs, calls.dueMs) - this.nowMs, IDLE_MS_MAX));
 	}
 }

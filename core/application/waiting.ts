@@ -151,8 +151,8 @@ export class Wait {
 
 	/** Visits the keys with a prefix: in this board's copy if there is one, and else page by page at the leader. */
 	async list(prefix: Uint8Array, visit: (entry: Entry) => void): Promise<void> {
-		const { copy } = this.runtime;
-		if (copy.finish()) {
+		const copy = this.runtime.side.local();
+		if (copy) {
 			for (const entry of copy.scan(prefix)) {
 				if (entry) visit(entry);
 				else await this.until(() => this.runtime.isReady);

@@ -133,7 +133,7 @@ export class Supervisor extends Crashes {
 		// A planned restart closes the `Cluster`, and a `put` that nobody awaits fails in every outage.
 		const isOrdinary = call?.code === "CLOSED" || (kind === PROGRAM_ERROR && call?.isPassing);
 		if (!isOrdinary) this.fail(kind, describe(reason));
-		if (!this.isLooking && (this.runtime === null || this.runtime.host.remote)) this.awaitEnd(reason);
+		if (!this.isLooking && (this.runtime === null || !this.runtime.side.isMember)) this.awaitEnd(reason);
 	}
 
 	/**

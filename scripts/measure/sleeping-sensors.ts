@@ -19,7 +19,7 @@ export interface Waking {
 function sessionsOf({ all }: Boards): number[] {
 	return all.map((board) =>
 		board.inside(
-			({ calls, copy }) => copy.finish()?.sessions.find(calls.link.client?.attempts.session.id ?? 0)?.id ?? 0,
+			({ calls, host }) => host.node?.member?.store.sessions.find(calls.link.client?.attempts.session.id ?? 0)?.id ?? 0,
 		),
 	);
 }

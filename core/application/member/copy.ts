@@ -9,7 +9,6 @@ import type { Client } from "../../client/client";
 import { isHidden, mayBeHidden } from "../../client/keys";
 import { TIMEOUT_MS } from "../../client/timing";
 import { DONE, KEY_NOT_FOUND } from "../../reasons";
-import { leaderAgeMs } from "../../replica/calls/node-reads";
 import { NO_LEASE } from "../../store/leases";
 import { Store } from "../../store/store";
 import { textFrom } from "../../text/utf8";
@@ -34,9 +33,9 @@ export function committedOf(host: Host, known: Store | null = null): Store | nul
 	return raft.isBlank || raft.isWitness || raft.refusal.reason !== DONE ? null : (machine as Store);
 }
 
-/** Outside a turn of the runtime, call `finish` before reading. On a client, the copy never has a state. */
+/** Outside a turn of the runtime, call `finish` before reading. */
 export class Copy implements View {
-	private readonly host: Host;
+	protected readonly host: Host;
 	/**
 	 * The lowest revision that the program may see: first the leader's, and then the highest that the program has seen.
 	 * It is UNASKED after a boot, and Infinity until the leader has answered. The store falls below it while the node
@@ -44,7 +43,7 @@ export class Copy implements View {
 	 */
 	floor = UNASKED;
 	/** The store at the last `look`, if the program may see it. */
-	private store: Store | null = null;
+	protected store: Store | null = null;
 
 	constructor(host: Host) {
 		this.host = host;
@@ -58,27 +57,15 @@ export class Copy implements View {
 		return this.store === null ? NO_STATE : this.store.revision + this.store.leases.changes;
 	}
 
-	/** The revision that the node has applied, whether the program may see it or not. */
-	get applied(): number {
-		return this.host.node?.member?.machine.revision ?? 0;
-	}
-
-	/** The revision of the log that this boot has found; 0 until the node has applied that log. */
-	get bootRevision(): number {
-		const member = this.host.node?.member;
-		if (!member) return 0;
-		return member.raft.appliedIndex === member.applier.bootIndex ? this.applied : member.applier.bootRevision;
-	}
-
 	/** Asks the leader for its revision, if the copy still waits for that. */
-	ask(calls: Calls, nowMs: number): void {
+	protected ask(calls: Calls, nowMs: number): void {
 		if (this.floor !== UNASKED || !calls.link.hasLeader || committedOf(this.host) === null) return;
 		this.floor = Infinity;
 		calls.add(new FirstRead(this), nowMs + TIMEOUT_MS);
 	}
 
 	/** Follows the node after its turn. */
-	look(): void {
+	protected look(): void {
 		const store = committedOf(this.host, this.store);
 		this.store = null;
 		if (store === null || this.floor === UNASKED || store.revision < this.floor) return;
@@ -91,7 +78,7 @@ export class Copy implements View {
 	 * As `look`, but first lets the node finish a change that is half done. Never call it within a turn of the node.
 	 * @returns null if there is no copy
 	 */
-	finish(): Store | null {
+	protected finish(): Store | null {
 		const { host } = this;
 		for (let turns = 0; turns < TURNS_MAX && host.node?.member?.work.isMidway; turns++) {
 			host.node.turn();
@@ -174,34 +161,6 @@ export class Copy implements View {
 
 	hasLease(id: number): boolean {
 		return this.store !== null && this.store.leases.find(id) !== NO_LEASE;
-	}
-
-	/** @returns true if the copy shows that a lease has ended. Its id is the log index of its grant */
-	hasEnded(lease: number): boolean {
-		return this.store !== null && this.store.appliedIndex >= lease && !this.hasLease(lease);
-	}
-
-	hasEvicted(session: number): boolean {
-		return this.store !== null && this.store.appliedIndex >= session && !this.store.sessions.find(session);
-	}
-
-	/** @returns true if this board is a member that has yet to apply a revision */
-	isBehind(revision: number): boolean {
-		return !this.host.remote && this.applied < Math.max(revision, this.floor);
-	}
-
-	/** @returns false if this board is a member whose copy has not reached a revision, or is missing for long */
-	keepsUp(revision: number): boolean {
-		const { node, remote } = this.host;
-		if (remote) return true;
-		return this.applied >= revision && (this.store !== null || node?.member?.work.isMidway === true);
-	}
-
-	/** @returns the term of a leader that the node has heard since that time; -1 for none, and 0 on a client */
-	termSince(sinceMs: number): number {
-		const raft = this.host.node?.member?.raft;
-		if (!raft) return this.host.remote ? 0 : -1;
-		return raft.nowMs - leaderAgeMs(raft) < sinceMs ? -1 : raft.term;
 	}
 }
 

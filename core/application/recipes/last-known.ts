@@ -91,7 +91,7 @@ class Keeper extends Chore implements Activity, LastKnown {
 		checkOptions(options, { bytes: "boolean" });
 		if (compare(bytes, 0, Math.min(bytes.length, prefix.length), prefix, 0, prefix.length) !== 0)
 			throw new RangeError("the key must begin with the prefix that lastKnown has got");
-		runtime.copy.finish();
+		runtime.side.local();
 		const entry = this.saved.get(bytes);
 		return entry && valueAs(entry.value, options.bytes);
 	}
@@ -102,7 +102,7 @@ class Keeper extends Chore implements Activity, LastKnown {
 
 	turn(nowMs: number): number {
 		if (this.isOver) return Infinity;
-		if (this.runtime.copy.reach(this.askedRevision)) this.confirmedMs = this.askedMs;
+		if (this.runtime.view(this.prefix).reach(this.askedRevision)) this.confirmedMs = this.askedMs;
 		const hasChanged = this.saved.look(nowMs);
 		const saveMs = this.saved.save(nowMs);
 		if (hasChanged || this.isCurrent !== this.wasCurrent) this.notify();
@@ -146,7 +146,7 @@ class Keeper extends Chore implements Activity, LastKnown {
  */
 export function lastKnown(cluster: Cluster, prefix: Data, options: LastKnownOptions = {}): LastKnown {
 	const runtime = Cluster.runtimeOf(cluster, "lastKnown");
-	if (runtime.host.remote)
+	if (!runtime.side.isMember)
 		throw new TypeError("lastKnown needs a copy of the store, which only a member has; use watch");
 	const bytes = bytesFrom(prefix, "the prefix");
 	if (bytes.length >= runtime.host.limits.keyBytes)

@@ -85,8 +85,8 @@ export class Receipts {
 
 	/** The key of this board's receipt. */
 	get key(): Uint8Array {
-		const { host, prefix } = this.runtime;
-		return bytesOf(`${prefix}${RECEIPTS}${host.remote ? "c" : ""}${host.id}`);
+		const { host, prefix, side } = this.runtime;
+		return bytesOf(`${prefix}${RECEIPTS}${side.isMember ? "" : "c"}${host.id}`);
 	}
 
 	/**
@@ -140,7 +140,7 @@ export class Receipts {
 		const { key, runtime, tickets } = this;
 		const { entropy, limits } = runtime.host;
 		const stamp = [0, 1].map(() => (entropy.random32() >>> 1).toString(36).padStart(6, "0")).join("");
-		let receipt = (runtime.copy.finish() && runtime.copy.get(key)) || (await wait.read(key));
+		let receipt = runtime.side.local()?.get(key) ?? (await wait.read(key));
 		let result: Result | undefined;
 		for (let losses = 0; !hasStamp(receipt, stamp); ) {
 			const needsTicket = losses > 0 || (this.count > 1 && tickets.hasLost(runtime.nowMs));

@@ -85,9 +85,9 @@ export class Tickets {
 			if (Number.parseInt(spellingOf(value).slice(1), 36) & mask) found.push(modRevision);
 		};
 		const folders = foldersOf(keys[0], wait.runtime.prefix);
-		const { copy } = wait.runtime;
+		const copy = wait.runtime.side.local();
 		// A member needs no requests, and saves the memory of their promises.
-		if (copy.finish()) for (const folder of folders) for (const entry of copy.entries(folder)) visit(entry);
+		if (copy) for (const folder of folders) for (const entry of copy.entries(folder)) visit(entry);
 		else await Promise.all(folders.map((one) => wait.list(one, visit).catch(ignoring("FORBIDDEN", "KEY_TOO_LARGE"))));
 		return found;
 	}

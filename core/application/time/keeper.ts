@@ -106,9 +106,9 @@ export class Keeper extends Request implements Activity {
 
 	private askServer(nowMs: number): number {
 		const { server, sntp } = this;
-		const { host } = this.runtime;
+		const { host, side } = this.runtime;
 		// A client board asks the leader first, or it would ask the server at each waking.
-		if (sntp === undefined || server === "" || (host.remote && !this.hasAsked)) return Infinity;
+		if (sntp === undefined || server === "" || (!side.isMember && !this.hasAsked)) return Infinity;
 		if (nowMs < this.stampedMs + REFRESH_MS) return this.stampedMs + REFRESH_MS;
 		const { isInVain } = sntp;
 		const utcMs = sntp.step(server, nowMs);
@@ -119,10 +119,10 @@ export class Keeper extends Request implements Activity {
 	}
 
 	private askLeader(nowMs: number): number {
-		const { calls, host } = this.runtime;
+		const { calls, side } = this.runtime;
 		if (this.dueMs === Infinity || !calls.link.hasLeader) return Infinity;
 		// A new leader may not know the time, so it hears from each member at once.
-		const term = host.node?.member?.raft.term ?? 0;
+		const { term } = side;
 		if (nowMs < this.dueMs && term === this.term) return this.dueMs;
 		this.term = term;
 		this.dueMs = Infinity;

@@ -1,7 +1,7 @@
 /** What a client board does on a chip and on an emulated board: its turn, and the end of its waking. */
 import { Farewell } from "../../../core/application/farewell";
 import type { Host, Remote } from "../../../core/application/host";
-import { RemoteLink } from "../../../core/application/remote-link";
+import { RemoteLink } from "../../../core/application/remote/link";
 import { Runtime } from "../../../core/application/runtime";
 import { PROFILE_A } from "../../../core/limits";
 import type { Clock, Entropy } from "../../../core/ports";

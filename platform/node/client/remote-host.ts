@@ -4,7 +4,7 @@
  */
 import { randomInt } from "node:crypto";
 import { hostname } from "node:os";
-import { Calls, type Request } from "../../../core/application/calls";
+import { type Caller, Calls, type Request } from "../../../core/application/calls";
 import { CLOSED, ClusterError } from "../../../core/application/errors";
 import type { Host, Remote } from "../../../core/application/host";
 import { Lease } from "../../../core/application/lease";
@@ -32,8 +32,8 @@ class DirectCalls extends Calls {
 	/** The requests that may not begin yet. */
 	readonly #held: Request[] = [];
 
-	constructor(host: RemoteHost) {
-		super(host);
+	constructor(host: RemoteHost, caller: Caller) {
+		super(caller);
 		this.#host = host;
 	}
 
@@ -75,7 +75,7 @@ class RemoteRuntime extends Runtime {
 
 	constructor(host: RemoteHost) {
 		super(host);
-		this.calls = new DirectCalls(host);
+		this.calls = new DirectCalls(host, this.side);
 	}
 
 	/** An error is made when a datagram or a timer arrives, so its own stack has no line of the program. */

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Cluster } from "../../../core/application/cluster";
 import type { Host } from "../../../core/application/host";
-import { RemoteLink } from "../../../core/application/remote-link";
+import { RemoteLink } from "../../../core/application/remote/link";
 import { Runtime } from "../../../core/application/runtime";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import { SECRET_BYTES } from "../../../core/journal/secret";
@@ -261,5 +261,7 @@ export async function losingAnswers(plant: Plant, station: Station, meanwhile?: 
 
 /** @returns the keys with a prefix in a board's store, also those that `list` hides */
 export function keysOf({ runtime }: Station, prefix: string): string[] {
-	return Array.from(runtime.copy.entries(Buffer.from(prefix)), ({ key }) => Buffer.from(key).toString());
+	return Array.from(runtime.view(Buffer.from(prefix)).entries(Buffer.from(prefix)), ({ key }) =>
+		Buffer.from(key).toString(),
+	);
 }

@@ -1,7 +1,7 @@
 /** The scout in the link of a client board, against whole nodes with a key in the simulator. */
 import assert from "node:assert/strict";
 import type { Host } from "../../../core/application/host";
-import { RemoteLink } from "../../../core/application/remote-link";
+import { RemoteLink } from "../../../core/application/remote/link";
 import type { Client } from "../../../core/client/client";
 import { DATAGRAM_BYTES, PROFILE_M } from "../../../core/limits";
 import type { Network } from "../../../core/ports";

@@ -30,7 +30,7 @@ describe("a board that is only a client", () => {
 		const clients = { program: new URL("./counting.program.js", import.meta.url), prefix: "sensors/" };
 		const boards = await Boards.start({ program, clients });
 		const [[member], [sensor]] = [boards.all, boards.clients];
-		const sessions = () => member.inside(({ copy }) => copy.finish()?.sessions.count);
+		const sessions = () => member.inside(({ host }) => host.node?.member?.store.sessions.count);
 		const before = sessions();
 		await boards.advance(35_000);
 		assert.deepEqual([member.cluster.get("sensors/101"), sensor.isAsleep, sessions()], ["4", true, before]);

@@ -22,7 +22,7 @@ describe("thirty sleeping sensors", () => {
 			await boards.advance(1000);
 			leases = Math.max(
 				leases,
-				member.inside(({ copy }) => copy.finish()?.leases.count ?? 0),
+				member.inside(({ host }) => host.node?.member?.store.leases.count ?? 0),
 			);
 		}
 		assert.deepEqual([seen.size, lives.map(([key]) => key)], [30, ["sensors/110"]]);

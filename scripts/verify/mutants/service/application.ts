@@ -62,7 +62,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board keeps its place although its copy does not follow",
 		oracle: "L",
 		why: "it never sees that it is first, and no other board can lead",
-		edits: [{ in: "Copy.keepsUp", find: "this.applied >= revision", replace: "true" }],
+		edits: [{ in: "MemberSide.keepsUp", find: "this.applied >= revision", replace: "true" }],
 	},
 	{
 		id: "330i",

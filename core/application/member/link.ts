@@ -8,18 +8,18 @@
  *
  * A datagram for this board's own node takes the same path as any other, but does not leave the board.
  */
-import { copy } from "../bytes";
-import { DUE, RESTING, WAITING } from "../client/call";
-import { Client } from "../client/client";
-import { COMMAND_OVERHEAD_BYTES } from "../client/limits";
-import { NOBODY } from "../configuration";
-import type { Network } from "../ports";
-import type { Member } from "../replica/member";
-import { OWN_NODE } from "../replica/shared-network";
-import { ClientSeal, WANTS_AGAIN } from "../secure/client-seal";
-import { CURRENT } from "../secure/keys";
-import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../wire/frame";
-import type { Host } from "./host";
+import { copy } from "../../bytes";
+import { DUE, RESTING, WAITING } from "../../client/call";
+import { Client } from "../../client/client";
+import { COMMAND_OVERHEAD_BYTES } from "../../client/limits";
+import { NOBODY } from "../../configuration";
+import type { Network } from "../../ports";
+import type { Member } from "../../replica/member";
+import { OWN_NODE } from "../../replica/shared-network";
+import { ClientSeal, WANTS_AGAIN } from "../../secure/client-seal";
+import { CURRENT } from "../../secure/keys";
+import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../wire/frame";
+import type { Host } from "../host";
 
 /** A dummy port for this board's own node, which the address OWN_NODE already identifies. */
 const OWN_PORT = 1;
@@ -90,15 +90,11 @@ export class Link implements Network {
 	}
 
 	/**
-	 * Sends the client's pending datagrams, and passes answers on to the client.
-	 * @returns the next datagram for the node, as `Network.receive` does
+	 * Sends the client's pending datagrams, until one is for this board's own node. That one stays in `buffer`.
+	 * @returns its length, -1 if it could not be sealed, or 0 if there is none
 	 */
-	receive(buffer: Uint8Array): number {
-		const { client, member, network } = this;
-		// A node that has lost its Raft state has no `member`. It acts as a client itself to rejoin, so answers must reach
-		// it.
-		const isOn = client !== null && member !== null;
-		while (isOn && client.nextDatagram()) {
+	private sendRequests(client: Client, member: Member, buffer: Uint8Array): number {
+		while (client.nextDatagram()) {
 			const length = this.wrap(client, buffer);
 			const id = client.members.ids[0];
 			if (id === member.journal.id) {
@@ -109,8 +105,22 @@ export class Link implements Network {
 			const slot = member.raft.leader;
 			if (length === 0 || slot === NOBODY || member.raft.slots.ids[slot] !== id) continue;
 			const { addresses, ports } = member.addresses;
-			if (addresses[slot] !== 0) network.send(addresses[slot], ports[slot], buffer, length);
+			if (addresses[slot] !== 0) this.network.send(addresses[slot], ports[slot], buffer, length);
 		}
+		return 0;
+	}
+
+	/**
+	 * Passes answers on to the client. The client's requests leave here too, because only here does the node lend its buffer.
+	 * @returns the next datagram for the node, as `Network.receive` does
+	 */
+	receive(buffer: Uint8Array): number {
+		const { client, member, network } = this;
+		// A node that has lost its Raft state has no `member`. It acts as a client itself to rejoin, so answers must reach
+		// it.
+		const isOn = client !== null && member !== null;
+		const ownLength = isOn ? this.sendRequests(client, member, buffer) : 0;
+		if (ownLength !== 0) return ownLength;
 		const length = network.receive(buffer);
 		this.sourceAddress = network.sourceAddress;
 		this.sourcePort = network.sourcePort;

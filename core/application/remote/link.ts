@@ -1,13 +1,13 @@
 /** The client of a client board. It has its own client key, and follows the members to new addresses. */
-import { Client } from "../client/client";
-import { NO_ENDPOINT } from "../client/endpoints";
-import { COMMAND_OVERHEAD_BYTES } from "../client/limits";
-import { Scout, type ScoutDriver } from "../client/scout";
-import { DATAGRAM_BYTES } from "../limits";
-import type { Cipher, Network } from "../ports";
-import { ClientNetwork } from "../secure/client-network";
-import { type ClientKey, ClientSeal } from "../secure/client-seal";
-import type { Host, Route } from "./host";
+import { Client } from "../../client/client";
+import { NO_ENDPOINT } from "../../client/endpoints";
+import { COMMAND_OVERHEAD_BYTES } from "../../client/limits";
+import { Scout, type ScoutDriver } from "../../client/scout";
+import { DATAGRAM_BYTES } from "../../limits";
+import type { Cipher, Network } from "../../ports";
+import { ClientNetwork } from "../../secure/client-network";
+import { type ClientKey, ClientSeal } from "../../secure/client-seal";
+import type { Host, Route } from "../host";
 
 /** How often a board that stays awake asks the leader for the addresses. */
 const REFRESH_MS = 10_000;

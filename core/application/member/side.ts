@@ -1,0 +1,109 @@
+/** The side of a program that runs beside a node. It extends the copy, because a second object would cost a board RAM. */
+import { OWN_PREFIX } from "../../client/keys";
+import { EVENT_EXCEPTION } from "../../events";
+import { leaderAgeMs } from "../../replica/calls/node-reads";
+import type { Calls } from "../calls";
+import type { Route } from "../host";
+import type { LocalView, Side } from "../side";
+import type { View } from "../view";
+import { Copy } from "./copy";
+import { HandOver } from "./hand-over";
+import { notedLeases, noteLeases } from "./lease-notes";
+import { Link } from "./link";
+
+export class MemberSide extends Copy implements Side {
+	private readonly handOver = new HandOver();
+
+	get isMember(): boolean {
+		return true;
+	}
+
+	get isReady(): boolean {
+		return this.store !== null;
+	}
+
+	get hasViews(): boolean {
+		return true;
+	}
+
+	get prefix(): string {
+		return OWN_PREFIX;
+	}
+
+	get label(): string {
+		return `board ${this.host.id}`;
+	}
+
+	get applied(): number {
+		return this.host.node?.member?.machine.revision ?? 0;
+	}
+
+	get bootRevision(): number {
+		const member = this.host.node?.member;
+		if (!member) return 0;
+		return member.raft.appliedIndex === member.applier.bootIndex ? this.applied : member.applier.bootRevision;
+	}
+
+	get term(): number {
+		return this.host.node?.member?.raft.term ?? 0;
+	}
+
+	route(calls: Calls): Route {
+		return new Link(this.host, calls);
+	}
+
+	beginTurn(calls: Calls, nowMs: number): void {
+		this.ask(calls, nowMs);
+		this.look();
+	}
+
+	endTurn(board: { readonly holdsJob: boolean }): number {
+		const member = this.host.node?.member;
+		if (!member) return Infinity;
+		if (this.handOver.turn(member, board)) this.host.wake();
+		// A job at a follower outlasts one election, but not always a second one.
+		return member.raft.repeatVoteRequests();
+	}
+
+	view(): View {
+		return this;
+	}
+
+	local(): LocalView | undefined {
+		return this.finish() === null ? undefined : this;
+	}
+
+	isBehind(revision: number): boolean {
+		return this.applied < Math.max(revision, this.floor);
+	}
+
+	keepsUp(revision: number): boolean {
+		return this.applied >= revision && (this.store !== null || this.host.node?.member?.work.isMidway === true);
+	}
+
+	/** The id of a lease is the log index of its grant. */
+	hasEnded(lease: number): boolean {
+		return this.store !== null && this.store.appliedIndex >= lease && !this.hasLease(lease);
+	}
+
+	hasEvicted(session: number): boolean {
+		return this.store !== null && this.store.appliedIndex >= session && !this.store.sessions.find(session);
+	}
+
+	termSince(sinceMs: number): number {
+		const raft = this.host.node?.member?.raft;
+		return !raft || raft.nowMs - leaderAgeMs(raft) < sinceMs ? -1 : raft.term;
+	}
+
+	noteLeases(ids: readonly number[]): void {
+		noteLeases(this.host, ids);
+	}
+
+	notedLeases(): number[] | undefined {
+		return this.host.node?.member ? notedLeases(this.host) : undefined;
+	}
+
+	noteException(callback: number, error: number, count: number): void {
+		this.host.node?.member?.raft.trace.event(EVENT_EXCEPTION, callback, error, count);
+	}
+}
