@@ -14,7 +14,7 @@ import { compare } from "../bytes";
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
 import { EXCLUDING, isWaiter, SHARING, WAITER_BYTES } from "../client/keys";
-import { endOf, keyOf, sortable } from "../client/recipes/names";
+import { keyOf, sortable } from "../client/recipes/names";
 import { DELETE } from "../command";
 import type { Limits } from "../limits";
 import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../reasons";
@@ -30,6 +30,33 @@ import type { Entry, View } from "./view";
 /** After a failed `onStart`, the board stays out of the queue for a backoff that doubles with each further failure. */
 const PAUSE_MS_MIN = 1000;
 const PAUSE_MS_MAX = 60_000;
+
+/*
+ * What the board does:
+ *
+ *   COMPETING ──▶ HOLDING ──▶ STOPPING ──▶ COMPETING      the board has lost its lease or its key
+ *       │            │           │
+ *       │            └──────▶ RESIGNING                   `close`, or `onStart` has failed
+ *       │                        │
+ *       └───────────────────▶ LEAVING ───▶ COMPETING      after a backoff, unless the campaign is closed
+ */
+const COMPETING = 0;
+const HOLDING = 1;
+/** The board waits for the promise of `onStop`, and keeps its place in the queue. */
+const STOPPING = 2;
+/** The board waits for the promise of `onStop`, and will then leave the queue. */
+const RESIGNING = 3;
+/** The board takes its key out of the queue. */
+const LEAVING = 4;
+
+/*
+ * Where the board stands in the queue. Any older waiter of the other kind is in its way, and no older waiter can appear
+ * later. So the board follows one kind at a time. A view of both kinds would also have every key of the program that
+ * sorts between them, such as NAME/sample/1, and a client would have to download those.
+ */
+const BEHIND_OTHER_KIND = 0;
+const BEHIND_OWN_KIND = 1;
+const FIRST = 2;
 
 /** The options of `Cluster.lead`. */
 export interface LeadOptions {
@@ -59,6 +86,16 @@ export interface LeadOptions {
 	 */
 	onStop(): unknown;
 }
+
+/** The type of each option, for `checkOptions`. `share` inherits these options, so it inherits this table too. */
+export const LEAD_OPTIONS: Readonly<Record<keyof LeadOptions, string>> = Object.freeze({
+	seconds: "number",
+	exact: "boolean",
+	label: "string",
+	keepOnError: "boolean",
+	onStart: "function",
+	onStop: "function",
+});
 
 /** This board's part in a job. */
 export interface Leadership {
@@ -111,18 +148,17 @@ export class Campaign extends Chore implements Activity, Job {
 	private readonly name: Uint8Array;
 	private readonly options: Partial<LeadOptions>;
 	private readonly lease: Lease;
-	private readonly view: View;
+	private state = COMPETING;
+	private place = BEHIND_OTHER_KIND;
+	/** Shows the waiters of the kind that `place` names. */
+	private view: View;
 	/** The id of the lease to which `key` is attached. */
 	private keyLease = 0;
 	/** The create revision of `key`, which is its queue position and the token. 0 while the key must still be written. */
 	private position = 0;
 	/** `View.changes` at the last `look`; 0 if the board must look again. */
 	private lookedAt = 0;
-	/** True if `look` has found that no older waiter is in the way. */
-	private isFirst = false;
 	private isClosed = false;
-	/** True from `close` or a failed `onStart` until the key has left the queue. */
-	private isLeaving = false;
 	/** Until when the board waits for the promise of `onStop`; 0 while it does not. */
 	private stopsByMs = 0;
 	/** The backoff after the last `onStart`; 0 if that call succeeded. */
@@ -135,7 +171,7 @@ export class Campaign extends Chore implements Activity, Job {
 		this.name = name;
 		this.key = name;
 		this.options = options;
-		this.view = runtime.view(keyOf(name, `/${SHARING}0`), endOf(keyOf(name, `/${EXCLUDING}0`)));
+		this.view = runtime.view(this.waitersPrefix);
 		// Two campaigns with one name and one lease would have the same key.
 		const isRival = (one: Activity, lease: Lease) =>
 			one instanceof Campaign &&
@@ -150,7 +186,7 @@ export class Campaign extends Chore implements Activity, Job {
 	}
 
 	get isStopping(): boolean {
-		return this.stopsByMs !== 0;
+		return this.state === STOPPING || this.state === RESIGNING;
 	}
 
 	protected get subject(): string {
@@ -186,6 +222,12 @@ export class Campaign extends Chore implements Activity, Job {
 		return 1;
 	}
 
+	/** Begins the keys that the view shows. The id of a lease is short enough to begin with two zeros. */
+	private get waitersPrefix(): Uint8Array {
+		const otherKind = this.kind === SHARING ? EXCLUDING : SHARING;
+		return keyOf(this.name, `/${this.place === BEHIND_OTHER_KIND ? otherKind : this.kind}00`);
+	}
+
 	/** True if this board may have a key in the queue whose lease is not about to end. */
 	private get hasKey(): boolean {
 		return this.keyLease !== 0 && this.keyLease === this.lease.id && !this.lease.isEnding;
@@ -196,7 +238,7 @@ export class Campaign extends Chore implements Activity, Job {
 		if (this.isClosed && !this.outputs?.find(pin)) throw new ClusterError(CLOSED, "output");
 		if (!this.outputs) {
 			this.outputs = new Outputs(host.outputs);
-			if (this.token !== 0) this.outputs.untilMs = this.lease.untilMs;
+			if (this.state === HOLDING) this.outputs.untilMs = this.lease.untilMs;
 		}
 		const owner = activities.find((one): one is Campaign => one instanceof Campaign && !!one.outputs?.find(pin));
 		if (owner && owner !== this && !owner.isClosed)
@@ -214,29 +256,31 @@ export class Campaign extends Chore implements Activity, Job {
 	}
 
 	turn(nowMs: number): number {
-		const { lease, view } = this;
-		if (this.keyLease !== lease.id) this.leave();
-		if (this.position > 0 && view.reach(this.position) && view.changes !== this.lookedAt) this.look();
-		const isCurrent = this.position > 0 && view.reach(lease.revision);
-		view.listen?.(this.lookedAt !== 0 && !this.isFirst);
-		if (!this.isFirst || nowMs >= lease.untilMs || this.outputs?.extend(lease.untilMs) === false) {
-			this.outputs?.cut();
-			this.stop();
-		}
+		const { lease } = this;
+		if (this.keyLease !== lease.id) this.forgetPlace();
+		this.look();
+		// After an outage the lease may have survived, and the key not.
+		const isCurrent = this.position > 0 && this.view.reach(lease.revision);
+		this.view.listen?.(this.lookedAt !== 0 && this.place !== FIRST);
+		if (this.place !== FIRST || nowMs >= lease.untilMs || this.outputs?.extend(lease.untilMs) === false) this.lose();
 		if (nowMs < this.stopsByMs) return this.stopsByMs;
 		if (this.stopsByMs !== 0) this.endStop();
-		if (this.isLeaving) return this.withdraw(nowMs);
+		if (this.state === LEAVING) return this.withdraw(nowMs);
 		if (nowMs >= lease.untilMs) return Infinity;
-		// After an outage the lease may have survived, and the key not.
-		if (this.isFirst && this.token === 0 && isCurrent) this.start();
-		const mustPut = !this.isLeaving && (this.position === 0 || this.isOutdated);
-		return Math.min(mustPut ? this.attempt(nowMs) : Infinity, this.token === 0 ? Infinity : lease.untilMs);
+		if (this.state === COMPETING && this.place === FIRST && isCurrent) this.start();
+		const mustPut = this.state <= HOLDING && (this.position === 0 || this.isOutdated);
+		return Math.min(mustPut ? this.attempt(nowMs) : Infinity, this.state === HOLDING ? lease.untilMs : Infinity);
+	}
+
+	private lose(): void {
+		this.outputs?.cut();
+		if (this.state === HOLDING) this.stop(STOPPING);
 	}
 
 	private resign(): void {
-		this.isLeaving = true;
 		this.dueMs = 0;
-		this.stop();
+		if (this.state === HOLDING) this.stop(RESIGNING);
+		else this.state = this.isStopping ? RESIGNING : LEAVING;
 		this.runtime.host.wake();
 	}
 
@@ -247,32 +291,46 @@ export class Campaign extends Chore implements Activity, Job {
 	private withdraw(nowMs: number): number {
 		if (this.hasKey) return this.lease.isWanted ? this.attempt(nowMs) : Infinity;
 		if (this.isClosed || this.isUnderWay) return Infinity;
-		this.leave();
-		this.isLeaving = false;
+		this.forgetPlace();
+		this.state = COMPETING;
 		this.dueMs = nowMs + this.pauseMs;
 		return this.dueMs;
 	}
 
-	private leave(): void {
+	private forgetPlace(): void {
 		this.position = 0;
+		this.follow(BEHIND_OTHER_KIND);
+	}
+
+	private follow(place: typeof BEHIND_OTHER_KIND | typeof BEHIND_OWN_KIND): void {
+		const isSameView = place === this.place;
+		this.place = place;
 		this.lookedAt = 0;
-		this.isFirst = false;
+		if (isSameView || this.isClosed) return;
+		this.view.close?.();
+		this.view = this.runtime.view(this.waitersPrefix);
 	}
 
-	/** Checks whether this board's key is the oldest in the queue, or the older waiters leave room for it. */
+	/** Moves up in the queue as far as the view allows, and checks that this board's key is still there. */
 	private look(): void {
-		const { view } = this;
+		const { position, view } = this;
+		if (position === 0 || !view.reach(position) || view.changes === this.lookedAt) return;
 		this.lookedAt = view.changes;
+		if (this.place === BEHIND_OTHER_KIND) {
+			if (this.usedAhead() > 0) return;
+			this.follow(BEHIND_OWN_KIND);
+			return this.look();
+		}
 		const own = view.find(this.key);
-		if (own?.createRevision !== this.position || own.lease !== this.keyLease) return this.leave();
-		this.isFirst ||= this.usedAhead(EXCLUDING) + this.usedAhead(SHARING) <= this.room;
+		if (own?.createRevision !== position || own.lease !== this.keyLease) return this.forgetPlace();
+		if (this.place !== FIRST && this.usedAhead() <= this.room) this.place = FIRST;
 	}
 
-	/** @returns the total amount of the older waiters of one kind */
-	private usedAhead(kind: string): number {
+	/** @returns the total amount of the older waiters in the view */
+	private usedAhead(): number {
 		const { key, position, view } = this;
 		let used = 0;
-		for (const other of view.entries(keyOf(this.name, `/${kind}0`)))
+		for (const other of view.entries(this.waitersPrefix))
 			if (other.createRevision < position && other.key.length === key.length && isWaiter(other, view))
 				used += this.amountOf(other);
 		return used;
@@ -280,6 +338,7 @@ export class Campaign extends Chore implements Activity, Job {
 
 	private start(): void {
 		const { options, position, runtime } = this;
+		this.state = HOLDING;
 		this.token = position;
 		this.lease.beginJob();
 		if (this.outputs) {
@@ -295,14 +354,10 @@ export class Campaign extends Chore implements Activity, Job {
 		guarded(runtime, CALLBACK_START, "onStart", () => options.onStart?.(position), onEnd);
 	}
 
-	/** The work is in another function, because XS allocates the variables of a closure as soon as it enters their function. */
-	private stop(): void {
-		if (this.token !== 0) this.beginStop();
-	}
-
-	private beginStop(): void {
+	private stop(state: typeof STOPPING | typeof RESIGNING): void {
 		const { options, runtime } = this;
 		const byMs = runtime.nowMs + 1000 * this.lease.seconds;
+		this.state = state;
 		this.token = 0;
 		this.stopsByMs = byMs;
 		const onEnd = () => this.stopsByMs === byMs && this.endStop();
@@ -311,16 +366,15 @@ export class Campaign extends Chore implements Activity, Job {
 
 	private endStop(): void {
 		this.outputs?.cut();
+		this.state = this.state === RESIGNING ? LEAVING : COMPETING;
 		this.stopsByMs = 0;
 		this.lease.endJob();
 	}
 
 	begin(client: Client, call: number): number {
-		if (this.isLeaving) {
-			const mayGo = this.hasKey && !this.isStopping;
-			return mayGo ? client.delete(call, this.key, 0, this.key.length) : KEY_NOT_FOUND;
-		}
-		if (this.keyLease !== this.lease.id) this.leave();
+		if (this.state === LEAVING && this.hasKey) return client.delete(call, this.key, 0, this.key.length);
+		if (this.state === LEAVING || this.state === RESIGNING) return KEY_NOT_FOUND;
+		if (this.keyLease !== this.lease.id) this.forgetPlace();
 		this.keyLease = this.lease.id;
 		// Without a lease the key would stay forever.
 		if (this.keyLease === 0) return LEASE_NOT_FOUND;
@@ -335,10 +389,11 @@ export class Campaign extends Chore implements Activity, Job {
 		if (call === null || (reason !== DONE && reason !== KEY_NOT_FOUND)) return;
 		if (call.command === DELETE) this.keyLease = 0;
 		else if (call.createRevision !== this.position && this.keyLease === this.lease.id) {
-			this.leave();
+			this.forgetPlace();
 			// A key that is older than its lease was somebody else's. Its create revision would overtake the holder.
-			if (call.createRevision <= this.lease.grantRevision) this.isLeaving = true;
-			else this.position = call.createRevision;
+			// A board that still holds the job stops first, and then gets the same answer again.
+			if (call.createRevision > this.lease.grantRevision) this.position = call.createRevision;
+			else if (this.state === COMPETING) this.state = LEAVING;
 		}
 	}
 }

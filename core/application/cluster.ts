@@ -7,7 +7,7 @@ import { propose } from "../client/commands";
 import { TRANSACTION } from "../command";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../ports";
 import { DONE, LEASE_NOT_FOUND, OUTCOME_UNKNOWN } from "../reasons";
-import { Campaign, checkCampaign, type Job, type LeadOptions } from "./campaign";
+import { Campaign, checkCampaign, type Job, LEAD_OPTIONS, type LeadOptions } from "./campaign";
 import {
 	type AsBytes,
 	bytesFrom,
@@ -335,14 +335,7 @@ export class Cluster {
 		const { limits } = this.#runtime.host;
 		const bytes = this.#key(name, "lead");
 		this.#checkCopy("lead");
-		checkOptions(options, {
-			seconds: "number",
-			exact: "boolean",
-			label: "string",
-			keepOnError: "boolean",
-			onStart: "function",
-			onStop: "function",
-		});
+		checkOptions(options, LEAD_OPTIONS);
 		const seconds = checkCampaign("lead", bytes, options, limits);
 		valueFrom(options.label ?? "", limits);
 		return this.#runtime.begin(new Campaign(this.#runtime, bytes, seconds, options));

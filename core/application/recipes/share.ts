@@ -12,7 +12,7 @@ import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
 import { isSharing, SHARING } from "../../client/keys";
 import { DONE } from "../../reasons";
-import { Campaign, checkCampaign, type Job, type LeadOptions } from "../campaign";
+import { Campaign, checkCampaign, type Job, LEAD_OPTIONS, type LeadOptions } from "../campaign";
 import { Cluster } from "../cluster";
 import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../data";
 import type { Runtime } from "../runtime";
@@ -124,15 +124,9 @@ export function share(
 	const runtime = Cluster.runtimeOf(cluster, "share");
 	const { limits } = runtime.host;
 	const bytes = keyFrom(name, limits);
-	checkOptions(options, {
-		total: "number",
-		amount: "number",
-		seconds: "number",
-		exact: "boolean",
-		keepOnError: "boolean",
-		onStart: "function",
-		onStop: "function",
-	});
+	const { label: _, ...inherited } = LEAD_OPTIONS;
+	const types: Record<keyof ShareOptions, string> = { total: "number", amount: "number", ...inherited };
+	checkOptions(options, types);
 	const seconds = checkCampaign("share", bytes, options, limits);
 	const { amount = 1, total } = options;
 	checkRange(total, "total", 1, Number.MAX_SAFE_INTEGER);

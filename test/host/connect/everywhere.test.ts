@@ -1,7 +1,9 @@
 /** The common cases of all kinds of `Cluster` with `connect()`, and what concerns only a process. */
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { add, Queue, timeOfDay } from "../../../core/application/recipes/all";
+import { add, Queue, share, timeOfDay } from "../../../core/application/recipes/all";
+import { Scout } from "../../../core/client/scout";
 import { PROFILE_A } from "../../../core/limits";
 import { Queue as ClientQueue, connect, Lock, type RemoteCluster } from "../../../host/exports/client";
 import { PROFILES } from "../../../platform/node/member/profile";
@@ -24,7 +26,11 @@ describe("the Cluster of connect()", () => {
 		lines = [];
 		[own, other] = [await open(), await open()];
 	});
-	afterEach(() => Promise.all([own.close(), other.close()]).finally(() => members.stop()));
+	afterEach(() =>
+		Promise.all([own.close(), other.close()])
+			.finally(() => members.stop())
+			.finally(() => mock.reset()),
+	);
 
 	function inOutage(act: () => Promise<void>): Promise<void> {
 		members.crash(1);
@@ -65,6 +71,24 @@ describe("the Cluster of connect()", () => {
 			const { utcMs } = await clock.ready();
 			assert.ok(utcMs >= beforeMs && utcMs <= Date.now() && clock.ageMs === Infinity);
 		}
+	});
+
+	it("reads only the waiters of a job and of a share, whatever else is stored under their name", async () => {
+		const putAll = (count: number) =>
+			Promise.all(Array.from({ length: count }, (_, at) => other.put(`pump/${"rstvw"[at % 5]}ample/${at}`, "1")));
+		await putAll(100);
+		const answers = mock.method(Scout.prototype, "receive");
+		const starts: string[] = [];
+		const as = (name: string) => ({ onStart: () => starts.push(name), onStop() {} });
+		const job = own.lead("pump", as("job"));
+		while (starts.length < 1) await putAll(20);
+		share(own, "pump", { total: 2, ...as("share") });
+		await putAll(100);
+		assert.deepEqual(starts, ["job"]);
+		job.close();
+		while (starts.length < 2) await putAll(20);
+		const longest = Math.max(...answers.mock.calls.map((call) => call.arguments[1]));
+		assert.ok(longest > 0 && longest < 200, `an answer had ${longest} bytes`);
 	});
 
 	it("gets a lock beside a key that only looks like a waiter", async () => {

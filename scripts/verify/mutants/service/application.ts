@@ -14,7 +14,9 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board leads until it hears that its lease is over",
 		oracle: "S5",
 		why: "a board that is cut off hears nothing",
-		edits: [{ in: "Campaign.turn", find: "!this.isFirst || nowMs >= lease.untilMs", replace: "!this.isFirst" }],
+		edits: [
+			{ in: "Campaign.turn", find: "this.place !== FIRST || nowMs >= lease.untilMs", replace: "this.place !== FIRST" },
+		],
 	},
 	{
 		id: "330c",
@@ -41,21 +43,21 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board leads although its key is gone",
 		oracle: "S5",
 		why: "the next board leads too",
-		edits: [{ in: "Campaign.look", find: "return this.leave();", replace: "return;" }],
+		edits: [{ in: "Campaign.look", find: "return this.forgetPlace();", replace: "return;" }],
 	},
 	{
 		id: "330f",
 		name: "a board starts again from a copy that is older than the answer about its lease",
 		oracle: "S5",
 		why: "its key may have gone during the outage",
-		edits: [{ in: "Campaign.turn", find: "view.reach(lease.revision)", replace: "true" }],
+		edits: [{ in: "Campaign.turn", find: "this.view.reach(lease.revision)", replace: "true" }],
 	},
 	{
 		id: "330g",
 		name: "a board gives up its lease without `onStop`",
 		oracle: "S5",
 		why: "the next board starts at once",
-		edits: [{ in: "Campaign.beginStop", find: "options.onStop?.()", replace: "0" }],
+		edits: [{ in: "Campaign.stop", find: "options.onStop?.()", replace: "0" }],
 	},
 	{
 		id: "330h",
@@ -91,6 +93,13 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		oracle: "S5",
 		why: "their ids may be those of another board's leases",
 		edits: [{ in: "notedLeases", find: "owner === ownerOf(journal)", replace: "true" }],
+	},
+	{
+		id: "330m",
+		name: "a board overlooks the older waiters of the other kind",
+		oracle: "S5",
+		why: "a job runs beside a share with the same name",
+		edits: [{ in: "Campaign.look", find: "this.usedAhead() > 0", replace: "false" }],
 	},
 	{
 		id: "331",
