@@ -261,6 +261,6 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a candidate beside a program asks for each vote only once",
 		oracle: "L",
 		why: "one lost datagram costs a second election, which a job at a follower may not outlast",
-		edits: [{ in: "Runtime.turn", find: "member.raft.repeatVoteRequests()", replace: "Infinity" }],
+		edits: [{ in: "MemberSide.endTurn", find: "member.raft.repeatVoteRequests()", replace: "Infinity" }],
 	},
 ];
