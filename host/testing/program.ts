@@ -35,7 +35,7 @@ interface Language extends Pick<BuildOptions, "define" | "plugins"> {
 /** The name of the bundle in a stack trace. */
 const BUNDLE = "balsa-program";
 /** The parts of a bundle that a chip does not get from the user. */
-const SIMULATION = /^(boot$|board:|devices:)|\.devices\.[jt]s$|hardware\/modules\/[\w-]+\.ts$/;
+const SIMULATION = /^(boot$|board:|devices:)|\.devices\.[jt]s$|simulated\/modules\/[\w-]+\.ts$/;
 /** Each bundle has a number in its name, because the members and the clients of a test have different programs. */
 let bundles = 0;
 

@@ -4,7 +4,7 @@ import type { Plugin } from "esbuild";
 import { manifestIn } from "../../build/project";
 
 /** esbuild names each file of a bundle in a comment. These stand in for the modules that manifest-io.json brings. */
-const OF_IO = /^\s*\/\/ .*hardware\/modules\/(analog|digital|i2c|provider|pwm|serial|smbus|sntp)\.ts$/m;
+const OF_IO = /^\s*\/\/ .*simulated\/modules\/(analog|digital|i2c|provider|pwm|serial|smbus|sntp)\.ts$/m;
 
 /** @returns a list of the manifest beside a program; empty if there is no manifest */
 export function listedBeside(mainFile: string, list: "include" | "preload"): string[] {
