@@ -51,8 +51,9 @@ describe("links between pages", () => {
 
 /** Installed commands and flashed boards keep printing these paths. */
 const CITED_BY_RELEASES =
-	`application decisions/0013-levels esp32 gateway members migration mqtt operate programs recipes
-	recovery reference/errors security simulator store troubleshooting update view witnesses`.split(/\s+/);
+	`application client debugging decisions/0013-levels entities esp32 esp32-budget gateway members migration mqtt operate
+	programs radio recipes recovery reference/errors security simulator store testing troubleshooting update view
+	witnesses`.split(/\s+/);
 
 describe("citations of the manual", () => {
 	it("in comments and messages lead to an existing page and heading", () => {

@@ -1,24 +1,16 @@
 /** Today's boards go on from what the program of make-application.ts has stored with a release. */
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
 import { readEntities } from "../../host/entities/entities-file";
 import { type Kit, PIN, PROGRAM, Site } from "../release/behaviour/site";
 import { Golden } from "./golden";
-import type { Texts } from "./samples";
-
-const SETTINGS = "application-settings.json";
+import { loadBoards } from "./program";
 
 /** Boots all boards from the golden files. Board 1, which held the job, a share and an item, is cut off. */
 async function boot(golden: Golden): Promise<Site> {
 	const site = await Site.start(undefined, { boards: { clients: { program: PROGRAM } } });
 	site.boards.split(site.board(1));
-	for (const [id, settings] of Object.entries(golden.json<Record<string, Texts>>(SETTINGS))) {
-		const board = site.board(Number(id));
-		board.chip.nvs.clear();
-		for (const entry of Object.entries(settings)) board.chip.nvs.set(...entry);
-		if (site.boards.all.includes(board)) board.chip.flash.bytes.set(golden.bytes(`application-${id}.flash.gz`));
-		board.powerOn();
-	}
+	loadBoards(golden, "application", site);
+	for (const id of [1, 2, 3, 101]) site.board(id).powerOn();
 	await site.boards.advance(10_000);
 	return site;
 }
@@ -29,7 +21,7 @@ async function finishOne({ cluster, Queue }: Kit): Promise<Buffer> {
 	return Buffer.from(item.value);
 }
 
-for (const golden of Golden.all().filter((each) => existsSync(each.path(SETTINGS))))
+for (const golden of Golden.having("application-settings.json"))
 	describe(`what a program stored with ${golden.name}`, () => {
 		it("gives each item once and in order, and the claimed one when its board has revoked the noted lease", async () => {
 			const site = await boot(golden);

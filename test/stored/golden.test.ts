@@ -1,5 +1,6 @@
 /** This version reads what released commits stored (README.md). */
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { readSecrets } from "../../core/journal/secret";
 import { RECOVERY_STEP } from "../../core/replica/recover";
 import { parseKey } from "../../firmware/board/key";
@@ -62,16 +63,19 @@ for (const golden of Golden.all())
 			assert.deepEqual(typed, [first, second]);
 		});
 
-		it("restores every key, revision and lease of the backup", async () => {
-			const words = ["restore", golden.path("rotated.balsa"), "--peers", PEERS, "--data", scratch.folder];
-			assert.equal((await runCommand([...words, "--secret-file", key("second")])).code, 0);
-			const { latest } = golden.json<Recorded>("rotated.json.gz");
-			await LoneMember.run(scratch.folder, async (lone) => {
-				const restored = await lone.content(key("second"));
-				assert.ok(restored.revision >= latest.revision + RECOVERY_STEP);
-				assert.deepEqual({ ...restored, revision: latest.revision }, latest);
+		for (const name of ["rotated.balsa", "raised.balsa"].filter((each) => existsSync(golden.path(each))))
+			it(`restores every key, revision and lease of the backup ${name}, and its level`, async () => {
+				const words = ["restore", golden.path(name), "--peers", PEERS, "--data", scratch.folder];
+				assert.equal((await runCommand([...words, "--secret-file", key("second")])).code, 0);
+				const { latest } = golden.json<Recorded>("rotated.json.gz");
+				const [, level = 1] = /"level":(\d+)/.exec(`${golden.bytes(name)}`) ?? [];
+				await LoneMember.run(scratch.folder, async (lone) => {
+					const restored = await lone.content(key("second"));
+					assert.ok(restored.revision >= latest.revision + RECOVERY_STEP);
+					assert.deepEqual({ ...restored, revision: latest.revision }, latest);
+					assert.equal(lone.member.running.raft.configuration.level, Number(level));
+				});
 			});
-		});
 
 		it("derives the same keys", () => assert.deepEqual(derivations(), golden.json("derivations.json")));
 

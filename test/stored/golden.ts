@@ -1,5 +1,5 @@
 /** Reads golden files, and gives tests copies of them. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -16,6 +16,11 @@ export class Golden {
 
 	static all(): Golden[] {
 		return readdirSync(import.meta.dirname).flatMap((name) => (name.startsWith("commit-") ? [new Golden(name)] : []));
+	}
+
+	/** @returns those of the releases that have this file */
+	static having(file: string): Golden[] {
+		return Golden.all().filter((golden) => existsSync(golden.path(file)));
 	}
 
 	path(file: string): string {

@@ -1,9 +1,8 @@
 /** Writes what the boards of a program store, with the code of the last release (README.md). */
-import { writeFileSync } from "node:fs";
-import { gzipSync } from "node:zlib";
 import { PROGRAM, Site } from "../release/behaviour/site";
 import { LAST_RELEASE } from "../release/released";
 import { Golden } from "./golden";
+import { keepBoards } from "./program";
 
 /** The longest lease, so that a test can tell whether a lease was revoked or has expired. */
 const seconds = 300;
@@ -27,9 +26,4 @@ await site.boards.advance(30_000);
 await site.run(2, ({ cluster, Queue }) => new Queue(cluster, "jobs").push(Uint8Array.of(0, 255)));
 await site.run(101, ({ cluster }) => cluster.sleep(60_000));
 
-const golden = new Golden(`commit-${LAST_RELEASE.commit}`);
-const keep = (name: string, content: Uint8Array | string) => writeFileSync(golden.path(name), content, { flag: "wx" });
-const { all, clients } = site.boards;
-const settings = Object.fromEntries([...all, ...clients].map(({ chip, id }) => [id, Object.fromEntries(chip.nvs)]));
-keep("application-settings.json", `${JSON.stringify(settings, null, "\t")}\n`);
-for (const { chip, id } of all) keep(`application-${id}.flash.gz`, gzipSync(chip.flash.bytes, { level: 9 }));
+keepBoards(new Golden(`commit-${LAST_RELEASE.commit}`), "application", site);

@@ -5,6 +5,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { HIGHEST_LEVEL } from "../../core/level";
+import { noteElsewhere } from "../../host/emulator/project";
+import { tokensIn } from "../../host/page/server/share";
 import { Bench } from "../firmware/board/bench";
 import { runCommand } from "../host/cli/in-process";
 import { CLUSTER_ID, derivations, LoneMember, PEERS, settingsByState } from "./samples";
@@ -61,6 +64,9 @@ async function live(lone: LoneMember): Promise<void> {
 	await balsa("user", "add", "keeper", path("keeper-second.key"), "--rights", "admin");
 	await balsa("backup", path("rotated.balsa"));
 	await keepMember("rotated");
+
+	await balsa("member", "set", "--level", `${HIGHEST_LEVEL}`);
+	await balsa("backup", path("raised.balsa"));
 }
 
 mkdirSync(folder);
@@ -71,6 +77,8 @@ assert.equal((await runCommand(["format", ...identity, "--data", data, "--secret
 await LoneMember.run(data, live);
 rmSync(data, { recursive: true });
 
+tokensIn(path("links.json"));
+noteElsewhere({ folder: path("cluster"), profile: "A" }, "/srv/boards");
 keep("derivations.json", derivations());
 keep("esp32-states.json", settingsByState());
 const [chip] = new Bench(1).form().chips;

@@ -92,7 +92,7 @@ export interface Story {
 	readonly since: string;
 	readonly boards?: Partial<BoardsOptions>;
 	/** Makes the options of `new Cluster`. */
-	readonly options?: () => object;
+	readonly options?: (id: number) => object;
 	tell(site: Site): Promise<void>;
 }
 export type Stories = Readonly<Record<string, Story>>;
@@ -109,7 +109,7 @@ export class Site {
 	static async start(release: Release | undefined, story: Partial<Story>, seed = 1): Promise<Site> {
 		const site = new Site();
 		const main = (imports: Imports, id: number) => {
-			const kit = kitOf(imports, story.options?.());
+			const kit = kitOf(imports, story.options?.(id));
 			imports.Timer.repeat(() => site.#obey(id, kit), POLL_MS);
 			return site.mains.get(id)?.(kit);
 		};
@@ -129,13 +129,13 @@ export class Site {
 	}
 
 	/** Lets a board call a function in one of its next turns. */
-	#order<Result>(id: number, act: Act<Result | Promise<Result>>): Promise<Result> {
+	order<Result>(id: number, act: Act<Result | Promise<Result>>): Promise<Result> {
 		return new Promise<Result>((resolve) => this.#orders.push({ id, act: (kit) => resolve(act(kit)) }));
 	}
 
 	/** Runs a function that must succeed, and gives the other boards a second to learn of it. */
 	async run<Result>(id: number, act: Act<Result | Promise<Result>>): Promise<Result> {
-		const result = await this.boards.wait(this.#order(id, act));
+		const result = await this.boards.wait(this.order(id, act));
 		await this.boards.advance(1000);
 		return result;
 	}
@@ -150,7 +150,7 @@ export class Site {
 		for (const [label, act] of Object.entries(calls)) {
 			const endMs = this.boards.nowMs + SETTLE_MS;
 			this.note(label, "waits");
-			void this.#order(id, (kit) => outcomeOf(() => act(kit))).then((outcome) =>
+			void this.order(id, (kit) => outcomeOf(() => act(kit))).then((outcome) =>
 				this.notes.set(label, this.boards.nowMs < endMs ? outcome : `waits, and then ${outcome}`),
 			);
 			await this.boards.until(() => this.notes.get(label) !== "waits" || this.boards.nowMs >= endMs);

@@ -83,7 +83,7 @@ const WITHOUT_CLUSTER = [
 ];
 
 /** @returns each field with its type. Whether a text is null depends on the run, so null counts as a string */
-function fieldsOf(value: unknown, path: string): string[] {
+export function fieldsOf(value: unknown, path: string): string[] {
 	if (Array.isArray(value)) return [`${path} array`, ...value.flatMap((each) => fieldsOf(each, `${path}[]`))];
 	if (typeof value !== "object" || value === null) return [`${path} ${value === null ? "string" : typeof value}`];
 	return Object.entries(value).flatMap(([name, each]) => fieldsOf(each, `${path}.${name}`));

@@ -7,6 +7,7 @@ import { PROFILES } from "../../../platform/node/member/profile";
 import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster";
 import { commandLines } from "./commands";
 import { outputLines } from "./outputs";
+import { problemLines } from "./problems";
 import { gatewayLines, viewLines } from "./routes";
 
 async function clusterLines(): Promise<string[]> {
@@ -25,5 +26,5 @@ async function clusterLines(): Promise<string[]> {
 
 /** @returns all but the modules, whose lines depend on the release that they are compared with */
 export async function programLines(): Promise<string[]> {
-	return [...commandLines(), ...(await viewLines()), ...(await clusterLines())];
+	return [...commandLines(), ...(await viewLines()), ...(await clusterLines()), ...(await problemLines())];
 }

@@ -12,7 +12,7 @@ const GATEWAY = join(import.meta.dirname, "../../../host/gateway");
 const PROBES = ["/health", "/health/1", "/health/9", "/metrics", "/ready", "/ready/1"];
 const VIEW_ROUTES = ["GET /", "GET /events", "POST /strike", "GET /overview.html"];
 /** They need a cluster. Without a token, a route that exists answers 403, and any other 404. */
-const WITHOUT_TOKEN = ["GET /boards", "GET /keys", "POST /input", "POST /value"];
+const WITHOUT_TOKEN = ["GET /boards", "GET /keys", "POST /control", "POST /input", "POST /value"];
 
 /** @returns the names of Balsa's own metrics with their kinds, and the labels of those that have no rare samples */
 function metricLines(text: string): string[] {

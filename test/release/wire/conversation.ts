@@ -1,5 +1,6 @@
 /** A client asks a lone member for each operation, in memory. Time stands still, so each byte is the same in each run. */
 import assert from "node:assert/strict";
+import { writeIntegers } from "../../../core/bytes";
 import { change, members, membersOfAny } from "../../../core/client/administration";
 import { Client } from "../../../core/client/client";
 import { keepAlive, leases, timeToLive } from "../../../core/client/leases";
@@ -9,7 +10,7 @@ import { compact, deleteRange, grant, revoke, transact } from "../../../core/cli
 import { TransactionBuilder } from "../../../core/client/transaction-builder";
 import { Watch } from "../../../core/client/watch";
 import { COMMANDS } from "../../../core/command";
-import { Configuration, ROLE_VOTER } from "../../../core/configuration";
+import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
 import { PROFILE_M } from "../../../core/limits";
 import { EQUAL, LESS, TARGET_VALUE, TARGET_VERSION } from "../../../core/program";
 import { LEADER } from "../../../core/raft/data/role";
@@ -19,7 +20,9 @@ import { COUNT_ONLY, KEYS_ONLY } from "../../../core/store/view";
 import { WITH_BEFORE } from "../../../core/watch-flags";
 import * as wire from "../../../core/wire/client-messages";
 import { ConfigurationCodec } from "../../../core/wire/configuration";
-import { RING_WRITES } from "../../../core/wire/records";
+import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
+import { PROGRAM_ENDED, RECORD_PROGRAM, RING_WRITES } from "../../../core/wire/records";
+import * as time from "../../../core/wire/time";
 import { formattedImage, ImageFlash } from "../../../platform/node/member/image";
 import { PROFILES } from "../../../platform/node/member/profile";
 import { Driver } from "../../core/secure/sealed-ends";
@@ -52,7 +55,31 @@ function transaction(client: Client): number {
 	return transact(client, 1, builder);
 }
 
-type Step = readonly [name: string, call: (client: Client) => unknown];
+function askTime(client: Client, offer = new Uint8Array(0)): number {
+	return client.ask(1, client.question(wire.OPERATION_TIME).withFirst(offer, 0, offer.length));
+}
+
+function offerTime(client: Client, { member }: Replica): number {
+	const [row, bytes] = [new Float64Array(time.TIME_COLUMNS), new Uint8Array(40)];
+	row[time.TIME_TERM] = member?.raft.term ?? 0;
+	row[time.TIME_CLOCK_MS] = member?.raft.nowMs ?? 0;
+	row[time.TIME_STAMP_MS] = Date.UTC(2026, 0, 1);
+	row[time.TIME_AGE_MS] = 250;
+	const length = writeIntegers(bytes, 0, bytes.length, new DataView(row.buffer), 0, row.length);
+	return askTime(client, bytes.slice(0, length));
+}
+
+/** Renews the cluster's only lease, as the program of member 1 does. */
+function renew(flags: number): Step[1] {
+	return (client, { member }) => {
+		const question = client
+			.question(wire.OPERATION_KEEP_ALIVE)
+			.at(Math.max(...(member?.store.leases.ids ?? [])), flags);
+		return client.ask(1, Object.assign(question, { limit: 1 }));
+	};
+}
+
+type Step = readonly [name: string, call: (client: Client, replica: Replica) => unknown];
 
 /** Each step depends on those before it. So a new one comes at the end of this list. */
 const STEPS: readonly Step[] = [
@@ -96,9 +123,26 @@ const STEPS: readonly Step[] = [
 	["close", (client) => client.close(1)],
 ];
 
-function electedMember(network: Driver, level: number): Replica {
+/** The member has a learner, which has moved, and a program that has failed. */
+const AT_LEVEL_4: readonly Step[] = [
+	["offer of a session after a move", (client) => client.put(1, A, 0, 1, B, 0, 1)],
+	["put that opens the session", () => {}],
+	["grant of three seconds", (client) => grant(client, 1, 3)],
+	["keep-alive of a holder", renew(wire.KEEP_ALIVE_HOLDER)],
+	["exact keep-alive", renew(wire.KEEP_ALIVE_EXACT)],
+	["unknown time", (client) => askTime(client)],
+	["offer of a time", offerTime],
+	["time", (client) => askTime(client)],
+	["addresses", (client) => node.askNode(client, 1, 1, wire.OPERATION_PEERS, wire.PEERS_ADDRESSES)],
+	["failure of the program", (client) => node.askNode(client, 1, 1, wire.OPERATION_RECORDS, RECORD_PROGRAM)],
+];
+
+/** The other answers about a node grow at their end, and count what the build has done. */
+const FIXED_STATUSES = ["addresses", "failure of the program"];
+
+function electedMember(network: Driver, level: number, first = configuration()): Replica {
 	let nowMs = 0;
-	const first = Object.assign(configuration(), { level });
+	first.level = level;
 	const flash = new ImageFlash(formattedImage(IDENTITY, first, PROFILE_M, PROFILES[0].partitionBytes));
 	const ports = { network, flash, clock: { milliseconds: () => nowMs }, entropy: { random32: () => 5 } };
 	const replica = new Replica({ ...ports, trace: { event() {} }, gauges: { gauge: () => 0 } }, PROFILE_M);
@@ -112,7 +156,7 @@ function settle(replica: Replica): void {
 }
 
 /** @returns the datagrams of a step, and what the client has read */
-function exchange(client: Client, replica: Replica, network: Driver): string[] {
+function exchange(name: string, client: Client, replica: Replica, network: Driver): string[] {
 	const lines: string[] = [];
 	const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 	while (client.nextDatagram()) {
@@ -122,26 +166,38 @@ function exchange(client: Client, replica: Replica, network: Driver): string[] {
 	}
 	settle(replica);
 	for (const { bytes } of network.sent.splice(0)) {
-		// What a node says about itself grows at its end, and counts what the build has done.
-		if (bytes[11] !== wire.STATUS_RESPONSE) lines.push(`member ${hex(bytes)}`);
+		if (bytes[RECEIVER_AT] !== CLIENT_ID) continue;
+		if (bytes[11] !== wire.STATUS_RESPONSE || FIXED_STATUSES.includes(name)) lines.push(`member ${hex(bytes)}`);
 		client.receive(bytes, bytes.length);
 		const call = client.nextAnswer();
-		assert.ok(call !== null, `the client does not accept ${hex(bytes)}`);
-		lines.push(`reads ${reasonName(call.reason)}`);
+		assert.ok(call !== null || client.attempts.session.offer !== 0, `the client does not accept ${hex(bytes)}`);
+		lines.push(`reads ${call === null ? "an offer" : reasonName(call.reason)}`);
 	}
 	return lines;
 }
 
-function linesAt(level: number, steps: readonly Step[]): string[] {
-	const network = new Driver();
-	const replica = electedMember(network, level);
+function linesWith(replica: Replica, network: Driver, steps: readonly Step[]): string[] {
 	const limits = { ...BOARD_CLIENT_LIMITS, window: 4 };
 	const client = new Client(limits, IDENTITY.clusterHigh, IDENTITY.clusterLow, 0xfeedface, 0x0badcafe, 1);
 	client.members.set(1, ADDRESS, 4000);
 	return steps.flatMap(([name, call]) => {
-		call(client);
-		return exchange(client, replica, network).map((line) => `${name}: ${line}`);
+		call(client, replica);
+		return exchange(name, client, replica, network).map((line) => `${name}: ${line}`);
 	});
+}
+
+function linesAt(level: number, steps: readonly Step[]): string[] {
+	const network = new Driver();
+	return linesWith(electedMember(network, level), network, steps);
+}
+
+function linesAtLevel4(): string[] {
+	const [network, first] = [new Driver(), configuration()];
+	first.add(2, 1, ROLE_LEARNER, ADDRESS + 1, 4000);
+	const replica = electedMember(network, 4, first);
+	replica.member?.addresses.learn(1, ADDRESS + 7, 4001);
+	Object.assign(replica.status.ports, { program: { failure: { kind: PROGRAM_ENDED, error: "Error: né", atMs: 0 } } });
+	return linesWith(replica, network, AT_LEVEL_4);
 }
 
 /** A command of a later level has a conversation of its own, in which the client sends the example of its sample. */
@@ -157,5 +213,5 @@ function laterLines(operation: number): string[] {
 }
 
 export function conversationLines(): string[] {
-	return [...linesAt(1, STEPS), ...LATER.flatMap(laterLines)];
+	return [...linesAt(1, STEPS), ...LATER.flatMap(laterLines), ...linesAtLevel4()];
 }

@@ -24,7 +24,7 @@ function fingerprintLines(): string[] {
 
 /** What a node says about itself is a row of numbers, each known only by its place. */
 function columnLines(): string[] {
-	const metrics = Object.entries(records).filter(([name]) => /^(METRIC|RING)_|^ROW_COLUMNS$/.test(name));
+	const metrics = Object.entries(records).filter(([name]) => /^(METRIC|PROGRAM|RING)_|^ROW_COLUMNS$/.test(name));
 	return [
 		...STATUS_NAMES.map((name, column) => `column of a status: ${column} ${name}`),
 		...PEER_NAMES.map((name, column) => `column of a peer: ${column} ${name}`),

@@ -1,0 +1,45 @@
+/** What `balsa status` and the bridge say about a member whose program has failed, and that has the spare path. */
+import { PROGRAM_CRASHED, PROGRAM_ENDED, PROGRAM_ERROR, PROGRAM_LEFT_OUT } from "../../../core/wire/records";
+import { Health } from "../../../host/entities/health";
+import type { Message } from "../../../host/mqtt/discovery";
+import { Publisher } from "../../../host/mqtt/publisher";
+import { PING, PONG } from "../../../host/mqtt/rival";
+import { Topics } from "../../../host/mqtt/topics";
+import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
+import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster";
+import { fieldsOf } from "./outputs";
+
+async function bridgeLines(cluster: HostCluster): Promise<string[]> {
+	const [client, topics] = [await cluster.client(), new Topics("balsa")];
+	const target = { ...parseClusterId(CLUSTER_ID)!, members: [{ id: 1, address: "127.0.0.1", port: cluster.port(1) }] };
+	const boards = await new Health(client, target).ask().finally(() => client.destroy());
+	const messages: Message[] = [];
+	const retained = { replace: (_: string, more: Message[]) => messages.push(...more) };
+	new Publisher(retained as never, topics, undefined, [], undefined as never).setBoards(boards);
+	return [
+		...[PING, PONG].map((payload) => `mqtt ${topics.bridge}: ${payload}`),
+		...messages.flatMap(([topic, payload]) => fieldsOf(JSON.parse(`${payload}`), `mqtt ${topic}: `)),
+	];
+}
+
+export async function problemLines(): Promise<string[]> {
+	const cluster = await HostCluster.start(3);
+	const lines: string[] = [];
+	try {
+		await cluster.settle();
+		for (const kind of [PROGRAM_ERROR, PROGRAM_CRASHED, PROGRAM_ENDED, PROGRAM_LEFT_OUT]) {
+			// A board's supervisor and its radio provide these two ports.
+			Object.assign(cluster.members.get(1)!.replica.status.ports, {
+				program: { failure: { kind, error: "Error: no sensor", atMs: 0 } },
+				spare: { channel: 6, reaches: (slot: number) => slot === 1 },
+			});
+			const [{ problems, programError, sparePath }] = JSON.parse((await cluster.balsa("status", "--json")).out);
+			const own = problems.filter((name: string) => name.startsWith("PROGRAM_"));
+			lines.push(`problem of a program: ${kind} ${own}`);
+			lines.push(...fieldsOf({ programError, sparePath }, "json status --json: []"));
+		}
+		return [...lines, ...(await bridgeLines(cluster))];
+	} finally {
+		cluster.stop();
+	}
+}

@@ -1,0 +1,57 @@
+/** Today's commands read the files that a release wrote on a computer, or told its users to write. */
+import assert from "node:assert/strict";
+import { mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { clusterLevelIn, targetIn } from "../../host/build/project";
+import { program } from "../../host/cli/main";
+import { currentFolder } from "../../host/emulator/project";
+import { statePath } from "../../host/emulator/state";
+import { tokensIn } from "../../host/page/server/share";
+import { ROOT } from "../../host/paths";
+import { PROCESS_INPUT } from "../../host/terminal/input";
+import { PROCESS_OUTPUT } from "../../host/terminal/output";
+import { Golden, Scratch } from "./golden";
+
+for (const golden of Golden.having("links.json"))
+	describe(`the files of ${golden.name}`, () => {
+		const scratch = new Scratch();
+		const copy = (name: string, as = name) => scratch.write(as, golden.bytes(name));
+
+		it("keep the links of the page", () => assert.deepEqual(tokensIn(copy("links.json")), golden.json("links.json")));
+
+		it("name the target, the chip and the level of a project", () => {
+			copy("project.json", "manifest.json");
+			const read = { ...targetIn(scratch.folder), level: clusterLevelIn(scratch.folder) };
+			assert.deepEqual(read, golden.json("project-read.json"));
+		});
+
+		it("lead a project's commands to its cluster in another folder", () => {
+			const [elsewhere, before] = [scratch.path("boards"), process.cwd()];
+			for (const folder of [elsewhere, scratch.path("build")]) mkdirSync(folder);
+			copy("project.json", "manifest.json");
+			// The note counts only while the process that it names runs in the folder that it names.
+			const note = `${golden.bytes("cluster-elsewhere.json")}`.replace(/\d+/, `${process.pid}`);
+			scratch.write("build/cluster-elsewhere.json", note.replace('"/srv/boards"', JSON.stringify(elsewhere)));
+			scratch.write(statePath("boards"), JSON.stringify({ pid: process.pid }));
+			process.chdir(scratch.folder);
+			try {
+				assert.equal(currentFolder(), elsewhere);
+			} finally {
+				process.chdir(before);
+			}
+		});
+
+		for (const name of ["view", "mqtt"])
+			it(`give the service balsa-${name} its cluster and its options`, () => {
+				const lines = `${golden.bytes("site.env")}`.matchAll(/^(\w+)=(.*)$/gm);
+				const site = new Map(Array.from(lines, ([, variable, value]) => [variable, value]));
+				const unit = readFileSync(join(ROOT, `ops/balsa-${name}.service`), "utf8");
+				assert.match(unit, /^EnvironmentFile=\/etc\/balsa\/site\.env$/m);
+				const [, variable] = /^ExecStart=.* \$(\w+)$/m.exec(unit) ?? assert.fail(unit);
+				const command = program(PROCESS_OUTPUT, PROCESS_INPUT).commands.find((each) => each.name() === name)!;
+				const words = site.get(variable)?.split(" ") ?? assert.fail(`site.env has no ${variable}`);
+				assert.deepEqual([command.parseOptions(words).unknown, command.opts()["prefix"]], [[], "pump/"]);
+				for (const [variable, value] of [...site].filter(([each]) => each.startsWith("BALSA_")))
+					assert.ok(command.options.find(({ envVar }) => envVar === variable)?.parseArg?.(value, undefined), variable);
+			});
+	});
