@@ -3,9 +3,10 @@ import assert from "node:assert/strict";
 import type { Kit } from "./behaviour/site";
 import { inHistory } from "./builds";
 import { MixedBoards } from "./mixed-boards";
-import { LAST_RELEASE } from "./released";
+import { LAST_RELEASE, RELEASES } from "./released";
 
 const IDS = [1, 2, 3, 4, 5];
+const [WITHOUT_TIME] = RELEASES.filter(({ version }) => version === "0.3.0");
 const TOTAL = 32;
 const TASKS = ["add", "finish", "fuse", "pump", "push"];
 
@@ -146,9 +147,9 @@ async function roll(): Promise<void> {
 	);
 }
 
-/** An updated board asks a leader of the release, which does not know the request. */
+/** An updated board asks a leader of 0.3.0, which does not know the request. */
 async function askTime(): Promise<void> {
-	const boards = await MixedBoards.start(LAST_RELEASE, 3, ({ cluster, timeOfDay }) => timeOfDay?.(cluster));
+	const boards = await MixedBoards.start(WITHOUT_TIME, 3, ({ cluster, timeOfDay }) => timeOfDay?.(cluster));
 	const raftOf = (id: number) => boards.board(id).inside(({ host }) => host.node?.member?.raft ?? assert.fail());
 	const terms = () => [1, 2, 3].map((id) => raftOf(id).term);
 	await boards.advance(10_000);
@@ -161,7 +162,7 @@ async function askTime(): Promise<void> {
 }
 
 describe(`boards of ${LAST_RELEASE.version} and of today's code`, () =>
-	inHistory([LAST_RELEASE], () => {
-		it("share a job, a budget, a queue and a counter through a rolling update", roll);
-		it("keep their leader when one of them asks for the time of day", askTime);
-	}));
+	inHistory([LAST_RELEASE], () => it("share a job, a budget, a queue and a counter through a rolling update", roll)));
+
+describe(`boards of ${WITHOUT_TIME.version} and of today's code`, () =>
+	inHistory([WITHOUT_TIME], () => it("keep their leader when one of them asks for the time of day", askTime)));
