@@ -21,7 +21,7 @@ export interface Activity {
 	readonly isStopping?: boolean;
 	/** True if it never calls the program, so that it cannot keep a failed program going. */
 	readonly isPassive?: boolean;
-	/** True for a lease under which a job runs that is better off at a follower (member/free-leader.ts). */
+	/** True for a lease under which a job runs that is better off at a follower (core/replica/placement). */
 	readonly holdsJob?: boolean;
 	/**
 	 * Does the work that is due.

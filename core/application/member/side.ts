@@ -2,12 +2,12 @@
 import { OWN_PREFIX } from "../../client/keys";
 import { EVENT_EXCEPTION } from "../../events";
 import { leaderAgeMs } from "../../replica/calls/node-reads";
+import { HandOver } from "../../replica/placement/bad-link";
 import type { Calls } from "../calls";
 import type { Route } from "../host";
 import type { LocalView, Side } from "../side";
 import type { View } from "../view";
 import { Copy } from "./copy";
-import { HandOver } from "./hand-over";
 import { notedLeases, noteLeases } from "./lease-notes";
 import { Link } from "./link";
 

@@ -21,8 +21,8 @@ import { NO_CALL } from "../../raft/data/proposals";
 import { isQuorum } from "../../raft/data/quorum";
 import type { Raft } from "../../raft/raft";
 import { chooseTarget, preferred } from "../../raft/rules/successors";
-import { LeaseClock } from "../../replica/kv/lease-clock";
-import type { Member } from "../../replica/member";
+import { LeaseClock } from "../kv/lease-clock";
+import type { Member } from "../member";
 
 /**
  * The leader decides once in this many heartbeats, and its successor must have answered all of them in time. They last

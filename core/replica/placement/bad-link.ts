@@ -17,7 +17,7 @@ import { isQuorum } from "../../raft/data/quorum";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
 import { mayLead } from "../../raft/rules/successors";
-import type { Member } from "../../replica/member";
+import type { Member } from "../member";
 import { FreeLeader } from "./free-leader";
 
 /** A late heartbeat adds this to the score, and a prompt heartbeat subtracts 1. */
