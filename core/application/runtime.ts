@@ -138,7 +138,6 @@ export class Runtime {
 			if (activities[at].isOver) activities.splice(at--, 1);
 		}
 		calls.turn(side);
-		dueMs = Math.min(dueMs, side.endTurn(this));
 		return Math.max(0, Math.min(Math.min(dueMs, calls.dueMs) - this.nowMs, IDLE_MS_MAX));
 	}
 }

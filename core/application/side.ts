@@ -31,11 +31,6 @@ export interface Side extends Caller {
 
 	/** Is called before the activities get their turns. */
 	beginTurn(calls: Calls, nowMs: number): void;
-	/**
-	 * Is called after the activities have had their turns.
-	 * @returns the latest time for the next turn, or Infinity
-	 */
-	endTurn(board: { readonly holdsJob: boolean }): number;
 
 	/** Opens a view of the keys with a prefix, or of those up to `to` exclusive. On a member it takes no memory. */
 	view(from: Uint8Array, to?: Uint8Array): View;

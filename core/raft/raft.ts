@@ -32,7 +32,7 @@ import { drain, firstDrainOrder, followDrainOrder } from "./hand-over";
 import { onChunkStored, onSnapshotInstalled, onSnapshotRejected } from "./handlers/on-snapshot";
 import { receive } from "./receive";
 import { noteShared, noteStates } from "./refusal";
-import { askForVote, becomeFollower, countOwnVote, repeatVoteRequests, stepDown } from "./roles";
+import { askForVote, becomeFollower, countOwnVote, stepDown } from "./roles";
 import { changeConfiguration } from "./rules/change";
 import { ignore, requestHello } from "./rules/credibility";
 import { addFollowerRead, releaseFollowerReads } from "./rules/follower-reads";
@@ -494,11 +494,6 @@ export class Raft extends RaftState {
 	/** Requests the vote of a member that has just answered a HELLO, if this node is a candidate and lacks that vote. */
 	askForVote(slot: number): void {
 		askForVote(this, slot);
-	}
-
-	/** For a caller that needs elections to be short on a lossy network. @returns when to call it again, or Infinity */
-	repeatVoteRequests(): number {
-		return repeatVoteRequests(this);
 	}
 
 	// What keeps a cluster awake (rules/quiescence.ts).

@@ -187,28 +187,6 @@ export function askForVote(node: RaftState, slot: number): void {
 	requestVote(node, obeyed === 0 ? VOTE_REQUEST : TRANSFER_VOTE_REQUEST, slot, obeyed);
 }
 
-/**
- * Asks again for the votes or pre-votes that the node lacks, because a lost datagram would otherwise cost a whole election
- * timeout. To a voter this is a duplicate, which the network may make too. A node that has long been without a leader
- * does not repeat, because it is probably cut off.
- * @returns when to call it again, or Infinity
- */
-export function repeatVoteRequests(node: RaftState): number {
-	if (node.role !== PRE_CANDIDATE && node.role !== CANDIDATE) return Infinity;
-	const { configuration, nowMs } = node;
-	if (nowMs - node.leaderHeardMs > 2 * configuration.electionMsMax) return Infinity;
-	// Sooner than the next follower stands (rules/timers.ts), so that the two do not split the vote.
-	const pauseMs = configuration.heartbeatMs >> 1;
-	const dueMs = Math.max(node.electionDeadlineMs - node.electionTimeoutMs, node.votesRepeatedMs) + pauseMs;
-	if (nowMs < dueMs) return dueMs;
-	node.votesRepeatedMs = nowMs;
-	for (let slot = 0; slot < node.voters.count; slot++) {
-		if (node.role === CANDIDATE) askForVote(node, slot);
-		else if (node.voter[slot] === 1 && (node.votes & (1 << slot)) === 0) requestPreVote(node, slot);
-	}
-	return nowMs;
-}
-
 /** Gives the node's vote in its term to a candidate, and waits for the outcome as a follower. */
 export function grantVote(node: RaftState, candidate: number): void {
 	if (node.votedFor === NOBODY) {

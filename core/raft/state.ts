@@ -138,8 +138,6 @@ export class RaftState {
 	leaderHeardMs = -Infinity;
 	/** A bit by slot: the nodes that granted the vote or pre-vote that this node asks for now. */
 	votes = 0;
-	/** When the node last asked again for the votes that it lacks. */
-	votesRepeatedMs = 0;
 	/** The number of this node's latest pre-vote. It counts up from a random start. */
 	preVoteRound = 0;
 

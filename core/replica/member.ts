@@ -46,6 +46,7 @@ import { Writer } from "./effects/writer";
 import type { NodePorts } from "./node-ports";
 import { Hello } from "./peers/hello";
 import { StateComparison } from "./peers/state-comparison";
+import { Placement } from "./placement/placement";
 import type { Recorder } from "./recorder";
 import { Requests } from "./requests";
 import { StatusAnswers } from "./status/status-answers";
@@ -85,6 +86,8 @@ export class Member implements Driver {
 	readonly writer: Writer;
 	readonly requests: Requests;
 	readonly leaseClock: Queries["leaseClock"];
+	/** null if the ports give no hints. */
+	readonly placement: Placement | null;
 	readonly responder: Responder;
 	private readonly status: StatusAnswers;
 	readonly applier: Applier;
@@ -157,6 +160,7 @@ export class Member implements Driver {
 		this.applier.repair = this.repair;
 		this.recover(ports.clock);
 		this.bootMs = this.raft.nowMs;
+		this.placement = Placement.of(ports, this.bootMs);
 		// Send HELLOs at once: a peer with other limits or members must be detected before the first election.
 		this.maintenanceMs = this.bootMs;
 		allowTerms(this.raft, this.bootMs);

@@ -23,8 +23,16 @@ export interface NodePorts {
 	readonly firmware?: Firmware;
 	/** The program beside the node, whose failure the node reports to those who ask. */
 	readonly program?: { readonly failure?: ProgramState };
-	/** A board's second path to the other members, on which the node only reports. */
-	readonly spare?: { readonly channel: number; reaches(slot: number): boolean };
+	/**
+	 * The jobs of the program beside the node. With this hint, the node keeps elections short, and gives the leadership
+	 * away while it holds a job or has a bad link.
+	 */
+	readonly jobs?: { readonly holdsJob: boolean };
+	/**
+	 * A board's second path to the other members, on which the node reports. With the hint `hasRouter`, which also answers
+	 * for the node's own slot, a leader without the router hands over to a member that has it.
+	 */
+	readonly spare?: { readonly channel: number; reaches(slot: number): boolean; hasRouter?(slot: number): boolean };
 	/** True if frames between members are authenticated but not encrypted (core/secure/hmac-seal.ts). All members must agree. */
 	readonly integrityOnly?: boolean;
 	/**

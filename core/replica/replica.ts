@@ -327,12 +327,14 @@ export class Replica {
 		const drained = !this.skipsInbox && this.drainInbox(member);
 		const wasOfInbox = work.left <= 0;
 		this.skipsInbox = wasOfInbox;
-		const { leaseClock, repair } = member;
+		const { leaseClock, placement, repair } = member;
+		let placementMs = Infinity;
 		// After a stall, handle the queued datagrams before the timers: they may show that the leader is still alive.
 		if (drained || this.busyTurns === BUSY_TURNS_MAX) {
 			raft.tick(startMs);
 			if (startMs >= leaseClock.nextMs) leaseClock.check();
 			if (startMs >= repair.dueMs) repair.check();
+			if (placement !== null) placementMs = placement.turn(member, ports);
 			this.busyTurns = 0;
 		} else {
 			// Mark: a turn ends with datagrams left
@@ -370,6 +372,7 @@ export class Replica {
 		}
 		if (leaseClock.dueMs < deadlineMs) deadlineMs = leaseClock.dueMs;
 		if (repair.dueMs < deadlineMs) deadlineMs = repair.dueMs;
+		if (placementMs < deadlineMs) deadlineMs = placementMs;
 		const idleMs = deadlineMs - endMs;
 		if (idleMs <= 0) return 0;
 		if (idleMs > IDLE_MS_MAX) return IDLE_MS_MAX;

@@ -100,7 +100,7 @@ export class ApplicationBoard extends Board implements Host {
 		if (isFormatted && superblock.snapshotSectors !== snapshotSectors(ports.flash, this.limits))
 			throw new Error(`OTHER_LIMITS: the journal is of another profile; build with its manifest. ${WIPING}`);
 		const shared = { network: this.runtime.share(ports.network), firmware: this.firmware, program: this.crashes };
-		return new this.kind({ ...ports, ...shared }, this.limits, this.options.machine);
+		return new this.kind({ ...ports, ...shared, jobs: this.runtime }, this.limits, this.options.machine);
 	}
 
 	protected override turn(): void {

@@ -45,7 +45,6 @@ import { journalOwner, statusWords } from "./journal-owner";
 import { keysLine, parseKey, writeKey } from "./key";
 import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, Panel } from "./panel";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery";
-import { RouterWatch } from "./router-watch";
 import type { Actions } from "./serial/console";
 import { Serial } from "./serial/serial";
 import { ADMITTED, admissionName, NEW_BOARD, Settings } from "./settings";
@@ -105,8 +104,6 @@ export class Board implements Actions {
 	private network: DeviceNetwork | null = null;
 	node: Replica | null = null;
 	private turnTimer: Timer | null = null;
-	/** Only a board with the spare path pays for the field. */
-	declare private routerWatch?: RouterWatch;
 
 	/**
 	 * @param kind the class that runs these limits
@@ -201,7 +198,6 @@ export class Board implements Actions {
 			return new DeviceNetwork(port, onReadable);
 		const path = new SparePath(port, onReadable, this, spareChannel);
 		if (path.isOpen) this.station.meet(spareChannel, path);
-		this.routerWatch = new RouterWatch(path.peers);
 		return path;
 	}
 
@@ -237,8 +233,7 @@ export class Board implements Actions {
 	/** Runs one turn of the replica, when datagrams wait or when the time has come that it asked for. */
 	protected turn(): void {
 		if (this.node === null || this.turnTimer === null) return;
-		let waitMs = Math.min(TURN_MS_MAX, Math.ceil(this.node.turn()));
-		if (this.routerWatch && this.node.member && this.routerWatch.turn(this.node.member.raft)) waitMs = 0;
+		const waitMs = Math.min(TURN_MS_MAX, Math.ceil(this.node.turn()));
 		// A node that has forgotten a promise stops, and returns in its next incarnation, without a restart.
 		if (this.node.journalStatus !== this.journalStatus) this.noteState(this.node);
 		// A repeating timer is not freed after its call, so each turn can schedule the next one.

@@ -131,6 +131,10 @@ export class SparePath extends DeviceNetwork {
 		return this.peers.reaches(slot);
 	}
 
+	hasRouter(slot: number): boolean {
+		return slot === this.owner.node?.member?.raft.self ? this.peers.address !== 0 : this.peers.isJoined(slot);
+	}
+
 	/** @returns the line of `show` */
 	describe(): string {
 		if (!this.isOpen) return "does not work: the radio has refused to start ESP-NOW; see the free memory";

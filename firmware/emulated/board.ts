@@ -79,7 +79,7 @@ export class EmulatedBoard implements Host {
 		if (supervisor.pauseMs > 0) return;
 		const ports = portsOf(this.events, true);
 		const shared = { network: this.runtime.share(ports.network), firmware: this.firmware, program: supervisor };
-		this.node = new this.kind({ ...ports, ...shared }, this.limits, options.machine);
+		this.node = new this.kind({ ...ports, ...shared, jobs: this.runtime }, this.limits, options.machine);
 		this.wake();
 	}
 

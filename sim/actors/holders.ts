@@ -7,9 +7,11 @@
  * never if somebody else puts the key first.
  */
 import type { Call } from "../../core/client/call";
+import type { Client } from "../../core/client/client";
 import { keepAlive } from "../../core/client/leases";
 import { grant, revoke } from "../../core/client/store-calls";
 import { DONE, LEASE_NOT_FOUND } from "../../core/reasons";
+import { KEEP_ALIVE_HOLDER, OPERATION_KEEP_ALIVE } from "../../core/wire/client-messages";
 import { Random } from "../random";
 import { bytesOf, ClientEnd } from "../world/client-end";
 import type { SimulatedNode } from "../world/node";
@@ -138,7 +140,15 @@ class Holder {
 			this.lease = 0;
 			this.promises.delete(lease);
 			this.end.begin(call, (client) => revoke(client, call, lease));
-		} else this.end.begin(call, (client) => keepAlive(client, call, lease));
+		} else this.end.begin(call, (client) => this.renew(client, call, lease));
+	}
+
+	/** Where there are jobs, the holder renews as the program of a board, which says whether it holds one. */
+	private renew(client: Client, call: number, lease: number): number {
+		const { nodes, options } = this.world;
+		if (!options.hasJobs) return keepAlive(client, call, lease);
+		const { holdsJob, id } = nodes[lease % nodes.length];
+		return client.ask(call, client.question(OPERATION_KEEP_ALIVE, id).at(lease, holdsJob ? KEEP_ALIVE_HOLDER : 0));
 	}
 
 	/** Puts a key that is deleted with the lease. */

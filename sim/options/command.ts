@@ -8,7 +8,7 @@ export const NO_FAULT = "none";
 
 /** @returns the options for these overrides, with a blank before each; "" for none */
 export function commandOptions(overrides: Overrides): string {
-	const { aged, clients, durationMs, engines, nodes, only, sealed, wildClocks, without = [] } = overrides;
+	const { aged, clients, durationMs, engines, hints, nodes, only, sealed, wildClocks, without = [] } = overrides;
 	let text = "";
 	if (nodes !== undefined) text += ` --nodes ${nodes}`;
 	if (clients !== undefined) text += ` --clients ${clients}`;
@@ -19,6 +19,7 @@ export function commandOptions(overrides: Overrides): string {
 	if (wildClocks) text += " --wild-clocks";
 	if (sealed) text += " --sealed";
 	if (aged) text += " --aged";
+	if (hints) text += " --hints";
 	if (engines) text += " --engines";
 	for (const strike of overrides.strikes ?? []) text += ` --strike ${strikeText(strike)}`;
 	return text;

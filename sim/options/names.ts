@@ -119,4 +119,6 @@ export interface FaultChoice {
 	readonly without?: readonly FaultName[];
 	/** Clocks differ by more than leases allow. */
 	readonly wildClocks?: boolean;
+	/** Whether the nodes get all hints about who should lead, or none. */
+	readonly hints?: boolean;
 }

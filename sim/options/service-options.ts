@@ -33,6 +33,9 @@ export interface ServiceOptions {
 	readonly watches: number;
 	/** Mean time between two steps of an update to a build of the next level, in milliseconds; 0 for no update. */
 	readonly updateMs: number;
+	/** The nodes get hints about jobs, and about the router. Each switches on rules of core/replica/placement. */
+	readonly hasJobs: boolean;
+	readonly hasSpare: boolean;
 }
 
 const NODES_MAX = 7;
@@ -70,7 +73,12 @@ export function drawServices(seed: number, overrides: FaultChoice, spreadPermill
 	const storing = new Random(seed ^ 0xbb67ae85);
 	const hasStoring = storing.chance(700);
 	const windowing = new Random(seed ^ 0x9b05688c);
+	const hinting = new Random(seed ^ 0x71374491);
+	// A run without faults is for watching.
+	const mayHint = overrides.only?.length !== 0;
 	return {
+		hasJobs: overrides.hints ?? (mayHint && hinting.chance(400)),
+		hasSpare: overrides.hints ?? (mayHint && hinting.chance(200)),
 		window: windowing.chance(250) ? windowing.between(2, 4) : 1,
 		watches,
 		updateMs: updating.chance(200) ? updating.between(100, 900) : 0,

@@ -2,6 +2,7 @@
 import { EVENT_FAULTY, EVENT_PATH, EVENT_QUIET } from "../../core/events";
 import { LEADER } from "../../core/raft/data/role";
 import { isSingleCopy } from "../../core/raft/rules/witness";
+import { Hints } from "../actors/hints";
 import { Holders } from "../actors/holders";
 import { LeaseTrial } from "../actors/lease-trial";
 import { Operator } from "../actors/operator";
@@ -28,6 +29,7 @@ export class Attendance {
 	private readonly trial: LeaseTrial | null;
 	private readonly operator: Operator | null;
 	readonly holders: Holders | null;
+	private readonly hints: Hints | null;
 	private readonly handOvers: HandOvers;
 	private readonly hasWitnesses: boolean;
 	/** Leaders whose committed entries only one state-keeping member holds. */
@@ -51,6 +53,7 @@ export class Attendance {
 		this.trial = triesLeases ? new LeaseTrial(world, options, this.services) : null;
 		this.operator = operatorMs === 0 ? null : new Operator(world, this.services, seed, operatorMs);
 		this.holders = holders === 0 ? null : new Holders(world, this.services, seed, holders);
+		this.hints = options.hasJobs || options.hasSpare ? new Hints(world, seed) : null;
 		this.updater = updateMs === 0 ? null : new Updater(world, this.services, seed, updateMs);
 		this.ringTurner = options.turnsRings ? new RingTurner(world) : null;
 	}
@@ -60,6 +63,7 @@ export class Attendance {
 		this.trial?.stop();
 		this.operator?.stop();
 		this.holders?.stop();
+		this.hints?.stop();
 		this.updater?.stop();
 		this.ringTurner?.stop();
 	}

@@ -6,6 +6,7 @@
  *   heal      all nodes return, answer every call, and agree
  *   judgement the clients' history must be linearizable
  *
+ * A run with hints ends with a trial of the rules that they switch on (placement-trial.ts).
  * An aged run has a past before them (past.ts). All invariants are checked after every event. The same options give the same trace hash on every engine.
  */
 import type { Configuration } from "../../core/configuration";
@@ -31,6 +32,7 @@ import { type Watcher, World } from "../world/world";
 import { changeAmongTheDead } from "./among-the-dead";
 import { Attendance } from "./attendance";
 import { Past } from "./past";
+import { tryPlacement } from "./placement-trial";
 import { awaitRightStates } from "./right-states";
 import { survivors } from "./survivors";
 import { RunTrace } from "./trace";
@@ -164,6 +166,7 @@ export class Run implements Watcher {
 		if (this.administrator !== null) this.settleMembers(this.administrator);
 		this.quorum();
 		this.heal();
+		if (tryPlacement(this.world, this.options)) this.attendance.services.placementTrials++;
 		this.judgement();
 	}
 

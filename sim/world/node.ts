@@ -109,6 +109,9 @@ export class SimulatedNode {
 	impairedUntilMs = 0;
 	/** True while a fault, not an operator, makes the node drain. */
 	drainsByFault = false;
+	/** The hints of the board's program and radio (core/replica/placement). */
+	holdsJob = false;
+	hasRouter = true;
 	boots = 0;
 	/** Limits of the node's firmware, if they differ from those of the others. */
 	limits: Limits | null = null;

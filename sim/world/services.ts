@@ -36,6 +36,9 @@ export const NO_SERVICES = Object.freeze({
 	/** Hand-overs by leaders: for a member of higher priority, and because the configuration left the leader out. */
 	handOversByPriority: 0,
 	handOversOfRemoved: 0,
+	/** Hand-overs by the rules of core/replica/placement, and runs that ended with a trial of one rule. */
+	handOversByHints: 0,
+	placementTrials: 0,
 	/** Leaders with leases that were cut off from all other nodes, with clocks as far apart as leases allow. */
 	leaseTrials: 0,
 	/** Reads from a lease; those while another node led a later term; and histories that show such a read. */

@@ -64,6 +64,9 @@ export interface WorldOptions {
 	readonly level?: number;
 	/** Clocks do not count pauses; the drivers report them. */
 	readonly uncountedPauses?: boolean;
+	/** Whether the nodes get hints about jobs, and about the router; default none. */
+	readonly hasJobs?: boolean;
+	readonly hasSpare?: boolean;
 	/** Priorities by id - 1; default 0. */
 	readonly priorities?: readonly number[];
 	/** Longest election timeout of the configuration; default the usual one. */
@@ -271,9 +274,21 @@ export class World {
 			memory: (bytes) => new ArrayBuffer(bytes),
 		};
 		const gauges: Gauges = { gauge: () => 0 };
-		const { cipher, pace } = this.options;
+		const { cipher, hasJobs, hasSpare, pace } = this.options;
 		const ports = { network: node.network, flash: node.flash, clock: node.clock, entropy, trace, gauges, ...pace };
-		return cipher === undefined ? ports : { ...ports, cipher };
+		const hints = { ...(hasJobs && { jobs: node }), ...(hasSpare && { spare: this.radioOf(node) }) };
+		return { ...ports, ...hints, ...(cipher && { cipher }) };
+	}
+
+	/** @returns what a board with the spare path knows of the others. The path itself is not simulated */
+	private radioOf(node: SimulatedNode): NonNullable<NodePorts["spare"]> {
+		const peerAt = (slot: number) => this.nodes.find(({ id }) => id === node.replica?.member?.raft.slots.ids[slot]);
+		const isHeard = (peer?: SimulatedNode) => Boolean(peer?.replica && !this.links.isCut(peer.home, node.home));
+		return {
+			channel: 1,
+			reaches: (slot) => isHeard(peerAt(slot)),
+			hasRouter: (slot) => peerAt(slot)?.hasRouter === true,
+		};
 	}
 
 	/** Takes a node's power, between two turns or in the middle of one (see `SimulatedFlash.cutSoon`). */

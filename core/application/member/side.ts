@@ -2,7 +2,6 @@
 import { OWN_PREFIX } from "../../client/keys";
 import { EVENT_EXCEPTION } from "../../events";
 import { leaderAgeMs } from "../../replica/calls/node-reads";
-import { HandOver } from "../../replica/placement/bad-link";
 import type { Calls } from "../calls";
 import type { Route } from "../host";
 import type { LocalView, Side } from "../side";
@@ -12,8 +11,6 @@ import { notedLeases, noteLeases } from "./lease-notes";
 import { Link } from "./link";
 
 export class MemberSide extends Copy implements Side {
-	private readonly handOver = new HandOver();
-
 	get isMember(): boolean {
 		return true;
 	}
@@ -55,14 +52,6 @@ export class MemberSide extends Copy implements Side {
 	beginTurn(calls: Calls, nowMs: number): void {
 		this.ask(calls, nowMs);
 		this.look();
-	}
-
-	endTurn(board: { readonly holdsJob: boolean }): number {
-		const member = this.host.node?.member;
-		if (!member) return Infinity;
-		if (this.handOver.turn(member, board)) this.host.wake();
-		// A job at a follower outlasts one election, but not always a second one.
-		return member.raft.repeatVoteRequests();
 	}
 
 	view(): View {

@@ -38,10 +38,6 @@ export class RemoteSide implements Side {
 
 	beginTurn(): void {}
 
-	endTurn(): number {
-		return Infinity;
-	}
-
 	view(from: Uint8Array, to?: Uint8Array): View {
 		const view = this.remote.view?.(from, to);
 		assert(view !== undefined, "a client board has opened a view");

@@ -7,18 +7,12 @@
  *
  * A leader cannot distinguish its own bad link from a network that is bad everywhere. So a node that has already handed
  * over once waits longer the next time, until it has seen a run of prompt heartbeats.
- *
- * A leader with a good link may hand over too, because it holds a job (free-leader.ts).
  */
 import { NOBODY } from "../../configuration";
-import { REPLICATE } from "../../raft/data/progress";
 import { NO_CALL } from "../../raft/data/proposals";
 import { isQuorum } from "../../raft/data/quorum";
-import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
 import { mayLead } from "../../raft/rules/successors";
-import type { Member } from "../member";
-import { FreeLeader } from "./free-leader";
 
 /** A late heartbeat adds this to the score, and a prompt heartbeat subtracts 1. */
 const LATE = 4;
@@ -39,72 +33,45 @@ const LEAVING = Infinity;
  */
 const NEVER = -1;
 
-export class HandOver {
-	private term = 0;
-	/** The round of the last heartbeat. */
-	private round = 0;
-	/** When the next heartbeat is due. */
-	private nextMs = 0;
+export class BadLink {
 	private score = 0;
 	private promptInRow = 0;
 	private credit = 0;
-	private readonly freeLeader = new FreeLeader();
 
-	/**
-	 * Call it after each turn of the node.
-	 * @returns true if the node needs another turn
-	 */
-	turn(member: Member, board: { readonly holdsJob: boolean }): boolean {
-		const { raft } = member;
-		if (raft.role !== LEADER) return this.score === LEAVING && this.stepAside(raft);
-		if (raft.heartbeatDeadlineMs === this.nextMs) return false;
-		const following = followersOf(raft, this.round);
-		if (raft.term !== this.term) this.beginTerm(raft.transfer.obeyed !== 0);
-		else if (this.score !== LEAVING) this.count(isQuorum(following, raft.voters));
-		this.term = raft.term;
-		this.round = raft.round;
-		this.nextMs = raft.heartbeatDeadlineMs;
-		if (raft.transfer.target !== NOBODY) return false;
-		return this.score >= SCORE_MAX ? this.leave(raft) : this.freeLeader.heartbeat(member, board.holdsJob, following);
+	get isBad(): boolean {
+		return this.score >= SCORE_MAX;
 	}
 
-	private beginTerm(isByTransfer: boolean): void {
+	beginTerm(isByTransfer: boolean): void {
 		this.score = -this.credit;
 		this.promptInRow = isByTransfer ? NEVER : 0;
-		this.freeLeader.beginTerm(isByTransfer);
 	}
 
-	private leave(raft: Raft): boolean {
-		if (this.score === LEAVING) return this.stepAside(raft);
-		const target = successorOf(raft);
-		if (target === NOBODY) return false;
-		this.score = LEAVING;
-		this.credit = Math.min(Math.max(2 * this.credit, CREDIT_MIN), CREDIT_MAX);
-		raft.transferLeadership(target, NO_CALL);
-		return true;
-	}
-
-	private stepAside(raft: Raft): true {
-		this.score = 0;
-		raft.stepAside();
-		return true;
-	}
-
-	private count(isPrompt: boolean): void {
-		if (!isPrompt && this.promptInRow === NEVER) return;
+	/** Call it with each heartbeat of the leader. @param isPrompt true if a majority has answered the last one */
+	count(isPrompt: boolean): void {
+		if (this.score === LEAVING || (!isPrompt && this.promptInRow === NEVER)) return;
 		this.promptInRow = isPrompt ? Math.min(this.promptInRow + 1, STRETCH) : 0;
 		if (!isPrompt) this.score = Math.min(this.score + LATE, SCORE_MAX);
 		else if (this.promptInRow === STRETCH) this.score = this.credit = 0;
 		else if (this.score > 0) this.score--;
 	}
-}
 
-/** @returns a bit by slot: the members that have answered that round, and have lost no entries */
-function followersOf({ configuration, progress, self }: Raft, round: number): number {
-	let following = 1 << self;
-	for (let slot = 0; slot < configuration.count; slot++)
-		if (progress.round[slot] >= round && progress.state[slot] === REPLICATE) following |= 1 << slot;
-	return following;
+	/** Begins a transfer, or steps down if that has failed. */
+	leave(raft: Raft): void {
+		if (this.score === LEAVING) return this.follow(raft);
+		const target = successorOf(raft);
+		if (target === NOBODY) return;
+		this.score = LEAVING;
+		this.credit = Math.min(Math.max(2 * this.credit, CREDIT_MIN), CREDIT_MAX);
+		raft.transferLeadership(target, NO_CALL);
+	}
+
+	/** Call it while the node does not lead. If it was leaving, it lets the others stand first in the next election. */
+	follow(raft: Raft): void {
+		if (this.score !== LEAVING) return;
+		this.score = 0;
+		raft.stepAside();
+	}
 }
 
 /** @returns the voter that has answered the latest round; NOBODY if the others would be no majority without this node */

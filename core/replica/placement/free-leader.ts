@@ -13,8 +13,6 @@
  * - A voter of a higher priority is about to lead (core/raft/hand-over.ts).
  * - The others are no majority without it, so that nobody could take its job over anyway.
  * - `balsa transfer` has chosen it: it held the job already when a transfer made it leader, or it led already.
- *
- * All this is a preference. No guarantee of a job depends on who leads.
  */
 import { NOBODY } from "../../configuration";
 import { NO_CALL } from "../../raft/data/proposals";
@@ -22,7 +20,13 @@ import { isQuorum } from "../../raft/data/quorum";
 import type { Raft } from "../../raft/raft";
 import { chooseTarget, preferred } from "../../raft/rules/successors";
 import { LeaseClock } from "../kv/lease-clock";
-import type { Member } from "../member";
+
+/** The parts of a member that the rule looks at. */
+export interface LeasedRaft {
+	readonly raft: Raft;
+	/** A LeaseClock, if the state machine is the store. */
+	readonly leaseClock: unknown;
+}
 
 /**
  * The leader decides once in this many heartbeats, and its successor must have answered all of them in time. They last
@@ -55,24 +59,19 @@ export class FreeLeader {
 	/**
 	 * Call it with each heartbeat of the leader.
 	 * @param following a bit by slot: the members that have answered the last heartbeat in time
-	 * @returns true if a transfer has begun
 	 */
-	heartbeat({ leaseClock, raft }: Member, isHolder: boolean, following: number): boolean {
+	heartbeat({ leaseClock, raft }: LeasedRaft, isHolder: boolean, following: number): void {
 		if (!isHolder) this.heartbeats = 0;
-		if (!isHolder || this.heartbeats === STAYING || raft.appliedIndex < raft.termStartIndex) return false;
+		if (!isHolder || this.heartbeats === STAYING || raft.appliedIndex < raft.termStartIndex) return;
 		if (this.heartbeats === 0) this.beginSurvey(raft);
 		this.prompt = this.heartbeats % WINDOW === 0 ? following : this.prompt & following;
-		if (++this.heartbeats % WINDOW !== 0) return false;
-		if (!(leaseClock instanceof LeaseClock && leaseClock.areRenewedSince(this.surveyMs))) return false;
+		if (++this.heartbeats % WINDOW !== 0) return;
+		if (!(leaseClock instanceof LeaseClock && leaseClock.areRenewedSince(this.surveyMs))) return;
 		const target = this.heartbeats < this.patience ? NOBODY : this.successor(raft, following);
-		if (target === NOBODY) {
-			this.beginSurvey(raft);
-			return false;
-		}
+		if (target === NOBODY) return this.beginSurvey(raft);
 		this.heartbeats = 0;
 		this.patience = Math.min(2 * this.patience, PATIENCE_MAX);
 		raft.transferLeadership(target, NO_CALL);
-		return true;
 	}
 
 	private beginSurvey(raft: Raft): void {

@@ -97,7 +97,12 @@ export class NodeHost implements Host {
 				...options,
 				failed,
 				waitsToReturn,
-				guest: { program, share: (network) => this.runtime.share(network), turn: () => this.#turn() },
+				guest: {
+					program,
+					jobs: this.runtime,
+					share: (network) => this.runtime.share(network),
+					turn: () => this.#turn(),
+				},
 			});
 			if (this.#hasEnded) member.close();
 			else this.#member = member;

@@ -49,7 +49,7 @@ export interface MemberOptions {
 	readonly machine?: StateMachine;
 	readonly trace?: Trace;
 	/** @internal For the module `balsa`, which shares the member's socket and gets a turn after each of the member's. */
-	readonly guest?: Pick<NodePorts, "program"> & { share(network: Network): Network; turn(): void };
+	readonly guest?: Pick<NodePorts, "program" | "jobs"> & { share(network: Network): Network; turn(): void };
 	/** True if frames between members are authenticated but not encrypted. All members must agree. */
 	readonly integrityOnly?: boolean;
 	/**
@@ -144,6 +144,7 @@ export class BalsaMember {
 					trace: { event: (...numbers) => options.trace?.event(...numbers), memory: (bytes) => new ArrayBuffer(bytes) },
 					gauges: new NodeGauges(),
 					program: options.guest?.program ?? {},
+					...(options.guest?.jobs && { jobs: options.guest.jobs }),
 					cipher: NODE_CIPHER,
 					integrityOnly: options.integrityOnly === true,
 					workPerTurn: SPEED * WORK_PER_TURN,

@@ -42,6 +42,7 @@ interface Values {
 	sealed: boolean;
 	engines: boolean;
 	aged: boolean;
+	hints: boolean;
 	jobs: number;
 	timeout: number;
 	keepGoing: boolean;
@@ -102,6 +103,7 @@ function program(): Command {
 		.option("--wild-clocks", "let clocks differ by more than leases allow", false)
 		.option("--engines", "each member keeps its keys in RAM or in an LSM tree on flash, as the seed draws", false)
 		.option("--aged", "every run begins with wrapped logs and a full store, not only some", false)
+		.option("--hints", "the nodes of every run get hints about jobs and the router, not only of some", false)
 		.option("--sealed", "the cluster has a key, and all its frames are sealed", false)
 		.option("--strike <ms:fault:node>", "add a fault of the page's palette; may be repeated", strike)
 		.option("--open", "show the run in a browser, until Ctrl-C (with --seed)", false)
@@ -168,7 +170,7 @@ export function parse(argv: readonly string[]): Request {
 }
 
 function overridesOf(values: Values): Overrides {
-	const { aged, clients, duration, engines, nodes, only, sealed, wildClocks, without } = values;
+	const { aged, clients, duration, engines, hints, nodes, only, sealed, wildClocks, without } = values;
 	return {
 		...(nodes === undefined ? {} : { nodes }),
 		...(clients === undefined ? {} : { clients }),
@@ -179,6 +181,7 @@ function overridesOf(values: Values): Overrides {
 		...(sealed ? { sealed } : {}),
 		...(engines ? { engines } : {}),
 		...(aged ? { aged } : {}),
+		...(hints ? { hints } : {}),
 		...(values.strike === undefined ? {} : { strikes: values.strike }),
 	};
 }

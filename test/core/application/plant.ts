@@ -136,7 +136,11 @@ export class Station extends Device implements Host {
 		this.runtime = new Runtime(this);
 		this.cluster = new Cluster(this.runtime, machine === undefined);
 		const ports = { ...silent, clock, entropy, flash, network: this.runtime.share(this), cipher: NODE_CIPHER };
-		this.node = new Replica({ ...ports, startsInSlices: true, workPerTurn }, this.limits, machine?.());
+		this.node = new Replica(
+			{ ...ports, jobs: this.runtime, startsInSlices: true, workPerTurn },
+			this.limits,
+			machine?.(),
+		);
 	}
 }
 

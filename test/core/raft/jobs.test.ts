@@ -1,7 +1,6 @@
-/** What Raft does for the jobs of a program: it repeats requests for votes, and prefers a successor without a job. */
+/** What Raft does for the jobs of a program: it prefers a successor without a job. */
 import assert from "node:assert/strict";
 import { NOBODY } from "../../../core/configuration";
-import { startElection, startPreVote } from "../../../core/raft/roles";
 import { chooseTarget } from "../../../core/raft/rules/successors";
 import { World } from "./world";
 
@@ -11,21 +10,6 @@ function led(): World {
 	world.heartbeat(1);
 	return world;
 }
-
-describe("the repetition of requests for votes", () => {
-	it("is due twice in a heartbeat, and ends when the node has long been without a leader", () => {
-		const { raft } = led().member(2);
-		assert.equal(raft.repeatVoteRequests(), Infinity);
-		for (const stand of [startPreVote, startElection]) {
-			stand(raft, 0);
-			assert.equal(raft.repeatVoteRequests(), raft.nowMs + 75);
-			raft.nowMs += 75;
-			assert.deepEqual([raft.repeatVoteRequests(), raft.repeatVoteRequests()], [raft.nowMs, raft.nowMs + 75]);
-		}
-		raft.nowMs += 4800;
-		assert.equal(raft.repeatVoteRequests(), Infinity);
-	});
-});
 
 describe("the successor of a leader", () => {
 	it("holds no job, unless it has a higher priority or there is no other", () => {

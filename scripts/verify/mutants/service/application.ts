@@ -261,6 +261,27 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a candidate beside a program asks for each vote only once",
 		oracle: "L",
 		why: "one lost datagram costs a second election, which a job at a follower may not outlast",
-		edits: [{ in: "MemberSide.endTurn", find: "member.raft.repeatVoteRequests()", replace: "Infinity" }],
+		edits: [{ in: "Placement.turn", find: "repeatVoteRequests(raft, this)", replace: "Infinity" }],
+	},
+	{
+		id: "335h",
+		name: "a leader with a bad link stays",
+		oracle: "L",
+		why: "it slows the calls of all boards for as long as it leads",
+		edits: [{ in: "Placement.heartbeat", find: "badLink.isBad", replace: "false" }],
+	},
+	{
+		id: "335i",
+		name: "a leader with a job stays",
+		oracle: "L",
+		why: "its death costs an election, and then the whole lease again",
+		edits: [{ in: "Placement.turn", find: "jobs.holdsJob", replace: "false" }],
+	},
+	{
+		id: "335j",
+		name: "a leader without the router stays",
+		oracle: "L",
+		why: "laptops and client boards cannot write",
+		edits: [{ in: "LostRouter.turn", find: "nowMs < this.handOverMs", replace: "true" }],
 	},
 ];
