@@ -10,6 +10,27 @@ import type { Keys } from "./keys";
 /** The lease slot that stands for no lease. */
 export const NO_LEASE = 0;
 
+/** The key that records a lease of values ends with this text and a number (core/client/keys.ts). */
+const RECORD_KEY = "receipt/t";
+/** Its value, "~". */
+const RECORD_VALUE = 0x7e;
+
+/** Recognizes the key and value with which a writer records a lease of values that expire (core/application/expiry.ts). */
+export function recordsLease(
+	bytes: Uint8Array,
+	key: number,
+	keyLength: number,
+	value: number,
+	length: number,
+): boolean {
+	if (length !== 1 || bytes[value] !== RECORD_VALUE) return false;
+	let at = key + keyLength;
+	while (at > key && bytes[at - 1] >= 0x30 && bytes[at - 1] <= 0x39) at--;
+	if (at === key + keyLength || at - key < RECORD_KEY.length) return false;
+	for (let i = RECORD_KEY.length - 1; i >= 0; i--) if (bytes[--at] !== RECORD_KEY.charCodeAt(i)) return false;
+	return true;
+}
+
 export class Leases {
 	/** Number of active leases. */
 	count = 0;
@@ -24,6 +45,8 @@ export class Leases {
 	 * has all its `seconds` here.
 	 */
 	readonly remaining: Uint32Array;
+	/** By slot: 1 if this node has applied the record of a lease of values. It is not replicated state. */
+	readonly isRecorded: Uint8Array;
 
 	private readonly bytes: Uint8Array;
 
@@ -32,6 +55,7 @@ export class Leases {
 		this.bytes = keys.bytes;
 		this.seconds = new Uint32Array(limits.leases + 1);
 		this.remaining = new Uint32Array(limits.leases + 1);
+		this.isRecorded = new Uint8Array(limits.leases + 1);
 	}
 
 	clear(): void {
@@ -52,6 +76,7 @@ export class Leases {
 		this.ids[slot] = id;
 		this.seconds[slot] = seconds;
 		this.remaining[slot] = 0;
+		this.isRecorded[slot] = 0;
 		this.count++;
 		this.changes++;
 		return slot;
@@ -61,6 +86,12 @@ export class Leases {
 	note(id: number, remaining: number): void {
 		const slot = this.find(id);
 		if (slot !== NO_LEASE) this.remaining[slot] = remaining;
+	}
+
+	/** Notes that a writer has recorded the lease as one of values. */
+	record(slot: number): void {
+		this.isRecorded[slot] = 1;
+		this.changes++;
 	}
 
 	/** Ends a lease whose keys are gone. */

@@ -40,6 +40,7 @@ import {
 	U32_MAX,
 	U48_MAX,
 	VALUE_LENGTH,
+	VALUE_OFFSET,
 	WINDOW,
 } from "../command";
 import { ENTRY_COMMAND, ENTRY_CONFIGURATION, ENTRY_NO_OP } from "../entry";
@@ -70,7 +71,7 @@ import { Contents } from "./contents";
 import type { Engine } from "./engine";
 import { Growth } from "./growth";
 import type { Found } from "./history";
-import { NO_LEASE } from "./leases";
+import { NO_LEASE, recordsLease } from "./leases";
 import { LongCommand } from "./long-command";
 import type { Session } from "./session";
 import { LINES } from "./sessions";
@@ -280,8 +281,10 @@ export class Store extends Contents implements StateMachine {
 			case PUT_LEASED: {
 				const lease = this.leases.find(row[NUMBER]);
 				reply.reason = this.checkLease(lease);
-				if (reply.reason === DONE) this.put(reply, key, lease, bytes, pair, end - pair);
-				return;
+				if (reply.reason !== DONE) return;
+				if (recordsLease(bytes, row[KEY_OFFSET], row[KEY_LENGTH], row[VALUE_OFFSET], row[VALUE_LENGTH]))
+					this.leases.record(lease);
+				return this.put(reply, key, lease, bytes, pair, end - pair);
 			}
 			case COMPARE_AND_PUT:
 				if ((key?.modRevision ?? 0) === row[NUMBER]) return this.put(reply, key, NO_LEASE, bytes, pair, end - pair);

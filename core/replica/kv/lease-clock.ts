@@ -26,6 +26,22 @@
  * there is a checkpoint, a keep-alive must first clear it through the log. Otherwise the next leader would end the
  * lease too early.
  *
+ * A lease of values with a time to live (core/application/expiry.ts) is never renewed, and must end however often the
+ * leader changes. So it gets further checkpoints, each time the leader's term has become twice as old. A leader then
+ * passes on about half or more of what it has counted, and a cluster with a steady leader writes nothing more:
+ *
+ *   seconds of the term   0 2  4    8        16        election   0 2  4    8
+ *   checkpoints             ▲  ▲    ▲        ▲ ─ lost ─┤            ▲  ▲    ▲
+ *
+ * No value expires early, because a checkpoint leaves the next leader at least the milliseconds that this one still had
+ * to count, and the next leader begins only after the checkpoint. So the leaders together count the whole length, and also
+ * any remaining time that one of them has told a writer. Every release reads and clears such checkpoints, so it does not
+ * matter which build leads, or whether it recognizes the lease. A follower must not count from the grant instead: a leader
+ * in between may have started the time again, and a writer may have relied on that.
+ *
+ * A node recognizes a lease of values when it applies the writer's record. Snapshots have no field for that, so the
+ * checkpoints of such a lease are odd, and all others are even.
+ *
  * A lease lasts at least two election timeouts, so that its holder can find the next leader. A keep-alive may ask for an
  * exact lease, which has no such floor. The leader notes that as a CHECKPOINT with all the lease's seconds, so that later
  * leaders know it too. Older builds would clear that checkpoint, so it needs SHORT_LEASES_LEVEL.
@@ -60,7 +76,7 @@ import type { NodePorts } from "../node-ports";
 
 /** The most EXPIRE and CHECKPOINT entries that are under way at once. Clients need the rest of the log. */
 export const ENTRIES_MAX = 4;
-/** Only leases that live longer than this get checkpoints of their remaining time, and only the others can be exact. */
+/** Leases that live longer than this get checkpoints at each quarter of their time, and only the others can be exact. */
 const CHECKPOINT_SECONDS_MIN = 300;
 /** Returned by `keepAlive` when the request must wait until an entry about the lease is applied. */
 export const WAITS = -1;
@@ -75,6 +91,8 @@ export class LeaseClock {
 	nextMs = 0;
 	/** The term in which this node, as the leader, counts the leases' time; 0 for none. */
 	private term = 0;
+	/** When this node began to count in that term. */
+	private termStartMs = 0;
 	/**
 	 * Two numbers for each slot of the store's lease table: the id of the lease that is timed there, and its deadline.
 	 */
@@ -105,8 +123,8 @@ export class LeaseClock {
 	/** Gives new leases their time, and ends leases whose time is over. */
 	check(): void {
 		const { leases, raft } = this;
-		if (leases.count === 0) this.dueMs = Infinity;
-		else if (this.isCounting() && (raft.nowMs >= this.dueMs || leases.changes !== this.changes)) this.checkAll();
+		if (!this.isCounting() || leases.count === 0) this.dueMs = Infinity;
+		else if (raft.nowMs >= this.dueMs || leases.changes !== this.changes) this.checkAll();
 		this.nextMs = Math.min(this.dueMs, raft.nowMs + raft.configuration.heartbeatMs);
 	}
 
@@ -123,7 +141,7 @@ export class LeaseClock {
 			if (dueMs <= raft.nowMs) {
 				const leftMs = this.times[2 * slot + 1] - raft.nowMs;
 				const reason =
-					leftMs <= 0 ? this.propose(EXPIRE, id, 0) : this.propose(CHECKPOINT, id, Math.ceil(leftMs / 1000));
+					leftMs <= 0 ? this.propose(EXPIRE, id, 0) : this.propose(CHECKPOINT, id, this.checkpointOf(slot, leftMs));
 				if (reason === DONE) continue;
 				// Mark: the leader finds no room for an entry about a lease
 				dueMs = raft.nowMs + raft.configuration.heartbeatMs;
@@ -192,6 +210,7 @@ export class LeaseClock {
 		}
 		if (this.term === raft.term) return true;
 		this.term = raft.term;
+		this.termStartMs = raft.nowMs;
 		this.times.fill(0);
 		this.hurry(0);
 		return true;
@@ -217,9 +236,34 @@ export class LeaseClock {
 	/** @returns how many milliseconds before its deadline a lease gets its next checkpoint; 0 for never */
 	private checkpointMs(slot: number): number {
 		const seconds = this.leases.seconds[slot];
-		if (seconds <= CHECKPOINT_SECONDS_MIN) return 0;
 		const noted = this.leases.remaining[slot] || seconds;
-		return Math.max(0, Math.min(seconds / 2, noted - seconds / 4)) * 1000;
+		const quarter = seconds > CHECKPOINT_SECONDS_MIN ? Math.min(seconds / 2, noted - seconds / 4) : 0;
+		const quarterMs = Math.max(0, quarter) * 1000;
+		if (!this.holdsValues(slot)) return quarterMs;
+		const secondMs = this.secondMs();
+		const notedAtMs = this.times[2 * slot + 1] - noted * secondMs;
+		const next = noted - Math.max(1, Math.floor((notedAtMs - this.termStartMs) / 1000));
+		// The checkpoint is due when an odd number of seconds is left, so that rounding loses nothing.
+		return Math.max(quarterMs, Math.floor((next % 2 === 0 ? next - 1 : next) * secondMs));
+	}
+
+	/** @returns the seconds of a checkpoint that leaves the next leader at least `leftMs` to count */
+	private checkpointOf(slot: number, leftMs: number): number {
+		if (!this.holdsValues(slot)) return 2 * Math.ceil(leftMs / 2000);
+		// The next leader adds the drift again. Without this division, each election would add 2 % of the remaining time.
+		const seconds = Math.ceil(leftMs / this.secondMs());
+		return seconds % 2 === 0 ? seconds + 1 : seconds;
+	}
+
+	private holdsValues(slot: number): boolean {
+		const { isRecorded, remaining, seconds } = this.leases;
+		return isRecorded[slot] === 1 || (remaining[slot] % 2 === 1 && remaining[slot] !== seconds[slot]);
+	}
+
+	/** @returns how many milliseconds this clock must count for each second of a lease */
+	private secondMs(): number {
+		const { driftPerMille } = this.raft.configuration;
+		return (1000 * (1000 + driftPerMille)) / (1000 - driftPerMille);
 	}
 
 	/**
@@ -229,8 +273,8 @@ export class LeaseClock {
 	private lengthMs(slot: number): number {
 		const noted = this.leases.remaining[slot];
 		const seconds = noted || this.leases.seconds[slot];
-		const { driftPerMille, electionMsMax } = this.raft.configuration;
-		const ms = Math.ceil((seconds * 1000 * (1000 + driftPerMille)) / (1000 - driftPerMille)) + 2;
+		const { electionMsMax } = this.raft.configuration;
+		const ms = Math.ceil(seconds * this.secondMs()) + 2;
 		return noted === this.leases.seconds[slot] ? ms : Math.max(ms, 2 * electionMsMax);
 	}
 

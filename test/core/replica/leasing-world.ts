@@ -25,8 +25,8 @@ export class Grants {
 		this.#write({ operation: REVOKE, number: lease });
 	}
 
-	attach(lease: number, key: string): void {
-		this.#write({ operation: PUT_LEASED, number: lease }, key, "value");
+	attach(lease: number, key: string, value = "value"): void {
+		this.#write({ operation: PUT_LEASED, number: lease }, key, value);
 	}
 
 	#write(fields: Partial<Command>, key = "", value = ""): number {

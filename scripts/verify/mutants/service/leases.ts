@@ -50,7 +50,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "LeaseClock.lengthMs",
-				find: "Math.ceil((seconds * 1000 * (1000 + driftPerMille)) / (1000 - driftPerMille)) + 2",
+				find: "Math.ceil(seconds * this.secondMs()) + 2",
 				replace: "seconds * 1000",
 			},
 		],
@@ -176,5 +176,18 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
 		oracle: "L",
 		why: "leaders of an older build remove its checkpoint, and newer ones write it again",
 		edits: [{ in: "LeaseClock.keepAlive", find: "SHORT_LEASES_LEVEL", replace: "1" }],
+	},
+	{
+		id: "130s",
+		name: "the checkpoint of a lease of values is rounded down",
+		oracle: "S4",
+		why: "the leaders together count less than the lease's time, and its values expire early",
+		edits: [
+			{
+				in: "LeaseClock.checkpointOf",
+				find: "Math.ceil(leftMs / this.secondMs())",
+				replace: "Math.floor(leftMs / this.secondMs()) - 1",
+			},
+		],
 	},
 ];
