@@ -62,7 +62,7 @@ async function run(options: GatewayCommandOptions, output: Output): Promise<void
 	for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => ending.abort());
 	const { advertiseClientUrls, listen, listenMetrics, otlpEndpoint } = options;
 	const tls = tlsOf(options);
-	const target = await (options.keepTrying ? awaitTarget(options, ending.signal) : targetOf(options));
+	const target = await (options.keepTrying ? awaitTarget : targetOf)(options, ending.signal);
 	if (target === undefined) return;
 	const cluster = { ...target, timeoutMs: options.timeout };
 	// On a machine with much memory, V8 lets the heap grow to four times what lives in it.

@@ -12,9 +12,14 @@ import { RemoteHost } from "../../platform/node/client/remote-host";
 import type { FindOptions } from "./find";
 
 const TIMEOUT_MS_MAX = 3_600_000;
+/** So much of the search does not count towards the timeout, because even a search that succeeds may take that long. */
+const SEARCH_MS = 3000;
 
 export interface ConnectOptions extends FindOptions {
-	/** How long `connect` and each later call try before they reject, in milliseconds. By default 10,000. */
+	/**
+	 * How long `connect` and each later call try before they reject, in milliseconds. By default 10,000. If you give it,
+	 * `connect` also searches that long for boards that have not booted yet, by mDNS or by their host names.
+	 */
 	readonly timeoutMs?: number | undefined;
 	/** The prefix to which the client key is limited. The recipes and `ttlSeconds` keep their own keys there. */
 	readonly prefix?: string | undefined;
@@ -53,10 +58,12 @@ export async function connect(options: ConnectOptions = {}): Promise<RemoteClust
 	const warn = options.warn ?? ((line) => console.error(`balsa: ${line}`));
 	checkRange(timeoutMs, "timeoutMs", 1, TIMEOUT_MS_MAX);
 	const { find } = await import("./find");
-	const target = await resolveOptions({ ...(await find(options, warn)), timeoutMs, warn });
+	const endMs = performance.now() + SEARCH_MS + timeoutMs;
+	const target = await resolveOptions({ ...(await find(options, warn, options.timeoutMs)), timeoutMs, warn });
+	const leftMs = Math.max(SEARCH_MS, Math.ceil(endMs - performance.now()));
 	const connection = await Connection.open(target);
 	try {
-		await meetLeader(connection, target);
+		await meetLeader(connection, target, Math.min(timeoutMs, leftMs));
 	} catch (error) {
 		connection.destroy();
 		throw error;
@@ -65,8 +72,8 @@ export async function connect(options: ConnectOptions = {}): Promise<RemoteClust
 }
 
 /** Asks the leader for the members, so that the client can go on when the members that it was given are down. */
-async function meetLeader(connection: Connection, target: ClientOptions): Promise<void> {
-	const answer = await connection.call(undefined, members, membersOf);
+async function meetLeader(connection: Connection, target: ClientOptions, timeoutMs: number): Promise<void> {
+	const answer = await connection.call(timeoutMs, members, membersOf);
 	if (answer.membership === undefined) throw failureOf(answer.reason, target);
 	connection.introduce(answer);
 }

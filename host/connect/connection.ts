@@ -13,10 +13,17 @@ export interface JsonOptions extends ConnectionOptions {
 	json?: boolean;
 }
 
+/** A `preAction` hook. If the user has given `--timeout`, the search for the cluster may take that long too. */
+export function searchUntilTimeout(command: Command): void {
+	if (command.getOptionValueSource("timeout") === "cli")
+		command.setOptionValue("searchMs", command.getOptionValue("timeout"));
+}
+
 export function addConnectionOptions(command: Command, timeoutMs: number): Command {
 	const warn = (text: string) => command.configureOutput().writeErr?.(`balsa: warning: ${text}\n`);
 	return command
 		.hook("preAction", () => void command.setOptionValue("warn", warn))
+		.hook("preAction", searchUntilTimeout)
 		.addOption(
 			new Option(
 				"--cluster <addresses>",

@@ -54,12 +54,13 @@ function refusalOf({ message }: CommandFailure): Refusal {
 }
 
 /** @throws TypeError for a wrong option or variable; Refusal if there is no cluster, or if the key file cannot be read */
-export async function find(options: FindOptions, warn: Warn): Promise<ClientOptions> {
+export async function find(options: FindOptions, warn: Warn, searchMs?: number): Promise<ClientOptions> {
 	const cluster = setting(options, "members", "BALSA_CLUSTER", membersOf);
 	const id = setting(options, "clusterId", "BALSA_CLUSTER_ID", clusterId);
 	const secretFile = setting(options, "keyFile", "BALSA_SECRET_FILE", String);
 	return targetOf({
 		warn,
+		searchMs,
 		...(cluster && { cluster }),
 		...(id && { clusterId: id }),
 		...(secretFile !== undefined && { secretFile }),

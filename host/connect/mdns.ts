@@ -17,8 +17,10 @@ const GROUP = "224.0.0.251:5353";
 const GROUP_VARIABLE = "BALSA_MDNS";
 /** Wi-Fi does not repeat a lost multicast, and delays it until a beacon. So the search goes on after the first response. */
 const QUERIES_MIN = 3;
-const QUERIES_MAX = 12;
+/** So many quick queries are sent before the search may give up. A longer search goes on more slowly. */
+const QUICK_QUERIES = 12;
 const QUERY_MS = 250;
+const SLOW_QUERY_MS = 1000;
 const MEMBERS_MAX = 15;
 
 interface Found extends Endpoint {
@@ -68,7 +70,7 @@ async function browse(
 		await once(socket.bind(), "listening");
 		for (let queries = 0; goesOn(queries); queries++) {
 			await query(socket);
-			await sleep(QUERY_MS);
+			await sleep(queries < QUICK_QUERIES ? QUERY_MS : SLOW_QUERY_MS);
 		}
 	} finally {
 		socket.close();
@@ -82,14 +84,18 @@ export function rediscover(cluster: ClusterId, found: (member: Endpoint) => void
 
 /**
  * @param wanted the cluster; undefined for the only one in the network
+ * @param goesOn says whether to search on if no board has answered the quick queries
  * @throws CommandFailure NO_BOARDS or SEVERAL_CLUSTERS
  */
-export async function discover(wanted?: ClusterId): Promise<ClusterId & { members: Endpoint[] }> {
+export async function discover(
+	wanted: ClusterId | undefined,
+	goesOn: () => boolean,
+): Promise<ClusterId & { members: Endpoint[] }> {
 	const found = new Map<string, Found>();
 	await browse(
 		wanted,
 		(member) => found.size < MEMBERS_MAX && found.set(`${member.cluster} ${member.id}`, member),
-		(queries) => queries < (found.size > 0 ? QUERIES_MIN : QUERIES_MAX),
+		(queries) => (found.size > 0 ? queries < QUERIES_MIN : queries < QUICK_QUERIES || goesOn()),
 	);
 	const members = [...found.values()].sort((one, other) => one.id - other.id);
 	const clusters = [...new Set(members.map(({ cluster }) => cluster))].sort();

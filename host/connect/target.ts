@@ -4,7 +4,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClientOptions } from "../../platform/node/client/client-options";
 import type { ClusterId } from "../../platform/node/drivers/cluster-id";
-import { addressOf, type NamedEndpoint, noAddress, resolveAll, type Warn } from "../../platform/node/drivers/names";
+import {
+	addressOf,
+	type NamedEndpoint,
+	noAddress,
+	resolveAll,
+	type Warn,
+	within,
+} from "../../platform/node/drivers/names";
 import type { Endpoint } from "../../platform/node/drivers/network";
 import type { ClientSecret } from "../../platform/node/files/secret-file";
 import { keyOf } from "../emulator/cluster-key";
@@ -68,6 +75,8 @@ export interface TargetOptions {
 	cluster?: MemberAddress[] | "mdns";
 	clusterId?: ClusterId;
 	secretFile?: string;
+	/** How long to wait for boards to answer by mDNS, or for a host name to get an address. By default one search is made. */
+	searchMs?: number | undefined;
 	/** Prints a warning. */
 	warn?: Warn;
 }
@@ -83,11 +92,15 @@ export async function resolveMember(member: MemberAddress): Promise<Endpoint> {
 const RESOLVED = new WeakMap<readonly MemberAddress[], Promise<NamedEndpoint[]>>();
 
 /** @throws CommandFailure if none of the members has an address */
-function resolveMembers(members: readonly MemberAddress[], warn: Warn | undefined): Promise<NamedEndpoint[]> {
+function resolveMembers(
+	members: readonly MemberAddress[],
+	warn: Warn | undefined,
+	goesOn: () => boolean,
+): Promise<NamedEndpoint[]> {
 	const named = members.map(({ host, id, port }) => ({ id, address: host, port }));
 	const resolved =
 		RESOLVED.get(members) ??
-		resolveAll(named, warn).catch((error: Error) => {
+		resolveAll(named, warn, goesOn).catch((error: Error) => {
 			RESOLVED.delete(members);
 			throw new Absent(EXIT_USAGE, error.message);
 		});
@@ -95,15 +108,19 @@ function resolveMembers(members: readonly MemberAddress[], warn: Warn | undefine
 	return resolved;
 }
 
-/** @returns the cluster that the options name; without its id, that of the local cluster */
-export async function targetOf(options: TargetOptions): Promise<Target> {
+/**
+ * @param signal ends a long search early
+ * @returns the cluster that the options name; without its id, that of the local cluster
+ */
+export async function targetOf(options: TargetOptions, signal?: AbortSignal): Promise<Target> {
+	const goesOn = within(options.searchMs, signal);
 	if (options.cluster === undefined) {
 		if (options.clusterId !== undefined) throw usage("--cluster-id needs --cluster");
 		return { ...localTarget(), ...keyOf(options) };
 	}
 	if (options.cluster === "mdns") {
 		const { discover } = await import("./mdns");
-		const found = { ...keyOf(options), ...(await discover(options.clusterId)) };
+		const found = { ...keyOf(options), ...(await discover(options.clusterId, goesOn)) };
 		return { ...found, search: searchFor(found, []) };
 	}
 	const local = options.clusterId === undefined ? readState() : undefined;
@@ -116,7 +133,7 @@ export async function targetOf(options: TargetOptions): Promise<Target> {
 		...keyOf(options),
 		clusterHigh,
 		clusterLow,
-		members: await resolveMembers(given, options.warn),
+		members: await resolveMembers(given, options.warn, goesOn),
 		...(options.warn === undefined ? {} : { warn: options.warn }),
 	};
 	const guessed = named.members.filter((_, at) => given[at].isGuessed);
@@ -130,7 +147,7 @@ export async function targetOf(options: TargetOptions): Promise<Target> {
 export async function awaitTarget(options: TargetOptions, signal: AbortSignal): Promise<Target | undefined> {
 	for (let tries = 0; !signal.aborted; tries++) {
 		try {
-			const target = await targetOf(options);
+			const target = await targetOf({ ...options, searchMs: 0 });
 			return signal.aborted ? undefined : target;
 		} catch (error) {
 			if (!(error instanceof Absent)) throw error;

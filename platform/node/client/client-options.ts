@@ -3,7 +3,7 @@ import { U32_MAX } from "../../../core/command";
 import { SECRET_BYTES } from "../../../core/journal/secret";
 import { checkType, timeoutOf, wholeOf } from "../arguments";
 import type { ClusterId } from "../drivers/cluster-id";
-import { endpointOf, type NamedEndpoint, resolveAll, type Warn } from "../drivers/names";
+import { endpointOf, type NamedEndpoint, resolveAll, type Warn, within } from "../drivers/names";
 import type { Endpoint } from "../drivers/network";
 import type { ClientSecret } from "../files/secret-file";
 import { MEMBERS_MAX } from "./membership";
@@ -13,7 +13,10 @@ export interface ClientOptions extends ClusterId {
 	readonly members: readonly NamedEndpoint[];
 	/** The cluster key or a client key, if the cluster has a key. */
 	readonly key?: ClientSecret | undefined;
-	/** Longest time from a call to its answer, by default 10,000. */
+	/**
+	 * Longest time from a call to its answer, by default 10,000. If you give it, `open` also waits that long for the first
+	 * host name that has an address.
+	 */
 	readonly timeoutMs?: number;
 	/**
 	 * Finds the address of a leader that is not among `members`. Without it, the client asks the members for addresses.
@@ -67,7 +70,7 @@ export async function resolveOptions(options: ClientOptions): Promise<ClientOpti
 		...(locate ? { locate } : {}),
 		...(typeof search === "function" ? { search } : {}),
 		warn: warn || undefined,
-		members: await resolveAll(members, warn || undefined).catch((error: Error) => {
+		members: await resolveAll(members, warn || undefined, within(timeoutMs)).catch((error: Error) => {
 			throw new Error(`no address among members: ${error.message}`);
 		}),
 	};

@@ -3,6 +3,7 @@
  * returns. So a missing name is only a warning, and the name of a silent member is looked up again.
  */
 import { lookup } from "node:dns/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import { checkType, memberOf, wholeOf } from "../arguments";
 import { addressNumber, type Endpoint } from "./network";
 
@@ -54,9 +55,36 @@ function missing({ host = "", id }: NamedEndpoint): string {
 	return `NO_ADDRESS: ${noAddress(host)}; going on without it for member ${id}`;
 }
 
-/** Looks up the names among the members, and warns of those without an address. @throws Error if no member has one */
-export async function resolveAll(members: readonly NamedEndpoint[], warn: Warn = WARN): Promise<NamedEndpoint[]> {
+/** @returns a function that says whether a search may go on: for this time from now, and until the signal */
+export function within(milliseconds = 0, signal?: AbortSignal): () => boolean {
+	const endMs = performance.now() + milliseconds;
+	return () => performance.now() < endMs && !signal?.aborted;
+}
+
+/**
+ * Looks up the names among the members, and warns of those without an address.
+ * @param goesOn says whether to ask again while no member has an address. The name of a board exists only once it has booted
+ * @throws Error if no member has an address
+ */
+export async function resolveAll(
+	members: readonly NamedEndpoint[],
+	warn: Warn = WARN,
+	goesOn = within(0),
+): Promise<NamedEndpoint[]> {
 	const names = members.filter((member) => !hasAddress(member) && member.host === undefined);
+	let resolved = await lookUp(members, names);
+	while (names.length > 0 && !resolved.some(hasAddress)) {
+		if (!goesOn()) throw new Error(noAddress(names[0].address));
+		await sleep(REST_MS);
+		resolved = await lookUp(members, names);
+	}
+	for (const [at, member] of resolved.entries())
+		if (member !== members[at] && !hasAddress(member)) warn(missing(member));
+	return resolved;
+}
+
+/** @param names those of the members whose names must be looked up */
+async function lookUp(members: readonly NamedEndpoint[], names: readonly NamedEndpoint[]): Promise<NamedEndpoint[]> {
 	const found = new Map<NamedEndpoint, string | undefined>();
 	let timer: NodeJS.Timeout | undefined;
 	await new Promise((resolve) => {
@@ -69,13 +97,9 @@ export async function resolveAll(members: readonly NamedEndpoint[], warn: Warn =
 		void Promise.all(lookups).then(resolve);
 	});
 	clearTimeout(timer);
-	const resolved = members.map((member) =>
+	return members.map((member) =>
 		names.includes(member) ? { ...member, address: found.get(member) ?? member.address, host: member.address } : member,
 	);
-	if (names.length > 0 && !resolved.some(hasAddress)) throw new Error(noAddress(names[0].address));
-	for (const [at, member] of resolved.entries())
-		if (member !== members[at] && !hasAddress(member)) warn(missing(member));
-	return resolved;
 }
 
 interface Entry {

@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+import { connect } from "../../../host/connect/connect";
 import { targetOf } from "../../../host/connect/target";
 import { clusterId } from "../../../host/terminal/parse";
 import { MDNS_GROUP, MDNS_PORT } from "../../../host/testing/esp32/radio";
@@ -45,8 +47,24 @@ describe("--cluster mdns", () => {
 		assert.equal((await targetOf({ cluster: "mdns", clusterId: clusterId(OTHER) })).members.length, 1);
 	});
 
+	it("searches for as long as a timeout says, in a program and in a command", async () => {
+		// Two clusters boot, so that both searches end before anything is sent to a member.
+		const late = [new Bench(1).form(), new Bench(1).form(OTHER)];
+		benches = [];
+		const brief = [connect({ members: "mdns" }).catch(String), runCommand(["status", "--cluster", "mdns"])];
+		const patient = [
+			connect({ members: "mdns", timeoutMs: 40_000 }).catch(String),
+			runCommand(["status", "--cluster", "mdns", "--timeout", "40000"]),
+		];
+		for (const outcome of await Promise.all(brief)) assert.match(JSON.stringify(outcome), /NO_BOARDS/);
+		// A search that ended with the brief ones has sent its last query by now.
+		await sleep(500);
+		benches = late;
+		for (const outcome of await Promise.all(patient)) assert.match(JSON.stringify(outcome), /SEVERAL_CLUSTERS/);
+	});
+
 	it("says so if no board answers", async () => {
 		benches = [];
-		await assert.rejects(targetOf({ cluster: "mdns" }), /NO_BOARDS/);
+		await assert.rejects(targetOf({ cluster: "mdns", searchMs: 3500 }), /NO_BOARDS/);
 	});
 });

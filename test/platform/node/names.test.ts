@@ -4,6 +4,7 @@ import dns from "node:dns/promises";
 import { syncBuiltinESMExports } from "node:module";
 import { mock } from "node:test";
 import { DONE } from "../../../core/reasons";
+import { connect } from "../../../host/connect/connect";
 import { BalsaClient } from "../../../platform/node/client/client";
 import { Names, resolveAll } from "../../../platform/node/drivers/names";
 import { BalsaMember } from "../../../platform/node/member/member";
@@ -75,6 +76,22 @@ describe("host names of members", () => {
 			cluster.crash(3);
 		});
 		after(() => cluster.stop());
+
+		it("are waited for by a client or a command that has a timeout", async () => {
+			const list = members().map(({ address, id, port }) => `${id}=${address}:${port}`);
+			questions = 0;
+			const outcomes = Promise.all([
+				connect({ members: list.join(), clusterId: CLUSTER_ID, timeoutMs: 20_000, warn }).then((one) => one.close()),
+				BalsaClient.open({ ...ID, members: members(), timeoutMs: 20_000, warn }).then((one) => one.destroy()),
+				balsa("put", "late", "1", "--timeout", "20000").then(({ code, error }) => assert.equal(code, 0, error)),
+			]);
+			// Each of the three asks for three names.
+			while (questions < 9) await Promise.race([outcomes, new Promise(setImmediate)]);
+			name("127.0.0.1");
+			await outcomes;
+			addresses.clear();
+			await assert.rejects(BalsaClient.open({ ...ID, members: members(), timeoutMs: 1 }), /has no IPv4 address/);
+		});
 
 		it("let the commands go on with one warning, unless no name is left", async () => {
 			const refused = await balsa("get", "k");
