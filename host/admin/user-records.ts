@@ -15,7 +15,7 @@ export interface User {
 	readonly revision: number;
 }
 
-const ID_MAX = 0xffff;
+export const ID_MAX = 0xffff;
 const PREFIX_MAX = 48;
 const NAME_MAX = 48;
 
@@ -48,9 +48,16 @@ export function checkLengths(name: string, prefix: Buffer): void {
 		throw refused(`TOO_LONG: name and prefix have at most ${NAME_MAX} bytes each; choose shorter ones`);
 }
 
-/** @returns the lowest id that no client has */
-export async function freeId(client: BalsaClient, timeout: number): Promise<number> {
+/**
+ * @returns the wanted id, or else the lowest id that no client has
+ * @throws CommandFailure if the wanted id, or every id, is in use
+ */
+export async function freeId(client: BalsaClient, timeout: number, wanted?: number): Promise<number> {
 	const ids = new Set((await readUsers(client, timeout)).map(({ key }) => key[2] * 256 + key[3]));
+	if (wanted !== undefined) {
+		if (!ids.has(wanted)) return wanted;
+		throw refused(`USER_EXISTS: another client has the id ${wanted}; \`balsa user list --json\` shows the ids`);
+	}
 	let id = 1;
 	while (ids.has(id)) id++;
 	if (id > ID_MAX)

@@ -7,18 +7,20 @@ import { keyOfUser } from "../../core/secure/keys";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { writeSecretFile } from "../../platform/node/files/secret-file";
-import { checkLengths, encode, freeId, keyOf, type User, usersOf } from "../admin/user-records";
+import { checkLengths, encode, freeId, ID_MAX, keyOf, type User, usersOf } from "../admin/user-records";
 import { addConnectionOptions, type ConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
 import { targetOf } from "../connect/target";
 import { failureOf, refused, usage } from "../terminal/exit";
 import { example } from "../terminal/help";
 import { escaped } from "../terminal/key-output";
 import type { Output } from "../terminal/output";
+import { integer } from "../terminal/parse";
 import { rightsOf, rightsText } from "./rights";
 
 interface AddOptions extends ConnectionOptions {
 	rights: number;
 	prefix: string;
+	id?: number;
 }
 
 const TIMEOUT_MS = 10_000;
@@ -52,9 +54,16 @@ async function add(client: BalsaClient, name: string, path: string, options: Add
 	const users = await usersOf(client, options.timeout);
 	if (users.some((user) => user.name === name))
 		throw refused(`USER_EXISTS: "${name}" has a key already; \`balsa user rotate\` gives it another one`);
-	const id = await freeId(client, options.timeout);
+	const id = await freeId(client, options.timeout, options.id);
 	const { rights } = options;
 	await save(client, { id, name, rights, prefix, salt: randomBytes(SALT_BYTES), revision: 0 }, path, options);
+}
+
+function lineOf({ id, name, prefix, rights }: User, { json }: JsonOptions, { isTerminal }: Output): string {
+	const fields = { name, rights: rightsText(rights), prefix: escaped(prefix) };
+	if (json) return JSON.stringify({ ...fields, id });
+	// Scripts rely on three columns.
+	return [...(isTerminal ? [id] : []), ...Object.values(fields)].join("\t");
 }
 
 export function addUserCommands(balsa: Command, output: Output): void {
@@ -68,6 +77,11 @@ export function addUserCommands(balsa: Command, output: Output): void {
 				.default(MAY_READ, "read"),
 		)
 		.option("--prefix <text>", "the client may use only keys that begin with it", "")
+		.option(
+			"--id <number>",
+			"the client's id, such as that of a client which it replaces; by default the lowest free id",
+			integer(1, ID_MAX),
+		)
 		.description("Create a client key in a new file. The client then gives that file as its --secret-file.")
 		.addHelpText(
 			"after",
@@ -81,12 +95,10 @@ export function addUserCommands(balsa: Command, output: Output): void {
 		});
 	addConnectionOptions(user.command("list"), TIMEOUT_MS)
 		.option("--json", "one line of JSON for each client")
-		.description("Show the clients that have a key of their own.")
+		.description("Show the clients that have a key of their own. A terminal and --json also get their ids.")
 		.action(async (options: JsonOptions) => {
-			for (const { name, prefix, rights } of await withClient(options, (client) => usersOf(client, options.timeout))) {
-				const fields = { name, rights: rightsText(rights), prefix: escaped(prefix) };
-				output.out(options.json ? `${JSON.stringify(fields)}\n` : `${name}\t${fields.rights}\t${fields.prefix}\n`);
-			}
+			for (const user of await withClient(options, (client) => usersOf(client, options.timeout)))
+				output.out(`${lineOf(user, options, output)}\n`);
 		});
 	addConnectionOptions(user.command("remove"), TIMEOUT_MS)
 		.argument("<name>", "the name of the client")

@@ -7,6 +7,8 @@ export interface Output {
 	out(data: string | Uint8Array): void;
 	/** Writes one line for people. */
 	error(line: string): void;
+	/** True if `out` writes to a terminal, where a person reads it. */
+	readonly isTerminal?: boolean;
 	/** Resolves when a slow reader has taken what was written, or at once while at most `keptBytes` wait for it. */
 	drained?(keptBytes?: number): Promise<void>;
 }
@@ -19,6 +21,9 @@ export const PROCESS_OUTPUT: Output = Object.freeze({
 	error(line: string) {
 		// The console ignores errors of its stream, so the exit code still tells the result.
 		console.error(inert(line));
+	},
+	get isTerminal() {
+		return process.stdout.isTTY === true;
 	},
 	async drained(keptBytes = 0) {
 		const { writableLength, writableNeedDrain } = process.stdout;

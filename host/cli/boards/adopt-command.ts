@@ -7,12 +7,13 @@ import { MAY_ADMINISTER, MAY_READ, MAY_WRITE } from "../../../core/replica/kv/us
 import { parseSpareChannel } from "../../../firmware/board/settings";
 import type { Endpoint } from "../../../platform/node/drivers/network";
 import { readSecretFile } from "../../../platform/node/files/secret-file";
-import { addConnectionOptions } from "../../connect/connection";
+import { ID_MAX } from "../../admin/user-records";
+import { addConnectionOptions, searchUntilTimeout } from "../../connect/connection";
 import { type Target, type TargetOptions, targetOf } from "../../connect/target";
 import { usage } from "../../terminal/exit";
 import { example, quoted } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
-import { type MemberName, memberId, memberName, milliseconds } from "../../terminal/parse";
+import { integer, type MemberName, memberId, memberName, milliseconds } from "../../terminal/parse";
 import { rightsOf } from "../rights";
 import { adopt, type SetUp } from "./adopt/adopt";
 import type { BoardState } from "./adopt/board-line";
@@ -23,6 +24,7 @@ interface AdoptOptions extends TargetOptions {
 	add?: MemberName;
 	replace?: number;
 	client?: string;
+	id?: number;
 	rights?: number;
 	prefix?: string;
 	ssid?: string;
@@ -66,10 +68,10 @@ async function makeCluster(ports: string[], { secretFile }: AdoptOptions, setUp:
 	return { cluster: boards[0].cluster, secretFile: resolve(secretFile), members: boards.map(memberOf) };
 }
 
-function runningCluster({ cluster, clusterId }: AdoptOptions): Promise<Target> {
+function runningCluster({ cluster, clusterId, searchMs }: AdoptOptions): Promise<Target> {
 	if (cluster === undefined)
 		throw usage("name the running cluster: `source cluster.env`, or --cluster and --cluster-id");
-	return targetOf({ cluster, ...(clusterId && { clusterId }) });
+	return targetOf({ cluster, searchMs, ...(clusterId && { clusterId }) });
 }
 
 /** @returns what the command prints */
@@ -84,6 +86,7 @@ async function addClient(ports: string[], name: string, options: AdoptOptions, s
 		target,
 		secret,
 		name,
+		id: options.id,
 		rights,
 		prefix,
 	});
@@ -119,6 +122,7 @@ async function run(ports: string[], options: AdoptOptions, output: Output): Prom
 	if (options.client !== undefined) return output.out(`${await addClient(ports, options.client, options, setUp)}\n`);
 	if (options.rights !== undefined || options.prefix !== undefined)
 		throw usage("--rights and --prefix go with --client");
+	if (options.id !== undefined) throw usage("--id goes with --client; a member gets its id from --add or --replace");
 	const member = options.replace === undefined ? options.add : { id: options.replace };
 	const adopted = await (member ? addBoard(ports, member, options, setUp) : makeCluster(ports, options, setUp));
 	if (options.json) output.out(`${JSON.stringify(adopted)}\n`);
@@ -144,6 +148,11 @@ export function addAdoptCommand(balsa: Command, output: Output): void {
 				"add",
 				"replace",
 			]),
+		)
+		.option(
+			"--id <number>",
+			"with --client: the id of its key; with the name and id of a client, the board replaces that client",
+			integer(1, ID_MAX),
 		)
 		.option("--rights <rights>", "with --client: read or write; by default both", rightsOf)
 		.option("--prefix <text>", "with --client: the board may use only keys that begin with it")
@@ -180,6 +189,7 @@ export function addAdoptCommand(balsa: Command, output: Output): void {
 				"adopt /dev/ttyUSB0 --ssid barn --client cellar --prefix sensors/",
 			),
 		)
+		.hook("preAction", searchUntilTimeout)
 		.action((ports: string[], options: AdoptOptions) => run(ports, options, output));
 	for (const option of shared) if (option.long?.startsWith("--cluster")) command.addOption(option);
 }

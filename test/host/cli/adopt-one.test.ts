@@ -111,6 +111,24 @@ function sense(cluster: Cluster): void {
 		assert.ok(![...cable.chip.nvs.values()].join().includes(keyWord(readSecretFile(desk.adoption.secretFile))));
 	});
 
+	it("gives a client board the id of the sensor that it replaces, although a lower id is free", async () => {
+		const cable = desk.cables[CHIPS - 1];
+		const oldKey = `${desk.adoption.secretFile}.barn`;
+		for (const words of [
+			["add", "barn", oldKey],
+			["remove", "cellar"],
+		])
+			assert.equal((await balsa("user", ...words)).code, 0);
+		cable.plug();
+		assert.match((await adoptOne(CHIPS, "--client", "barn")).error, /USER_EXISTS: .* give --id 2/);
+		assert.match((await adoptOne(CHIPS, "--client", "attic", "--id", "2")).error, /USER_EXISTS: .* the id 2/);
+		assert.equal((await adoptOne(CHIPS, "--id", "2")).code, 2);
+		const { error, out } = await adoptOne(CHIPS, "--client", "barn", "--id", "2");
+		assert.match(out, /^# client 2 is the board /, error);
+		const listed = JSON.parse((await balsa("user", "list", "--json")).out);
+		assert.deepEqual(listed, { id: 2, name: "barn", rights: "read,write", prefix: "" });
+	});
+
 	it("adds a board, which then has the keys; a second run prints the same", async () => {
 		const { code, error, out } = await adoptOne(4, "--add", "4");
 		assert.equal(code, 0, error);

@@ -1,6 +1,6 @@
 /** What scripts of 0.1.0 did with keys, on a cluster that has a key, a user and level 1. */
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { HostCluster } from "./host-cluster";
 import { type Outcome, runCommand } from "./in-process";
@@ -37,6 +37,17 @@ describe("keys beside the records of users", () => {
 				assert.equal(await done("get --prefix '' --count-only"), "0\n");
 				assert.equal(await done("user list"), "door\tread\t\n");
 			}
+	});
+
+	it("leave a new client the id that it asks for, or else the lowest free id", async () => {
+		const ids = async () => (await done("user list --json")).match(/(?<="id":)\d+/g)?.join();
+		await done(`user add cellar ${file("cellar.key")} --id 3`);
+		assert.match(readFileSync(file("cellar.key"), "utf8"), /user 3 /);
+		assert.match((await run(`user add attic ${file("attic.key")} --id 3`)).error, /USER_EXISTS: .* the id 3/);
+		assert.equal((await run(`user add attic ${file("attic.key")} --id 0`)).code, 2);
+		await done(`user add attic ${file("attic.key")}`);
+		assert.equal(await ids(), "1,2,3");
+		for (const name of ["attic", "cellar"]) await done(`user remove ${name}`);
 	});
 
 	it("are named where a reserved key hides a value, with a command that prints it", async () => {

@@ -23,17 +23,20 @@ export interface NewClient extends SetUp {
 	/** The cluster's key. The board never gets it. */
 	readonly secret: ClientSecret;
 	readonly name: string;
+	/** The id of its key. With the name and the id of an existing client, the board replaces that client. */
+	readonly id: number | undefined;
 	readonly rights: number;
 	readonly prefix: string;
 }
 
 /** @returns the id of the board's key, and the revision of its record, which is 0 for a new one */
-async function placeOf(client: BalsaClient, board: BoardState, { name, target, timeoutMs }: NewClient) {
+async function placeOf(client: BalsaClient, board: BoardState, { id, name, target, timeoutMs }: NewClient) {
 	const user = (await usersOf(client, timeoutMs)).find((one) => one.name === name);
-	if (user === undefined) return { id: await freeId(client, timeoutMs), revision: 0 };
-	if (board.cluster === clusterIdText(target) && board.id === user.id) return user;
+	if (user === undefined) return { id: await freeId(client, timeoutMs, id), revision: 0 };
+	const ownId = board.cluster === clusterIdText(target) ? board.id : 0;
+	if ((id ?? ownId) === user.id) return user;
 	throw refused(
-		`USER_EXISTS: "${name}" has a key already; give another name, or end that key with \`balsa user remove\``,
+		`USER_EXISTS: "${name}" has a key already; give another name, or end that key with \`balsa user remove\`. To replace that client by this board, give --id ${user.id}`,
 	);
 }
 
