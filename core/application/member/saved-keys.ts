@@ -23,6 +23,8 @@ const SNAPSHOTS_AT_ONCE = 16;
 const SNAPSHOT_PAUSE_MS = 900_000;
 
 export class SavedKeys {
+	/** True if a value has changed since the first `look`. */
+	hasChanged = false;
 	private readonly host: Host;
 	private readonly range: Range;
 	/** The revision of the store at the last `look`. */
@@ -65,6 +67,7 @@ export class SavedKeys {
 			this.latest = Math.max(this.latest, view.found.modRevision);
 		}
 		if (this.checksum === checksum) return this.latest !== latest;
+		this.hasChanged = lookedAt >= 0;
 		this.unsavedIndex = store.appliedIndex;
 		if (this.saveMs === Infinity) this.saveMs = this.nextSaveMs(nowMs);
 		return true;
@@ -72,6 +75,16 @@ export class SavedKeys {
 
 	private nextSaveMs(nowMs: number): number {
 		return Math.max(nowMs + GATHER_MS, this.paidMs - (SNAPSHOTS_AT_ONCE - 1) * SNAPSHOT_PAUSE_MS);
+	}
+
+	/**
+	 * Begins a planned snapshot at once, whatever the rate limit says.
+	 * @returns true if all changes that `look` has seen are on flash
+	 */
+	saveNow(nowMs: number): boolean {
+		if (this.saveMs < Infinity) this.saveMs = nowMs;
+		this.save(nowMs);
+		return this.saveMs === Infinity;
 	}
 
 	/**

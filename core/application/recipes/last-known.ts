@@ -16,6 +16,9 @@ import type { Activity, Runtime } from "../runtime";
 const SECONDS = 10;
 /** How many times the board asks the leader within `seconds`. */
 const PROBES = 4;
+/** How long the last snapshot may take after `close`, and how often the board checks whether it is complete. */
+const CLOSING_MS = 10_000;
+const CLOSING_POLL_MS = 50;
 
 /** The options of `lastKnown`. */
 export interface LastKnownOptions {
@@ -42,7 +45,7 @@ export interface LastKnown {
 	readonly ageMs: number;
 	/** True while `ageMs` is below `seconds`. */
 	readonly isCurrent: boolean;
-	/** Stops asking the leader, taking snapshots and calling `onChange`. */
+	/** Saves a change that is not on flash yet, and stops asking the leader, taking snapshots and calling `onChange`. */
 	close(): void;
 }
 
@@ -61,6 +64,12 @@ class Keeper extends Chore implements Activity, LastKnown {
 	/** The revision in that answer. */
 	private askedRevision = 0;
 	private wasCurrent = false;
+	/** `Runtime.closings` at the start. */
+	private readonly closings: number;
+	/** After `close`, the board tries to save the last change until this time. */
+	private endMs = Infinity;
+	/** After `close`, true while further changes must still be saved. */
+	private isLooking = true;
 
 	constructor(runtime: Runtime, prefix: Uint8Array, seconds: number, options: LastKnownOptions) {
 		super(runtime);
@@ -69,6 +78,11 @@ class Keeper extends Chore implements Activity, LastKnown {
 		this.probe = keyOf(prefix, "?");
 		this.options = options;
 		this.currentMs = 1000 * seconds;
+		this.closings = runtime.closings;
+	}
+
+	get isStopping(): boolean {
+		return this.endMs < Infinity && !this.isOver;
 	}
 
 	protected get subject(): string {
@@ -97,11 +111,24 @@ class Keeper extends Chore implements Activity, LastKnown {
 	}
 
 	close(): void {
-		this.isOver = true;
+		const { runtime } = this;
+		// A program may open and close `lastKnown` often, and that alone must not cost a snapshot each time.
+		if (runtime.closings === this.closings && !this.saved.hasChanged) this.isOver = true;
+		this.endMs = Math.min(this.endMs, runtime.nowMs + CLOSING_MS);
+		runtime.host.wake();
+	}
+
+	/** Saves the last change after `close`. An `onStop` or a worker that is still running may make another one. */
+	private finish(nowMs: number): number {
+		if (this.isLooking) this.saved.look(nowMs);
+		this.isLooking &&= this.runtime.activities.some((one) => one.isStopping && !(one instanceof Keeper));
+		this.isOver = (this.saved.saveNow(nowMs) && !this.isLooking) || nowMs >= this.endMs;
+		return nowMs + CLOSING_POLL_MS;
 	}
 
 	turn(nowMs: number): number {
 		if (this.isOver) return Infinity;
+		if (this.isStopping) return this.finish(nowMs);
 		if (this.runtime.view(this.prefix).reach(this.askedRevision)) this.confirmedMs = this.askedMs;
 		const hasChanged = this.saved.look(nowMs);
 		const saveMs = this.saved.save(nowMs);
@@ -131,7 +158,7 @@ class Keeper extends Chore implements Activity, LastKnown {
 /**
  * Keeps settings readable when the board boots without a leader, for example while the router is down. It also reports
  * how old this board's copy is. The board saves a change to flash 20 s after it, or later if changes are frequent, so a
- * power cut within that time brings back the earlier value.
+ * power cut within that time brings back the earlier value. A planned restart saves the change first.
  * @param prefix selects the keys. Use it for settings that change a few times a day, because each change costs a
  * snapshot
  * @example

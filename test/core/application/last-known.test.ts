@@ -1,7 +1,7 @@
 /** The recipe `lastKnown`: only committed values, their age, and the wear of the flash. */
 import assert from "node:assert/strict";
 import { lastKnown } from "../../../core/application/recipes/all";
-import { Plant } from "./plant";
+import { Plant, type Station } from "./plant";
 
 async function withSetting() {
 	const plant = new Plant(3);
@@ -12,6 +12,19 @@ async function withSetting() {
 	await plant.wait(leader.cluster.put("s/a", "old"));
 	await plant.advance(1000);
 	return { plant, leader, follower, known, told };
+}
+
+function windDown({ runtime }: Station): Promise<void> {
+	return new Promise((resolve) => runtime.windDown(resolve));
+}
+
+/** Boots a board that reaches no leader. */
+async function valueAfterBoot(plant: Plant, station: Station): Promise<string | undefined> {
+	plant.isolate(station);
+	station.boot();
+	const known = lastKnown(station.cluster, "s/");
+	await plant.advance(3000);
+	return known.get("s/a");
 }
 
 describe("lastKnown", () => {
@@ -79,6 +92,44 @@ describe("lastKnown", () => {
 			await plant.advance(25_000);
 		}
 		assert.equal(member.snapshots.taken, 2);
+	});
+
+	const endings: Record<string, (site: Awaited<ReturnType<typeof withSetting>>) => unknown> = {
+		"a planned restart": ({ follower, plant }) => plant.wait(windDown(follower)),
+		"the end of the Cluster": ({ follower }) => follower.cluster.close(),
+		"its own end": ({ known }) => known.close(),
+	};
+	for (const [name, end] of Object.entries(endings))
+		it(`saves a recent change at ${name}`, async () => {
+			const site = await withSetting();
+			await site.plant.wait(site.follower.cluster.put("s/a", "new"));
+			await (end(site) ?? site.plant.advance(1000));
+			assert.equal(await valueAfterBoot(site.plant, site.follower), "new");
+		});
+
+	it("saves what an onStop writes before a planned restart", async () => {
+		const { follower, plant } = await withSetting();
+		let hasStarted = false;
+		follower.cluster.lead("job", {
+			onStart: () => (hasStarted = true),
+			onStop: () => plant.sleep(1000).then(() => follower.cluster.put("s/a", "stopped")),
+		});
+		await plant.until(() => hasStarted);
+		await plant.wait(windDown(follower));
+		assert.equal(await valueAfterBoot(plant, follower), "stopped");
+	});
+
+	it("takes no snapshot for a restart without a change, or for a program that opens and closes it all the time", async () => {
+		const { follower, plant } = await withSetting();
+		await plant.advance(25_000);
+		const { snapshots } = follower.member;
+		for (let round = 0; round < 5; round++) {
+			const known = lastKnown(follower.cluster, "s/");
+			await plant.wait(follower.cluster.put("other", String(round)));
+			known.close();
+		}
+		await plant.wait(windDown(follower));
+		assert.equal(snapshots.taken, 1);
 	});
 
 	it("does not save a state that may be wrong", async () => {
