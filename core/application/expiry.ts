@@ -7,13 +7,18 @@
  *
  * Writers find the latest lease through a key that is attached to it. Before a writer asks for the next lease, it
  * announces that in the key. Otherwise sensors that wake together would get one each.
+ *
+ * Nobody can find a lease that was granted but not recorded in the key, and it takes up a slot until its time is over. So
+ * these two steps go on when the put fails, and a sleep or a planned restart waits for them.
  */
 import { RECEIPTS, spellingOf } from "../client/keys";
 import { timeToLive } from "../client/leases";
 import { bytesOf } from "../client/recipes/names";
 import { grant } from "../client/store-calls";
+import { promise } from "./promised";
+import type { Activity, Runtime } from "./runtime";
 import type { Entry } from "./view";
-import { ignoring, Wait } from "./waiting";
+import { ignoring, OUTLASTING, Wait } from "./waiting";
 
 /** A year. */
 export const TTL_SECONDS_MAX = 31_536_000;
@@ -28,6 +33,28 @@ const PATIENCE_MS = 3000;
 /** Clients announce at random moments within this time, because each attempt takes one of the few sessions. */
 const SPREAD_MS = 1000;
 const POLL_MS = 500;
+/** How long the grant of a lease may take, and then its record, even if the put has less time left. */
+const STEP_MS = 10_000;
+
+/** Lasts from the request for a lease until that lease is recorded. */
+class Granting implements Activity {
+	isOver = false;
+
+	get isStopping(): boolean {
+		return !this.isOver;
+	}
+
+	turn(): number {
+		return Infinity;
+	}
+
+	close(): void {}
+}
+
+/** @returns true while this writer may have a lease that it has yet to record */
+export function isGranting({ activities }: Runtime): boolean {
+	return activities.some((one) => one instanceof Granting);
+}
 
 /** The steps of such a put. Like any put, they fail in an outage, or when too many calls wait. */
 export class Expiry extends Wait {
@@ -65,12 +92,15 @@ export class Expiry extends Wait {
 		const { runtime } = this;
 		const key = bytesOf(`${runtime.prefix}${RECEIPTS}t${31 - Math.clz32(seconds)}`);
 		for (let seen = -1, dueMs = 0; ; ) {
+			const askedMs = runtime.nowMs;
 			const found = await this.read(key);
+			const readMs = runtime.nowMs - askedMs;
 			if (found?.lease && ((await this.leftMs(found.lease)) ?? 0) >= 1000 * (DRIFT * seconds + 1)) return found.lease;
 			if ((found?.modRevision ?? 0) !== seen) dueMs = runtime.nowMs + this.patienceMs(found);
 			seen = found?.modRevision ?? 0;
 			if (runtime.nowMs < dueMs) await this.pause(Math.min(dueMs - runtime.nowMs, POLL_MS));
-			else if (await this.announce(key, found)) return this.grant(key, 2 * seconds + 2);
+			else if (isGranting(runtime)) await this.until(() => !isGranting(runtime));
+			else if (await this.announce(key, found, readMs)) return this.awaitGrant(key, 2 * seconds + 2);
 		}
 	}
 
@@ -84,11 +114,20 @@ export class Expiry extends Wait {
 		);
 	}
 
-	/** @returns false if another writer was faster */
-	private async announce(key: Uint8Array, found: Entry | undefined): Promise<boolean> {
-		if (await this.replace(key, found, bytesOf(GRANTING))) return true;
+	/**
+	 * @param readMs how long the last read has taken
+	 * @returns false if another writer was faster
+	 */
+	private async announce(key: Uint8Array, found: Entry | undefined, readMs: number): Promise<boolean> {
+		const { runtime } = this;
+		const { calls, nowMs: askedMs, side } = runtime;
+		if (await this.replace(key, found, bytesOf(GRANTING))) {
+			// A process may exit as soon as its put fails. So it gives up here unless it has time for two more round trips.
+			const roundTripMs = Math.min(readMs, runtime.nowMs - askedMs);
+			if (!side.isMember && side.hasViews && runtime.nowMs + 2 * roundTripMs > this.endMs) await this.pause(Infinity);
+			return true;
+		}
 		// A client board would not notice if its session were evicted while it waits, and its put would end in doubt.
-		const { calls, side } = this.runtime;
 		const attempts = calls.link.client?.attempts;
 		if (!side.isMember && attempts?.free(true)) attempts.session.gone();
 		return false;
@@ -102,12 +141,30 @@ export class Expiry extends Wait {
 		).catch(ignoring("LEASE_NOT_FOUND", "FORBIDDEN"));
 	}
 
+	/** Waits for `grant` until the put's deadline, but does not cancel it then. */
+	private awaitGrant(key: Uint8Array, seconds: number): Promise<number> {
+		const granting = this.runtime.begin(new Granting());
+		const lease = this.grant(key, seconds);
+		const onEnd = () => {
+			granting.isOver = true;
+			this.runtime.host.wake();
+		};
+		lease.then(onEnd, onEnd);
+		return this.until(() => granting.isOver).then(() => lease);
+	}
+
 	private async grant(key: Uint8Array, seconds: number): Promise<number> {
-		const lease = await this.call(
-			(client, call) => grant(client, call, seconds),
-			(call) => call.lease,
+		const { runtime, subject } = this;
+		const timeoutMs = Math.max(this.timeoutMs, STEP_MS);
+		const lease = await this.insist(() =>
+			promise(runtime, {
+				subject,
+				timeoutMs,
+				verb: (client, call) => grant(client, call, seconds),
+				result: (call) => call.lease,
+			}),
 		);
-		return this.call(
+		return new Wait(runtime, subject, { timeoutMs }, OUTLASTING).call(
 			(client, call) => client.put(call, key, 0, key.length, bytesOf(GRANTED), 0, 1, lease),
 			() => lease,
 		);

@@ -2,6 +2,7 @@
  * Closes the session of a client board before the board sleeps. A session that has written more than once counts as that of
  * a board which stays, so it would push out the members' idle sessions (core/store/sessions.ts).
  */
+import { isGranting } from "./expiry";
 import { promise } from "./promised";
 import type { RemoteLink } from "./remote/link";
 import type { Runtime } from "./runtime";
@@ -14,7 +15,8 @@ export class Farewell {
 	endMs = 0;
 
 	begin(runtime: Runtime, link: RemoteLink): void {
-		if (!link.hasLeader || (link.client?.attempts.session.sequence ?? 0) < 2 || runtime.calls.count > 0) return;
+		const needsSession = runtime.calls.count > 0 || isGranting(runtime);
+		if (!link.hasLeader || (link.client?.attempts.session.sequence ?? 0) < 2 || needsSession) return;
 		this.endMs = runtime.nowMs + FAREWELL_MS;
 		const onEnd = () => (this.endMs = 0);
 		promise(runtime, { subject: "sleep", verb: (client, call) => client.close(call), result() {} }).then(onEnd, onEnd);

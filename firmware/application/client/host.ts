@@ -1,4 +1,5 @@
 /** What a client board does on a chip and on an emulated board: its turn, and the end of its waking. */
+import { isGranting } from "../../../core/application/expiry";
 import { Farewell } from "../../../core/application/farewell";
 import type { Host, Remote } from "../../../core/application/host";
 import { RemoteLink } from "../../../core/application/remote/link";
@@ -62,6 +63,7 @@ export abstract class ClientHost implements Host, Remote {
 		const hasFailed = supervisor.hasFailed(nowMs);
 		const isDone = nowMs >= this.farewell.endMs && !this.link.isProving;
 		if (!hasFailed && !(sleepMs > 0 && isDone)) return;
+		if (isGranting(this.runtime)) return;
 		this.beforeSleep?.();
 		if (sleepMs > 0) supervisor.sleep(sleepMs);
 		else supervisor.sleepAfterFailure();

@@ -2,6 +2,34 @@
 import assert from "node:assert/strict";
 import { Boards } from "../../../host/testing/boards";
 
+describe("a sensor with too little time for its put", () => {
+	for (const [limit, timeoutMs] of [
+		["timeoutMs", "3000"],
+		["awakeMs", "10000"],
+	])
+		it(`records its lease before it sleeps, although ${limit} is over`, async () => {
+			const [program, hasty] = ["idle", "hasty"].map((name) => new URL(`./${name}.program.js`, import.meta.url));
+			const boards = await Boards.start({
+				program,
+				boards: 1,
+				clients: { program: hasty, boards: 1, prefix: "sensors/" },
+			});
+			const [[{ cluster, member }], [sensor]] = [boards.all, boards.clients];
+			await boards.until(() => sensor.isAsleep);
+			sensor.setLink({ delayMs: 130 });
+			await boards.wait(cluster.put("sensors/timeout", timeoutMs));
+			await boards.until(() => cluster.get("sensors/receipt/t11") === "?");
+			await boards.advance(200);
+			sensor.setLink({ isDeaf: true });
+			await boards.advance(4500);
+			sensor.setLink({ delayMs: 130 });
+			await boards.until(() => sensor.isAsleep);
+			assert.equal(cluster.get("sensors/receipt/t11"), "~");
+			await boards.until(() => cluster.get("sensors/cellar") === "21");
+			assert.equal(member?.store.leases.count, 1);
+		});
+});
+
 describe("thirty sleeping sensors", () => {
 	it("share a few leases, and only the reading of a dead one disappears", async () => {
 		const [program, sensor] = ["idle", "expiring"].map((name) => new URL(`./${name}.program.js`, import.meta.url));
