@@ -122,7 +122,8 @@ export class Expiry extends Wait {
 		const { runtime } = this;
 		const { calls, nowMs: askedMs, side } = runtime;
 		if (await this.replace(key, found, bytesOf(GRANTING))) {
-			// A process may exit as soon as its put fails. So it gives up here unless it has time for two more round trips.
+			// A script with `connect()` may exit as soon as its put fails. So unless it has time for two more round trips, it
+			// asks for no lease, and lets the put time out.
 			const roundTripMs = Math.min(readMs, runtime.nowMs - askedMs);
 			if (!side.isMember && side.hasViews && runtime.nowMs + 2 * roundTripMs > this.endMs) await this.pause(Infinity);
 			return true;

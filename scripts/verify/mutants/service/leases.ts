@@ -186,7 +186,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
 			{
 				in: "LeaseClock.checkpointOf",
 				find: "Math.ceil(leftMs / this.secondMs())",
-				replace: "Math.floor(leftMs / this.secondMs()) - 1",
+				replace: "Math.max(1, Math.floor(leftMs / this.secondMs()) - 1)",
 			},
 		],
 	},
