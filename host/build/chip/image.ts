@@ -50,7 +50,7 @@ function resolving(plan: Plan, target: Target | undefined): Plugin {
 				isBalsas(importer) ? { namespace: "plan", path: "plan" } : undefined,
 			);
 			const model = target && { contents: `export default ${quoted(CHIP_MODELS[target.chip])};` };
-			onLoad({ filter: /hardware.modules.chip\.ts$/ }, () => model);
+			onLoad({ filter: /simulated.modules.chip\.ts$/ }, () => model);
 			onLoad({ filter: /./, namespace: "plan" }, () => ({ contents: `export default ${quoted(plan)};` }));
 		},
 	};
