@@ -28,7 +28,7 @@ function count(folder: string): coverage.CoverageMap | undefined {
 			mocha,
 			"--no-config",
 			"--reporter=list",
-			"--timeout=600000",
+			"--require=./scripts/verify/test/no-timeouts.mjs",
 			"--forbid-pending",
 			`test/${folder}/**/*.test.ts`,
 		],

@@ -27,7 +27,6 @@ function run({ environment, flags, folder }: Place): { ends: string[]; circumsta
 		cwd: folder,
 		env: { ...process.env, ...environment },
 		encoding: "utf8",
-		timeout: 300_000,
 	});
 	const ends = output.trim().split("\n");
 	const circumstances = JSON.parse(ends.pop() ?? "") as Circumstances;

@@ -33,7 +33,8 @@ const { outputFiles } = await build({
 mkdirSync(folder, { recursive: true });
 writeFileSync(outfile, withConstants(outputFiles[0].text));
 const mocha = join(ROOT, "node_modules/mocha/bin/mocha.js");
-const options = ["--no-config", "--reporter=list", "--timeout=0", "--forbid-pending"];
+const noTimeouts = join(ROOT, "scripts/verify/test/no-timeouts.mjs");
+const options = ["--no-config", "--reporter=list", `--require=${noTimeouts}`, "--forbid-pending"];
 const { status } = spawnSync(process.execPath, [mocha, ...options, outfile], { stdio: "inherit" });
 rmSync(outfile);
 process.exitCode = status ?? 1;

@@ -78,11 +78,13 @@ export async function runSteps(
 	say: (line: string) => void,
 ): Promise<Totals> {
 	const totals: Totals = { passed: 0, failed: 0, left: new Set(names) };
-	const runEach = async (steps: Lane, isInBackground: () => boolean) => {
-		for (const { command, isRepeated, name, title } of steps) {
+	/** @param foreground returns the steps to which this lane gives way, as long as they run */
+	const runEach = async (steps: Lane, foreground = (): Promise<unknown> | null => null) => {
+		for (const { command, isRepeated, isUntimed, name, title } of steps) {
+			if (!isUntimed && totals.left.has(name)) await foreground();
 			if (totals.failed > 0 || !totals.left.has(name)) continue;
 			const startMs = performance.now();
-			const { code, output } = await run(command, isInBackground());
+			const { code, output } = await run(command, foreground() !== null);
 			const { failed, passed } = count(isRepeated ? "" : output);
 			totals.passed += passed;
 			totals.failed += code === 0 ? failed : Math.max(failed, 1);
@@ -96,10 +98,13 @@ export async function runSteps(
 	for (const { background = [], lanes, last = [] } of phases) {
 		// Once there is nothing to disturb, a step need not give way to other programs of the machine.
 		let hasForeground = [...lanes, last].flat().some(({ name }) => totals.left.has(name));
-		const foreground = Promise.all(lanes.map((lane) => runEach(lane, () => false)))
-			.then(() => runEach(last, () => false))
+		const foreground = Promise.all(lanes.map((lane) => runEach(lane)))
+			.then(() => runEach(last))
 			.then(() => (hasForeground = false));
-		await Promise.all([foreground, ...background.map((lane) => runEach(lane, () => hasForeground))]);
+		await Promise.all([
+			foreground,
+			...background.map((lane) => runEach(lane, () => (hasForeground ? foreground : null))),
+		]);
 	}
 	return totals;
 }

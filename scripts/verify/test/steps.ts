@@ -10,6 +10,11 @@ export interface Step {
 	readonly command: readonly string[];
 	/** True if another step runs the same tests, so that they are not counted twice. */
 	readonly isRepeated?: boolean;
+	/**
+	 * True if nothing in the step has a limit by the clock. Only such a step may run at idle priority, where a busy machine
+	 * can hold it up for any time.
+	 */
+	readonly isUntimed?: boolean;
 }
 
 /** Steps that run one after the other. */
@@ -21,8 +26,8 @@ export interface Phase {
 	/** It begins when `lanes` have ended. */
 	readonly last?: Lane;
 	/**
-	 * They get only the processor time that the others leave. So they must not depend on the clock: no sockets, no timers, no
-	 * emulated boards.
+	 * They must not disturb the others. So an untimed step gets only the processor time that the others leave, and any other
+	 * step waits until they have ended.
 	 */
 	readonly background?: readonly Lane[];
 }
@@ -41,6 +46,7 @@ function files(starts: readonly string[], without: readonly string[] = []): stri
 }
 
 const step = (name: string, title: string, command: readonly string[]): Step => ({ name, title, command });
+const untimed = (...given: Parameters<typeof step>): Step => ({ ...step(...given), isUntimed: true });
 const tool = (...words: string[]) => ["npx", "--no-install", ...words];
 const script = (path: string, ...words: string[]) => ["node", "--import", "tsx", `scripts/${path}.ts`, ...words];
 /** With a tenth of the random cases (test/cases.ts). */
@@ -89,6 +95,7 @@ const ONLY_WITH_ALL = [
 	"host/connect/moves",
 	"host/mqtt/bridge",
 	"host/testing/long-runs",
+	"host/testing/states",
 	"scripts/harness/run-on-xs",
 	"scripts/verify/sim/command",
 	"scripts/verify/sim-xs/runs",
@@ -136,9 +143,9 @@ export const QUICK: readonly Phase[] = [
 			],
 		],
 		background: [
-			[step("core", "unit tests and scenarios", quick(bundled(files(["core/"], ONLY_WITH_ALL))))],
+			[untimed("core", "unit tests and scenarios", quick(bundled(files(["core/"], ONLY_WITH_ALL))))],
 			[
-				step("simulator", "its short tests", quick(bundled(files(["sim/"], ONLY_WITH_ALL)))),
+				untimed("simulator", "its short tests", quick(bundled(files(["sim/"], ONLY_WITH_ALL)))),
 				step("seeds", "30 seeds of the simulator", script("verify/sim", "--seeds", "30")),
 				step("xs", "the core's tests inside XS", script("verify/test-xs", "--host")),
 				FOOTPRINT_ESP32,
@@ -176,12 +183,12 @@ const WITH_BOARDS: Lane = [
 ];
 
 const OF_THE_CORE: Lane = [
-	step("core", "unit and property tests of the core", bundled(files(["core/"], [COVERED]))),
-	step("raft", "the tests of core/raft, and their branch coverage", script("verify/coverage")),
+	untimed("core", "unit and property tests of the core", bundled(files(["core/"], [COVERED]))),
+	untimed("raft", "the tests of core/raft, and their branch coverage", script("verify/coverage")),
 ];
 
 const SWEEPS: Lane = [
-	step("simulator", "the tests of the simulator", bundled(files(["sim/"]))),
+	untimed("simulator", "the tests of the simulator", bundled(files(["sim/"]))),
 	{
 		name: "mutants",
 		title: "the scenarios and tests of core/raft notice each of its mutants",

@@ -1,4 +1,8 @@
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { join, relative } from "node:path";
+import { BUILD, ROOT } from "../../../host/paths";
 import { runSteps, stepsOf } from "../../../scripts/verify/test/schedule";
 import { ALL, COVERED, type Step, TEST_FILES } from "../../../scripts/verify/test/steps";
 
@@ -8,7 +12,7 @@ const GIVES_WAY = process.platform === "linux" ? "chrt -p $$ | grep SCHED_IDLE" 
 
 describe("the steps of npm test", () => {
 	const phases = [
-		{ lanes: [[step("one", "echo 2 passing")]], background: [[step("idle", GIVES_WAY)]] },
+		{ lanes: [[step("one", "echo 2 passing")]], background: [[{ ...step("idle", GIVES_WAY), isUntimed: true }]] },
 		{
 			lanes: [[step("bad", "echo why; printf '  good: \\r  ✔ good: 5ms\\n'; exit 3")]],
 			last: [step("two", "echo 3 passed, 0 failed")],
@@ -22,6 +26,28 @@ describe("the steps of npm test", () => {
 
 	it("give way only to other steps", async () => {
 		assert.deepEqual((await runSteps(phases, ["idle"], () => {})).left, new Set(["idle"]));
+	});
+
+	it("wait for the others instead of giving way, if they have time limits", async () => {
+		const timed = [{ lanes: [[step("one", "true")]], background: [[step("timed", `! ${GIVES_WAY}`)]] }];
+		const ended: string[] = [];
+		const { failed } = await runSteps(timed, ["one", "timed"], (line) => ended.push(line.split(":")[0]));
+		assert.deepEqual([failed, ended], [0, ["one", "timed"]]);
+	});
+
+	it("let no test that only computes fail by a time limit of its own", () => {
+		mkdirSync(BUILD, { recursive: true });
+		const folder = mkdtempSync(join(BUILD, "slow-"));
+		const file = join(folder, "slow.js");
+		const slowly = "new Promise((resolve) => setTimeout(resolve, 30))";
+		writeFileSync(
+			file,
+			`before(function () { this.timeout(1); return ${slowly}; }); it("a", () => ${slowly}).timeout(1);`,
+		);
+		const words = ["--import", "tsx", "scripts/verify/test/bundled.ts", relative(ROOT, file)];
+		const { stdout } = spawnSync(process.execPath, words, { cwd: ROOT, encoding: "utf8" });
+		rmSync(folder, { recursive: true });
+		assert.match(stdout, /1 passing.*\s*$/);
 	});
 
 	it("stop after a failure, print its output, and name what is left", async () => {
