@@ -30,6 +30,7 @@ function timesOut(timeoutMs: number): boolean {
 export default class I2C extends Io {
 	readonly #data: number;
 	readonly #clock: number;
+	readonly #port: number;
 	readonly #address: number;
 	readonly #timeoutMs: number;
 
@@ -44,7 +45,9 @@ export default class I2C extends Io {
 		checkRange(Number(options.port) | 0, "port", 0, chip.i2cBuses - 1);
 		this.#timeoutMs = options.timeout ?? TIMEOUT_MS;
 		const others = this.#onSameBus();
-		if (others.length === 0) take(freePin(options.data), freePin(options.clock));
+		const pins = others.length === 0 ? [freePin(options.data), freePin(options.clock)] : [];
+		this.#port = others.length === 0 ? I2C.#freePort(options.port) : others[0].#port;
+		take(...pins);
 		if (others.some((other) => other.#address === this.#address))
 			throw new RangeError("duplicate address: this device is open already; close it first");
 		opened.push(this);
@@ -89,6 +92,14 @@ export default class I2C extends Io {
 		} catch (error) {
 			throw new Error(`${subject} does not acknowledge, because its device has thrown ${error}`);
 		}
+	}
+
+	/** Each pair of pins needs a port of the chip. Without a wish, ESP-IDF takes the first one that is free. */
+	static #freePort(wish: number | undefined): number {
+		for (let port = 0; port < chip.i2cBuses; port++)
+			if ((wish === undefined || (wish | 0) === port) && !opened.some((other) => other.#port === port)) return port;
+		const problem = wish === undefined ? `the chip has only ${chip.i2cBuses} for I2C` : `I2C port ${wish} is in use`;
+		throw new Error(`can't create bus: ${problem}; connect the devices to the same two pins, or close the other bus`);
 	}
 
 	#onSameBus(): I2C[] {
