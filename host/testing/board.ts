@@ -14,7 +14,7 @@ import { updateNatives } from "./esp32/trial";
 import { boardScope, explainGlobals } from "./language/globals";
 import { Flash } from "./language/preloading";
 import { type Boot, enter, type LibraryName, libraryOf, on } from "./library";
-import { type Observer, observed, observedRecipes } from "./observed";
+import { type Observer, observed, observedRecipes, shortened } from "./observed";
 import type { Program } from "./program";
 import { Monitor } from "./usage/monitor";
 import type { Usage } from "./usage/usage";
@@ -34,6 +34,9 @@ export interface Link {
 	/** The board receives, but nothing that it sends arrives. */
 	readonly isMute?: boolean;
 }
+
+/** The error of `Board.cluster` on a board whose program does not run. */
+export class NoCluster extends Error {}
 
 /** What all boards of a test share. */
 export interface Bench {
@@ -57,6 +60,9 @@ export interface Bench {
 	nowMs(): number;
 	onLine(board: Board, line: string): void;
 	onPin(): void;
+	/** A board is off, and is about to boot again. */
+	onRestart(): void;
+	reachesMajority(board: Board): boolean;
 	/** Something has happened that belongs in the timeline of a failure. */
 	onEvent(board: Board, text: string): void;
 	/** As `Observer.onWrite`. */
@@ -80,6 +86,11 @@ export class Board implements Connections {
 	 * @internal
 	 */
 	readonly chip: Chip;
+	/**
+	 * By the name of each input that the test has set: its level, in the words of the timeline.
+	 * @internal
+	 */
+	readonly inputs = new Map<string, string>();
 	readonly #bench: Bench;
 	readonly #wiring: Wiring;
 	/** By name of each job that the program leads: its lease in milliseconds. */
@@ -92,6 +103,7 @@ export class Board implements Connections {
 	/** Starts the program; null once it has. */
 	#begin: (() => void) | null = null;
 	#monitor: Monitor | null = null;
+	#boots = 0;
 	#poweredMs = 0;
 	#blockedMs = 0;
 	#readings = 0;
@@ -123,10 +135,14 @@ export class Board implements Connections {
 		});
 		chip.onOutput = (bytes) => this.#print(bytes.toString());
 		chip.callbackCount = () => this.#wiring.callbackCount;
+		chip.beforeBoot = () => {
+			if (this.#boots > 0) bench.onRestart();
+			if (++this.#boots > 1) bench.onEvent(this, "boots");
+		};
 		chip.start = (modules) => this.#start(modules);
 	}
 
-	/** Whether the board has power and is awake. */
+	/** Whether the board has power and is awake. The `rule` sees `false` at least once in each restart. */
 	get isOn(): boolean {
 		return this.chip.isOn;
 	}
@@ -134,6 +150,19 @@ export class Board implements Connections {
 	/** True while a board that is only a client is in deep sleep. `isOn` is false then. */
 	get isAsleep(): boolean {
 		return this.chip.wakeMs < Infinity;
+	}
+
+	/** How often the board has booted. It is 1 at first, and rises with each restart and each waking from deep sleep. */
+	get boots(): number {
+		return this.#boots;
+	}
+
+	/**
+	 * True while the board has no healthy path through the router to a majority of the members. That is the case in a split
+	 * or an outage, on a slow, lossy or one-way link, and while the board is off or has not joined the network yet.
+	 */
+	get isCutOff(): boolean {
+		return !this.#bench.reachesMajority(this);
 	}
 
 	/**
@@ -144,7 +173,8 @@ export class Board implements Connections {
 		const boot = this.#boot;
 		if (this.isOn) on(boot, () => this.#begin?.());
 		const cluster = boot.globals["balsa"];
-		if (!this.isOn || cluster === undefined) throw new Error(`board ${this.id} is off, or has not made its Cluster`);
+		if (!this.isOn || cluster === undefined)
+			throw new NoCluster(`board ${this.id} is off, or has not made its Cluster`);
 		return entering(cluster as Cluster, boot);
 	}
 
@@ -195,6 +225,7 @@ export class Board implements Connections {
 
 	/** Sets a digital input to 0 or 1, as a button or a sensor would. The level stays until the next call. */
 	setPin(number: number, level: number): void {
+		this.#showInput(`input ${number}`, level ? "1" : "0");
 		this.#wiring.setPin(number, level);
 	}
 
@@ -206,6 +237,7 @@ export class Board implements Connections {
 	 */
 	setAnalog(number: number, volts: number): void {
 		if (!(volts >= 0 && volts <= 3.3)) throw new RangeError("an analog input takes a level from 0 to 3.3 volts");
+		this.#showInput(`analog input ${number}`, `${Number(volts).toFixed(2)} V`);
 		this.#wiring.setAnalog(number, volts);
 	}
 
@@ -219,6 +251,7 @@ export class Board implements Connections {
 	 * @param device the device, or `null` to disconnect it
 	 */
 	attachI2C(address: number, device: I2CDevice | null): void {
+		this.#showInput(`input at I2C address ${address}`, device ? "connected" : "disconnected");
 		this.#wiring.attachI2C(address, device);
 	}
 
@@ -227,11 +260,14 @@ export class Board implements Connections {
 	 * @param device the device, or `null` to disconnect it
 	 */
 	attachSerial(port: number, device: SerialDevice | null): void {
+		this.#showInput(`input at serial port ${port}`, device ? "connected" : "disconnected");
 		this.#wiring.attachSerial(port, device);
 	}
 
 	/** Sends bytes or ASCII text to a serial port of the board. They are lost unless the program has opened the port. */
 	sendSerial(port: number, data: ArrayLike<number> | string): void {
+		const what = typeof data === "string" ? shortened(data) : `${data.length} bytes`;
+		this.#bench.onEvent(this, `input at serial port ${port} gets ${what}`);
 		this.#wiring.sendSerial(port, data);
 	}
 
@@ -263,6 +299,7 @@ export class Board implements Connections {
 	 * await boards.until(() => board.lines.some((line) => line.includes("restart")));
 	 */
 	type(line: string): void {
+		this.#bench.onEvent(this, `input at the console gets ${shortened(String(line))}`);
 		this.chip.type(Buffer.from(`${line}\r`));
 	}
 
@@ -322,6 +359,12 @@ export class Board implements Connections {
 	#abort(thrown: unknown): void {
 		if (!this.#bench.isExpected(thrown)) throw thrown;
 		this.chip.abort(this.#boot.globals, thrown, () => this.#bench.onEvent(this, "an exception restarts the board"));
+	}
+
+	#showInput(name: string, level: string): void {
+		if (this.inputs.get(name) === level) return;
+		this.inputs.set(name, level);
+		this.#bench.onEvent(this, `${name} is ${level}`);
 	}
 
 	#readClock(): Chip {
@@ -397,6 +440,7 @@ export class Board implements Connections {
 		this.#monitor = new Monitor(bench, this.chip.timers, flash, standIns);
 		const observer: Observer = {
 			onMake: () => flash.refuse("new Cluster"),
+			onNote: (text) => bench.usage.note(text),
 			onTimeOfDay: () => (bench.usage.clock.shared = true),
 			onThrown: (callback, thrown) => bench.onThrown(`board ${this.id}: ${callback} has thrown`, thrown),
 			onLead: (name, leaseMs) => {

@@ -6,14 +6,14 @@ import { DRIFT_PER_MILLE } from "../../core/configuration";
 import { HIGHEST_LEVEL } from "../../core/level";
 import { PROFILE_A, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { Random } from "../../sim/random";
-import { targetIn } from "../build/project";
-import { type Bench, Board } from "./board";
+import { clusterLevelIn, targetIn } from "../build/project";
+import { type Bench, Board, NoCluster } from "./board";
 import { type ClientsOptions, checkClients, enrol, FIRST_CLIENT } from "./clients";
 import { TICK_MS } from "./esp32/air";
 import { Chip } from "./esp32/chip";
 import { REALISTIC } from "./esp32/timing";
 import { explainGlobals, renamedGlobals } from "./language/globals";
-import { checkingIncludes } from "./language/manifest";
+import { checkingIncludes, misplacedSettings } from "./language/manifest";
 import { preloading } from "./language/preloading";
 import { probed } from "./language/probes";
 import type { LibraryName, ProfileName } from "./library";
@@ -27,7 +27,7 @@ const SSID = "test";
 const CLUSTER = "5d1c0a7be2f94c36";
 const KEY = "ab".repeat(32);
 const WAIT_MS = 60_000;
-/** The rule is asked after each write to a pin, and this often. */
+/** How often the model runs and the rule is asked. The rule is also asked after each write to a pin. */
 const RULE_MS = 100;
 /** How often the uncaught rejections are collected. */
 const REJECTIONS_MS = 1000;
@@ -67,10 +67,16 @@ export interface BoardsOptions {
 	 */
 	readonly spareChannel?: number;
 	/**
-	 * A condition that must always hold. It is checked after each write to a pin and every 100 ms. If it does not hold,
-	 * the call that lets time pass throws.
+	 * A condition that must always hold. It is checked after each write to a pin, every 100 ms, and in each restart while
+	 * the board is off. If it does not hold, the call that lets time pass throws.
 	 */
 	readonly rule?: Rule;
+	/**
+	 * A model of the machine, which reads the outputs and sets the inputs, as when a pump fills a tank. It is called every
+	 * 100 ms of simulated time before the `rule`, from the start of the test to its end. It must not be `async`.
+	 * @param stepMs the time between two calls
+	 */
+	readonly model?: (boards: Boards, stepMs: number) => unknown;
 	/**
 	 * Stand-ins for other modules that the program imports. For each module name, give a function that makes the module's
 	 * default export. It is called at each boot.
@@ -103,6 +109,7 @@ export const BOARDS_OPTIONS = Object.freeze({
 	radio: "string",
 	spareChannel: "number",
 	rule: "function",
+	model: "function",
 	modules: "object",
 	wire: "function",
 	date: "any",
@@ -116,11 +123,11 @@ export const BOARDS_OPTIONS = Object.freeze({
 let isAdvancing = false;
 
 /**
- * Evaluates a rule or a condition.
+ * Evaluates a rule, a condition or a model.
  * @throws TypeError if it returns a promise, which would always count as true
  */
-export function ask(rule: Rule, boards: Boards): unknown {
-	const answer = rule(boards);
+export function ask<Given extends unknown[]>(rule: (...given: Given) => unknown, ...given: Given): unknown {
+	const answer = rule(...given);
 	if (typeof (answer as Promise<unknown> | undefined)?.then !== "function") return answer;
 	Promise.resolve(answer).catch(() => {});
 	throw new TypeError(`no time passes within a rule or a condition, so it cannot be async; use get for a key: ${rule}`);
@@ -192,7 +199,7 @@ export class Boards {
 		onWarning: (text) => console.error(`warning: ${text}`),
 	};
 	/** @internal */
-	readonly usage = new Usage((text) => this.#warn(text));
+	readonly usage: Usage;
 	readonly #options: BoardsOptions;
 	readonly #programs: Programs;
 	readonly #random: Random;
@@ -222,7 +229,7 @@ export class Boards {
 	 * Tests use `Boards.start` instead.
 	 * @internal
 	 */
-	constructor(options: BoardsOptions, programs: Programs) {
+	constructor(options: BoardsOptions, programs: Programs, onNote = (text: string) => console.error(`note: ${text}`)) {
 		const [program, clientProgram = program] = programs;
 		const { boards = 3, key = true, log, modules = {}, profile = "A", seed = 1, ticks = 0 } = options;
 		const startMs = new Date(options.date ?? START).getTime();
@@ -234,6 +241,11 @@ export class Boards {
 		const random = new Random(seed);
 		const network = Object.assign(new TestNetwork(random), { ssid: SSID, password: "", startMs });
 		if (isRealistic(options)) network.timing = REALISTIC;
+		this.usage = new Usage(
+			(text) => this.#warn(text),
+			(text) => isExpected(text, options) || onNote(text),
+		);
+		for (const { path } of [program, clientProgram]) for (const text of misplacedSettings(path)) this.usage.note(text);
 		const bench: Bench = {
 			...firmwareOf(program, profile, options),
 			usage: this.usage,
@@ -249,12 +261,15 @@ export class Boards {
 			onThrown: (where, thrown) => this.#onThrown(where, thrown),
 			onLine: ({ id }, line) => log?.(`${(this.nowMs / 1000).toFixed(2)} s, board ${id}: ${line}`),
 			onPin: () => this.#askRule(),
+			onRestart: () => this.#askRule(true),
+			reachesMajority: (board) => network.reachesMajority(board),
 			onCrash: (error) => this.#fail(error),
 			isExpected: (thrown) => isExpected(this.#textOf(thrown), options),
 		};
 		const ids = Array.from({ length: boards }, (_, at) => at + 1);
 		const members = ids.map((id) => `${id}=${network.subnet}.${10 + id}`).join();
-		const config = { ssid: SSID, cluster: CLUSTER, clusterLevel: String(HIGHEST_LEVEL), members, key: key ? KEY : "" };
+		const clusterLevel = String(clusterLevelIn(dirname(program.path)) ?? HIGHEST_LEVEL);
+		const config = { ssid: SSID, cluster: CLUSTER, clusterLevel, members, key: key ? KEY : "" };
 		this.#options = options;
 		this.#programs = programs;
 		this.#random = random;
@@ -425,6 +440,7 @@ export class Boards {
 
 	async #tick(isDone: () => boolean, endMs: number): Promise<boolean> {
 		const { network } = this;
+		const { model } = this.#options;
 		await settled();
 		let settledChanges = promises.changes;
 		let reportedChanges = -1;
@@ -438,7 +454,10 @@ export class Boards {
 				settledChanges = promises.changes;
 			}
 			network.sender = null;
-			if (network.nowMs % RULE_MS === 0) this.#askRule();
+			if (network.nowMs % RULE_MS === 0) {
+				if (model) ask(model, this, RULE_MS);
+				this.#askRule();
+			}
 			if (network.nowMs % MEMORY_MS === RULE_MS) for (const { monitor } of network.boards) monitor?.checkMemory();
 			if (network.nowMs % (promises.changes === reportedChanges ? WAIT_MS : REJECTIONS_MS) === 0) {
 				await reported();
@@ -449,12 +468,15 @@ export class Boards {
 		return true;
 	}
 
-	#askRule(): void {
+	#askRule(isInRestart = false): void {
 		const { rule } = this.#options;
 		try {
 			if (rule && ask(rule, this) === false) throw new Error(`the rule does not hold at ${this.nowMs} ms: ${rule}`);
 		} catch (error) {
-			this.#fail(error);
+			// A rule may count on a board that is otherwise always on, or on finding some board that is on.
+			const isDark = !this.all.some(({ isOn }) => isOn);
+			const lacksBoard = error instanceof NoCluster ? isInRestart || isDark : error instanceof TypeError && isDark;
+			if (!lacksBoard) this.#fail(error);
 		}
 	}
 

@@ -6,6 +6,10 @@ import { Air, type Antenna, type Datagram, TICK_MS } from "./esp32/air";
 const DELAY_MS_MAX = 1500;
 const HEALTHY: Link = Object.freeze({});
 
+export function isJoined({ chip }: Board): boolean {
+	return chip.address !== "" && chip.radio.association.isServed;
+}
+
 export class TestNetwork extends Air {
 	/** The members, and behind them the boards that are only clients. */
 	boards: readonly Board[] = [];
@@ -69,9 +73,17 @@ export class TestNetwork extends Air {
 		this.late = this.late.filter(({ dueMs }) => dueMs > this.nowMs);
 	}
 
+	/** Whether a board exchanges datagrams with most members through the router, without loss or delay. */
+	reachesMajority(board: Board): boolean {
+		const { apart, links, members } = this;
+		const isLinked = (one: Board) => isJoined(one) && !links.has(one) && apart.has(one) === apart.has(board);
+		if (!isLinked(board) || this.lossPerMille > 0 || this.isolates) return false;
+		return 2 * members.filter(isLinked).length > members.length;
+	}
+
 	/** True if most members have power and an address and reach each other, and no link loses or delays datagrams. */
 	get hasMajority(): boolean {
-		const joined = this.members.filter(({ chip }) => chip.address !== "" && chip.radio.association.isServed);
+		const joined = this.members.filter(isJoined);
 		const apart = joined.filter((board) => this.apart.has(board)).length;
 		const isHealthy = this.lossPerMille === 0 && this.links.size === 0 && !this.isolates;
 		return isHealthy && 2 * Math.max(apart, joined.length - apart) > this.members.length;

@@ -15,6 +15,8 @@ type Callback = (...given: never[]) => unknown;
 export interface Observer {
 	/** Comes before the constructor does anything. */
 	onMake(): void;
+	/** As `Usage.note`. */
+	onNote(text: string): void;
 	onTimeOfDay(): void;
 	/** A callback has thrown, or its promise was rejected. */
 	onThrown(callback: string, thrown: unknown): void;
@@ -25,6 +27,11 @@ export interface Observer {
 }
 
 function nothing(): void {}
+
+/** @returns the beginning of a text, in quotes */
+export function shortened(text: string): string {
+	return JSON.stringify(text.slice(0, VALUE_LENGTH_MAX));
+}
 
 /** A wrong argument stays as it is, so that the real class refuses it. */
 function watched<Given extends Callback>(observer: Observer, name: string, callback: Given, first = nothing): Given {
@@ -47,7 +54,12 @@ function observedJob(observer: Observer, name: string, options: Partial<LeadOpti
 	if (typeof options !== "object" || options === null) return options;
 	const { onStart = nothing, onStop = options.onStart ? undefined : nothing } = options;
 	if (typeof onStart !== "function" || typeof onStop !== "function") return options;
-	const leaseMs = 1000 * (options.seconds ?? LEASE_SECONDS);
+	const { exact, seconds = LEASE_SECONDS } = options;
+	const leaseMs = 1000 * seconds;
+	if (seconds < LEASE_SECONDS && !exact)
+		observer.onNote(
+			`the job ${name} has seconds: ${seconds}, so it moves later than with the default of ${LEASE_SECONDS}. For a faster takeover, add exact: true`,
+		);
 	const changed = (callback: "onStart" | "onStop", milliseconds: number) =>
 		watched(
 			observer,
@@ -92,8 +104,7 @@ export function observedRecipes(real: typeof recipes, observer: Observer): typeo
 
 /** Describes a write for the timeline. The arguments are not checked yet, and only text is shown. */
 function callText(verb: string, [first, second]: unknown[]): string {
-	const pair = (key: string, value: unknown) =>
-		typeof value === "string" ? `${key} = ${JSON.stringify(value.slice(0, VALUE_LENGTH_MAX))}` : key;
+	const pair = (key: string, value: unknown) => (typeof value === "string" ? `${key} = ${shortened(value)}` : key);
 	if (verb !== "transaction")
 		return verb !== "propose" && typeof first === "string" ? `${verb} ${pair(first, second)}` : verb;
 	const puts = Object.entries((first as Transaction | undefined)?.put ?? {}).map(([key, value]) => pair(key, value));

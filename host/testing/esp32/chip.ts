@@ -58,6 +58,8 @@ export class Chip {
 	timeRequests = 0;
 	/** Gets the output of the serial line. */
 	onOutput: (bytes: Buffer) => void = () => {};
+	/** Is called before each boot, while the chip is off. */
+	beforeBoot = () => {};
 	/** Counts the timers and inputs that may call JavaScript. */
 	callbackCount = () => this.timers.count;
 	radio: Radio;
@@ -153,6 +155,8 @@ export class Chip {
 	}
 
 	boot(resetReason = RESET_POWER_ON): void {
+		this.flash.isOff = true;
+		this.beforeBoot();
 		this.flash.powerOn();
 		this.wakeMs = Infinity;
 		this.isRestarting = false;

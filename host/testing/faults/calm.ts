@@ -16,6 +16,8 @@ export const YEARS_MAX = 100;
 const YEARS_MIN = 5;
 /** So many keys of one form, none of which was written twice, are taken for one key per event. */
 const NEW_KEYS = 20;
+/** A counter may gain so many digits in a run. */
+const DIGITS_MAX = 4;
 
 export interface Costs {
 	/** The keys and their bytes that the store holds after the first run, and how much both grow in an hour without faults. */
@@ -93,17 +95,48 @@ function leaksIn(hours: readonly Reading[][]): string[] {
 	});
 }
 
-async function passHour(stage: Stage): Promise<Reading[]> {
+/** @returns the least and the most of a gauge in each of so many equal parts of the readings */
+function rangesOf(readings: readonly Reading[], name: string, parts: number): { least: number; most: number }[] {
+	const size = (readings.length - 1) / parts;
+	return Array.from({ length: parts }, (_, at) => {
+		const part = readings.slice(Math.round(at * size), Math.round((at + 1) * size) + 1);
+		const amounts = part.map((reading) => amountIn(reading, name));
+		return { least: Math.min(...amounts), most: Math.max(...amounts) };
+	});
+}
+
+/** Keys that are written for the first time, and keys that come and go, do not make a gauge rise in each third. */
+function keepsRising(readings: readonly Reading[], name: string): boolean {
+	const thirds = rangesOf(readings, name, 3);
+	return thirds.slice(1).every(({ least, most }, at) => least > thirds[at].least && most > thirds[at].most);
+}
+
+/** Whether the store has reached a new number of keys lately, so that only another hour can tell if it goes on. */
+function hasNewKeys(readings: readonly Reading[]): boolean {
+	const [earlier, later] = rangesOf(readings, "keys", 2);
+	return later.most > earlier.most;
+}
+
+function storeIn(readings: readonly Reading[]): Costs["store"] {
+	const [keys, bytes] = ["keys", "bytes"].map((name) => amountIn(readings[readings.length - 1], name));
+	const [keysPerHour, bytesPerHour] = ["keys", "bytes"].map((name) => perHour(readings, (one) => amountIn(one, name)));
+	if (keepsRising(readings, "keys")) return { keys, bytes, keysPerHour, bytesPerHour };
+	const isLonger = keepsRising(readings, "bytes") && bytes - amountIn(readings[0], "bytes") > DIGITS_MAX * keys;
+	return { keys, bytes, keysPerHour: 0, bytesPerHour: isLonger ? bytesPerHour : 0 };
+}
+
+async function passHour(stage: Stage, isOver: () => boolean): Promise<Reading[]> {
 	const { boards, hourMs } = stage;
+	const left = stage.budget(hourMs);
 	const { writes } = boards.usage;
 	const readings = [read(boards)];
 	const isQuiet = () =>
 		boards.usage.writes === writes && boards.network.boards.every(({ monitor }) => monitor?.timers.running.size === 0);
-	stage.allow(hourMs);
-	await stage.pass(SHORT_MS, () => stage.leftMs <= 0);
-	if (isQuiet()) return [...readings, read(boards)];
-	for (let left = SAMPLES_PER_HOUR - 1; left >= 0; left--) {
-		await stage.pass(hourMs, () => stage.leftMs <= (left * hourMs) / SAMPLES_PER_HOUR);
+	// The next fault of a tour waits until the goal was due.
+	await stage.pass(SHORT_MS + (stage.hasToured ? stage.goalMs : 0), () => isOver() || left() <= 0);
+	if (isQuiet() && !stage.hasModel) return [...readings, read(boards)];
+	for (let samples = SAMPLES_PER_HOUR - 1; samples >= 0; samples--) {
+		await stage.pass(hourMs, () => isOver() || left() <= (samples * hourMs) / SAMPLES_PER_HOUR);
 		readings.push(read(boards));
 	}
 	return readings;
@@ -123,13 +156,16 @@ export function checkWorkload(boards: Boards): void {
 	}
 }
 
-export async function measureCosts(stage: Stage): Promise<Costs> {
+/** @returns nothing if `isOver` has ended the measurement */
+export async function measureCosts(stage: Stage, isOver = () => false): Promise<Costs | undefined> {
 	// These warnings do not end the run of a strict test, because no timeline could explain them.
 	const { onWarning } = stage.boards.hooks;
-	const hours = [await passHour(stage)];
-	while (hours.length < GROWING_HOURS && leaksIn(hours).length > 0) hours.push(await passHour(stage));
-	// For the outputs that have changed only now.
-	stage.allow(stage.extraMs / 2);
+	const hours: Reading[][] = [];
+	const mayGrow = () => leaksIn(hours).length > 0 || (hours[0].length > 2 && hasNewKeys(hours.flat()));
+	do {
+		hours.push(await passHour(stage, isOver));
+		if (isOver()) return undefined;
+	} while (hours.length < GROWING_HOURS && mayGrow());
 	for (const leak of leaksIn(hours)) onWarning(leak);
 	const readings = hours.flat();
 	const lifeMs =
@@ -143,7 +179,5 @@ export async function measureCosts(stage: Stage): Promise<Costs> {
 		onWarning(
 			`the flash of every member wears out within ${duration(lifeMs)}. Write less often, or only what has changed`,
 		);
-	const [keys, bytes] = ["keys", "bytes"].map((name) => amountIn(readings[readings.length - 1], name));
-	const [keysPerHour, bytesPerHour] = ["keys", "bytes"].map((name) => perHour(readings, (one) => amountIn(one, name)));
-	return { store: { keys, bytes, keysPerHour, bytesPerHour }, flashYears: Math.min(lifeMs / YEAR_MS, YEARS_MAX) };
+	return { store: storeIn(readings), flashYears: Math.min(lifeMs / YEAR_MS, YEARS_MAX) };
 }

@@ -34,6 +34,10 @@ function lasting(begin: (stage: Stage, random: Random) => string): Fault {
 	};
 }
 
+export function leaseOf({ jobs }: Board): number {
+	return Math.max(LEASE_MS, ...jobs.values());
+}
+
 /** A duration after which the board still has its lease, although it may have stopped its job. */
 function underLease(leaseMs: number, random: Random): number {
 	return leaseMs - random.between(500, 2000);
@@ -48,9 +52,12 @@ function aroundLease(leaseMs: number, random: Random): number {
 	return random.chance(300) ? underLease(leaseMs, random) : leaseMs + random.below(TAKEOVER_MS + 3000);
 }
 
-/** Lets a fault that has just begun last for a time, and repairs it. */
-export async function strike(stage: Stage, board: Board, text: string, durationMs: number): Promise<void> {
-	stage.record(`${named(board)}: ${text} for ${seconds(durationMs)}`);
+/**
+ * Lets a fault that has just begun last for a time, and repairs it.
+ * @param board null for a fault of the whole site
+ */
+export async function strike(stage: Stage, board: Board | null, text: string, durationMs: number): Promise<void> {
+	stage.record(`${board ? `${named(board)}: ` : ""}${text} for ${seconds(durationMs)}`);
 	await stage.pass(durationMs);
 	stage.repair();
 }

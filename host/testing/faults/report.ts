@@ -22,6 +22,8 @@ export interface FaultReport extends Costs {
 	readonly ended: readonly string[];
 	/** What is probably wrong with the program or the test. */
 	readonly warnings: readonly string[];
+	/** What is worth a look, but may be intended. Unlike a warning, a note never fails a strict test. */
+	readonly notes: readonly string[];
 }
 
 export class Totals {
@@ -32,9 +34,11 @@ export class Totals {
 	readonly #timers = new Map<string, TimerKind>();
 	readonly #ended = new Set<string>();
 	readonly #warnings = new Map<string, string>();
+	readonly #notes = new Set<string>();
 	#hasJobs = false;
 
-	add({ nowMs, usage }: Boards): void {
+	add({ nowMs, usage }: Boards, notes: readonly string[]): void {
+		for (const text of notes) this.#notes.add(text);
 		this.#sums.runs++;
 		this.#sums.simulatedMs += nowMs;
 		this.#sums.handovers += usage.handovers;
@@ -69,6 +73,7 @@ export class Totals {
 			unreachedTimers: unreached.map(({ delayMs, where }) => ({ where, delayMs })),
 			ended: [...this.#ended],
 			warnings: [...this.#warnings.values()],
+			notes: [...this.#notes],
 		};
 	}
 }
@@ -99,5 +104,6 @@ export function reportText(report: FaultReport): string {
 			report.unreachedTimers.map(({ delayMs, where }) => `${duration(delayMs)} at ${where}`),
 		),
 		...report.warnings.map((warning) => `warning: ${warning}`),
+		...report.notes.map((note) => `note: ${note}`),
 	].join("\n  ");
 }

@@ -4,8 +4,9 @@ import { Boards, type BoardsOptions, isRealistic, type Programs } from "../board
 import { type Costs, checkWorkload, measureCosts } from "./calm";
 import { HOUR_MS } from "./duration";
 import { type Fault, KINDS, LOST_ANSWER, ROUTER_OUTAGE, TAKEOVER } from "./kinds";
-import { followOutput, followTimers, pending } from "./slow";
+import { followTimers, pending } from "./slow";
 import { Stage, type StageOptions } from "./stage";
+import { hurries, laterTour, type Tours, tour, type Wait } from "./tour";
 
 const FAULTS = 6;
 /** A longer plan is not shrunk, because each of its faults would cost another run. */
@@ -15,7 +16,8 @@ const SHRINKING_MS = 2 * HOUR_MS;
 
 export interface RunOptions extends BoardsOptions, StageOptions {
 	/**
-	 * The number of faults in each run. By default there are 6, and further ones that are aimed at slow timers.
+	 * The number of faults in each run. By default there are 6, and further ones that are aimed at slow timers and at
+	 * the states of the outputs.
 	 */
 	readonly faults?: number;
 }
@@ -36,14 +38,17 @@ export interface Outcome {
 	/** The steps that have begun. */
 	readonly steps: readonly Step[];
 	readonly warnings: readonly string[];
+	readonly notes: readonly string[];
 	readonly failure?: { readonly error: unknown };
 }
 
 /** What a run does in its extra time. */
 export interface Extras {
 	readonly followsTimers: boolean;
-	/** If it is given, the run ends with an hour without faults. */
-	readonly onCosts?: ((costs: Costs) => void) | undefined;
+	/** If it is given, faults are aimed at the states of the outputs. */
+	readonly tours?: Tours | undefined;
+	/** If it is given, the run has an hour without faults. It gets nothing each time that a state interrupts this hour. */
+	readonly onCosts?: ((costs?: Costs) => void) | undefined;
 }
 
 /** No kind of fault is repeated until all kinds have been used, so that a few seeds cover them all. */
@@ -55,33 +60,47 @@ function ordinarySteps(random: Random, options: RunOptions): Step[] {
 	return random.shuffle(faults.slice(0, count)).map((fault) => ({ fault, seed: random.next(), isExtra: false }));
 }
 
-export function planOf(options: RunOptions, { followsTimers, onCosts }: Extras): Plan {
+/**
+ * A seed that runs alone does all that it does after other seeds, and in the same order, so that a failure repeats. That
+ * is why `extras` only leaves out steps at the end.
+ */
+export function planOf(options: RunOptions, { followsTimers, onCosts, tours }: Extras): Plan {
 	const { faults, seed = 1, workload } = options;
 	return function* (stage) {
+		const { boards, extraMs } = stage;
 		const random = new Random(~seed);
-		const extra = (fault: Fault) => ({ fault, seed: random.next(), isExtra: true });
+		function* extra(all: Iterable<Fault>): Generator<Step> {
+			for (const fault of all) yield { fault, seed: random.next(), isExtra: true };
+		}
 		let spare = faults === undefined ? Infinity : 0;
 		for (const step of ordinarySteps(random, options)) {
 			// If the test has chosen the number of faults, one of them is saved for a slow timer.
-			if (spare === 0 && !workload && step.fault === TAKEOVER && pending(stage, stage.extraMs).length > 0) spare = 1;
+			if (spare === 0 && !workload && step.fault === TAKEOVER && pending(stage, extraMs).length > 0) spare = 1;
 			else yield step;
 		}
 		// This step ends the ordinary part, so that the next one is chosen by the timers that run afterwards.
-		yield extra(async () => {});
-		if (followsTimers) for (const fault of followTimers(stage, seed, spare)) yield extra(fault);
-		else if (spare === 1) yield extra(TAKEOVER);
-		if (onCosts === undefined) return;
-		const idle = [...stage.boards.usage.outputs].filter(([, { hasChanged }]) => !hasChanged);
-		yield extra(async (repeated) => onCosts(await measureCosts(repeated)));
-		for (const [pin, { hasChanged }] of idle) if (hasChanged && spare === Infinity) yield extra(followOutput(pin));
+		yield* extra([async () => {}]);
+		const mayTour = spare === Infinity && tours !== undefined;
+		const hasTimersLast = mayTour && hurries(seed);
+		const restMs = () => Math.max(stage.leftMs, extraMs / 2);
+		if (followsTimers && !hasTimersLast) yield* extra(followTimers(stage, seed, spare));
+		else if (spare === 1) yield* extra([TAKEOVER]);
+		if (onCosts) {
+			const measure: Wait = async (repeated, isOver) => onCosts(await measureCosts(repeated, isOver));
+			yield* extra(tour(stage, seed, mayTour ? restMs() : 0, measure));
+			stage.allow(restMs());
+			if (hasTimersLast) yield* extra(followTimers(stage, seed, spare));
+		} else if (mayTour && (followsTimers || hasTimersLast || boards.usage.timers.size === 0))
+			yield* extra(laterTour(stage, seed, restMs(), tours));
 	};
 }
 
 export async function run(options: RunOptions, programs: Programs, plan: Plan): Promise<Outcome> {
 	const { seed = 1 } = options;
-	const boards = new Boards(options, programs);
+	const notes: string[] = [];
+	const boards = new Boards(options, programs, (text) => notes.push(text));
 	const stage = new Stage(boards, options);
-	const outcome = { options, stage, steps: [] as Step[], warnings: [] as string[] };
+	const outcome = { options, stage, notes, steps: [] as Step[], warnings: [] as string[] };
 	boards.hooks.onWarning = (text) => outcome.warnings.push(text);
 	try {
 		// A board that loses power during its very first format needs a person.
@@ -105,10 +124,27 @@ export async function run(options: RunOptions, programs: Programs, plan: Plan): 
  * Whether a failure may only mean that the run has outlasted its test. A rule may count on the workload, which has
  * stopped, or on the time of day. It then also fails if the extra time has no faults.
  */
-export async function mayHaveOutlasted({ options, stage, steps }: Outcome, programs: Programs): Promise<boolean> {
-	const { nowMs, usage } = stage.boards;
-	if (!stage.isExtra || options.extraMs !== undefined || !(options.workload || usage.clock.read || usage.clock.shared))
-		return false;
+export async function mayHaveOutlasted(failed: Outcome, programs: Programs): Promise<boolean> {
+	const { options, stage } = failed;
+	const { read, shared } = stage.boards.usage.clock;
+	if (!stage.isExtra || options.extraMs !== undefined || !(options.workload || read || shared)) return false;
+	return failsWithoutFaults(failed, programs);
+}
+
+/**
+ * Whether a run that has failed on its tour says nothing about the faults of that tour. They may only have made the run
+ * longer than its test was written for. Or the goal may need the workload, which has stopped, after a restart.
+ */
+export async function mayBlameTour(failed: Outcome, programs: Programs): Promise<boolean> {
+	const { options, stage } = failed;
+	if (!stage.hasToured) return false;
+	if (stage.missed.size > 0 && options.workload && options.extraMs === undefined) return true;
+	return failsWithoutFaults(failed, programs);
+}
+
+/** Repeats a run for as long, without faults in its extra time. */
+async function failsWithoutFaults({ options, stage, steps }: Outcome, programs: Programs): Promise<boolean> {
+	const { nowMs } = stage.boards;
 	const wait: Step = { fault: (again) => again.pass(nowMs), seed: 0, isExtra: true };
 	const { failure } = await run({ ...options, log() {} }, programs, () => [
 		...steps.filter(({ isExtra }) => !isExtra),

@@ -2,7 +2,7 @@
 import type { Random } from "../../../sim/random";
 import type { Board } from "../board";
 import type { TimerKind } from "../usage/usage";
-import { cutOff, type Fault, overLease, powerCut, strike, TAKEOVER } from "./kinds";
+import { cutOff, type Fault, leaseOf, overLease, powerCut, strike, TAKEOVER } from "./kinds";
 import { LEASE_MS, type Stage } from "./stage";
 
 const STEPS_MAX = 30;
@@ -12,10 +12,6 @@ interface Pending {
 	readonly kind: TimerKind;
 	readonly inMs: number;
 	readonly repeats: boolean;
-}
-
-function leaseOf({ jobs }: Board): number {
-	return Math.max(LEASE_MS, ...jobs.values());
 }
 
 /** @returns the slow timers that are due within a time, the shortest first. Among equals, a job's holder comes first */
@@ -87,23 +83,4 @@ export function* followTimers(stage: Stage, seed: number, faults: number): Gener
 		if (misses === 3) yield TAKEOVER;
 		else if (earlier !== undefined) yield WAIT(earlier.kind.name);
 	}
-}
-
-/**
- * For a program that counts its time in a quick timer: cuts off the board that has switched an output on, and waits
- * until another board does.
- */
-export function followOutput(pin: number): Fault {
-	return async (stage, random) => {
-		const { all, usage } = stage.boards;
-		const active = async (except?: Board) => {
-			const find = () => all.find((one) => one !== except && one.duty(pin) !== usage.outputs.get(pin)?.firstLevel);
-			await stage.pass(stage.hourMs, () => find() !== undefined || stage.leftMs <= 0);
-			return find();
-		};
-		const board = await active();
-		if (board === undefined) return;
-		await strike(stage, board, cutOff(board, stage), overLease(leaseOf(board), random));
-		await active(board);
-	};
 }

@@ -3,12 +3,15 @@ import { LEASE_SECONDS } from "../../../core/application/lease";
 import { Random } from "../../../sim/random";
 import type { Board } from "../board";
 import { ask, type Boards, type BoardsOptions, type Rule } from "../boards";
+import { isJoined } from "../network";
 import { HOUR_MS, seconds } from "./duration";
+import { Recovery } from "./recovery";
+import { States } from "./states";
 import { Timeline } from "./timeline";
 
 const STEP_MS = 100;
-/** The longest time between two calls of the workload. */
-const WORKLOAD_MS_MAX = 2000;
+/** The least and the most time between two calls of the workload. */
+const WORKLOAD_MS = [500, 1500] as const;
 /** The boards have joined the network again by then, however long it was away. */
 const REJOIN_MS = 60_000;
 export const EXTRA_MS = 4 * HOUR_MS;
@@ -16,11 +19,14 @@ export const EXTRA_MS = 4 * HOUR_MS;
 const WRITE_MS = 500;
 const TIMER_CALL_MS = 5;
 export const LEASE_MS = 1000 * LEASE_SECONDS;
+/** The lease of `lead` by default, and three of the longest election timeouts. */
+export const RECOVERY_MS = LEASE_MS + 3 * 2400;
 
 export interface StageOptions {
 	/**
 	 * A condition that the boards must reach. It must hold whenever a majority has been able to communicate for `goalMs`
-	 * without a new fault. A result such as 0 or `null` counts as `false`, but `undefined` does not.
+	 * without a new fault, and that time has also passed since each client board came back. A result such as 0 or `null`
+	 * counts as `false`, but `undefined` does not.
 	 */
 	readonly goal?: Rule;
 	/**
@@ -29,7 +35,7 @@ export interface StageOptions {
 	 */
 	readonly goalMs?: number;
 	/**
-	 * Exercises the program, for example by pressing buttons. It is called about once a second while there are faults.
+	 * Exercises the program, for example by pressing buttons. It is called every 0.5 to 1.5 s during the ordinary faults.
 	 * @param random returns a whole number below its argument. The same seed gives the same numbers
 	 */
 	readonly workload?: (boards: Boards, random: (bound: number) => number) => unknown;
@@ -43,8 +49,9 @@ export interface StageOptions {
 	 */
 	readonly pauseMs?: number;
 	/**
-	 * The extra time that a run may spend after its ordinary faults, to follow the program's slow timers. By default four
-	 * hours, without the workload. If you give this option, the workload goes on during that time. 0 ends each run early.
+	 * The extra time that a run may spend after its ordinary faults, to follow the program's slow timers and the states of
+	 * its outputs. By default four hours, without the workload. If you give this option, the workload goes on during that
+	 * time. 0 ends each run early.
 	 */
 	readonly extraMs?: number;
 	/** Gets each line that a board prints, and a line for each fault. */
@@ -59,34 +66,50 @@ export class Stage {
 	/** The length of the time without faults in which costs are measured. An hourly timer fires in it despite the drift. */
 	readonly hourMs: number;
 	readonly timeline = new Timeline();
+	readonly states: States;
 	/** True once the ordinary faults are over. */
 	isExtra = false;
+	/** True once a fault was aimed at a state of the outputs. */
+	hasToured = false;
+	/** The time of the tour, in a run after the first one. */
+	touredMs = 0;
+	/** The conditions that were missed in the extra time. */
+	readonly missed = new Set<string>();
 	readonly #options: StageOptions & BoardsOptions;
 	readonly #random: Random;
-	readonly #missed = new Set<string>();
-	#allowance = { milliseconds: 0, nowMs: 0, writes: 0, timerCalls: 0 };
+	readonly #recovery: Recovery;
+	#allowance = () => 0;
 	/** True if no fault and no workload has followed the last check of `atEnd`. */
 	#isFinished = false;
-	/** The last time at which a fault or an outage excused the boards from the goal. */
-	#calmMs = 0;
+	/** True while the goal does not hold, but the client boards have not had their time yet. */
+	#awaitsClients = false;
+	#isWorking = true;
 	#workloadMs = 0;
 
 	constructor(boards: Boards, options: StageOptions & BoardsOptions) {
 		this.boards = boards;
-		// The lease of `lead` by default, and three of the longest election timeouts.
-		this.goalMs = options.goalMs ?? LEASE_MS + 3 * 2400;
+		this.goalMs = options.goalMs ?? RECOVERY_MS;
 		this.pauseMs = options.pauseMs ?? 500;
 		this.#options = options;
 		this.extraMs = options.extraMs ?? EXTRA_MS;
 		this.hourMs = Math.min(this.extraMs, 1.02 * HOUR_MS);
 		this.#random = new Random(options.seed ?? 1);
+		this.#recovery = new Recovery(boards, this.goalMs);
+		this.states = new States(boards);
 		boards.hooks.onEvent = ({ id }, text) => this.timeline.addEvent(boards.nowMs, id, text);
+		for (const { id, inputs } of boards.network.boards)
+			for (const [name, level] of inputs) this.timeline.addEvent(0, id, `${name} is ${level}`);
 	}
 
 	/** True if the test's conditions may be meant only for the date that it has given, and that time is over. */
 	get #isPastDate(): boolean {
 		const { read, shared } = this.boards.usage.clock;
 		return this.isExtra && this.#options.date !== undefined && (read || shared);
+	}
+
+	/** With a model of the machine, even a program without timers may change its outputs late. */
+	get hasModel(): boolean {
+		return this.#options.model !== undefined;
 	}
 
 	/** The simulated time so far, or more for a busy program. */
@@ -96,12 +119,18 @@ export class Stage {
 
 	/** What is left of the time that `allow` has given. */
 	get leftMs(): number {
-		return this.#allowance.milliseconds - this.#effortSince(this.#allowance);
+		return this.#allowance();
 	}
 
 	allow(milliseconds: number): void {
+		this.#allowance = this.budget(milliseconds);
+	}
+
+	/** @returns a function that tells what is left of a time that begins now */
+	budget(milliseconds: number): () => number {
 		const { nowMs, usage } = this.boards;
-		this.#allowance = { milliseconds, nowMs, writes: usage.writes, timerCalls: usage.timerCalls };
+		const start = { nowMs, writes: usage.writes, timerCalls: usage.timerCalls };
+		return () => milliseconds - this.#effortSince(start);
 	}
 
 	#effortSince(start: Record<"nowMs" | "timerCalls" | "writes", number>): number {
@@ -112,10 +141,11 @@ export class Stage {
 
 	/** Records a fault or a repair that begins now. */
 	record(text: string): void {
-		this.#calmMs = this.boards.nowMs;
+		const { nowMs } = this.boards;
+		this.#recovery.disturb();
 		this.#isFinished = false;
-		this.timeline.addFault(this.#calmMs, text);
-		this.#options.log?.(`${seconds(this.#calmMs)}: ${text}`);
+		this.timeline.addFault(nowMs, text);
+		this.#options.log?.(`${seconds(nowMs)}: ${text}`);
 	}
 
 	repair(): void {
@@ -136,6 +166,18 @@ export class Stage {
 	}
 
 	/**
+	 * Waits until all members are in the network again, because the time for the goal begins only then. It goes on until
+	 * jobs and their keys are usually back.
+	 */
+	async recover(): Promise<void> {
+		await this.pass(REJOIN_MS, () => {
+			this.#recovery.disturb();
+			return this.boards.all.every(isJoined);
+		});
+		await this.pass(RECOVERY_MS);
+	}
+
+	/**
 	 * Repairs everything, and waits until the cluster works.
 	 * @returns a board that leads a job, and its lease; for a program without jobs, any board
 	 */
@@ -153,19 +195,23 @@ export class Stage {
 	/** Lets time pass, or less of it if a condition holds earlier. */
 	async pass(milliseconds: number, isOver = () => false): Promise<void> {
 		const { boards } = this;
+		const recovery = this.#recovery;
 		const endMs = boards.nowMs + milliseconds;
 		const powered = () => boards.all.reduce((count, { isOn }) => count + Number(isOn), 0);
 		while (boards.nowMs < endMs && !isOver()) {
 			let before = powered();
 			let stepMs = boards.nowMs + STEP_MS;
-			if (boards.nowMs >= this.#workloadMs) this.#work();
+			if (this.#isWorkDue) this.#work();
 			await boards.pass(() => {
+				if (this.#options.goal) recovery.watchClients();
 				if (boards.nowMs < stepMs) return false;
-				if (!boards.network.hasMajority || powered() < before) this.#calmMs = boards.nowMs;
-				if (this.#isCalm()) this.#check("the goal", this.#options.goal);
+				if (!boards.network.hasMajority || powered() < before) recovery.disturb();
+				this.states.update(recovery.disturbedMs);
+				this.#awaitsClients = false;
+				if (recovery.isOverForMembers) this.#check("the goal", this.#options.goal);
 				before = powered();
 				stepMs += STEP_MS;
-				return boards.nowMs >= Math.min(endMs, this.#workloadMs) || isOver();
+				return boards.nowMs >= endMs || this.#isWorkDue || isOver();
 			}, Infinity);
 		}
 	}
@@ -175,17 +221,18 @@ export class Stage {
 		await this.finish();
 		this.isExtra = true;
 		this.allow(this.extraMs);
-		if (this.#options.extraMs && this.#options.workload) this.#workloadMs = 0;
+		this.#isWorking = Boolean(this.#options.extraMs && this.#options.workload);
 	}
 
 	/** Ends the faults and the workload, and waits until the goal is due. */
 	async finish(): Promise<void> {
 		if (!this.#isFinished) {
 			this.repair();
-			this.#calmMs = this.boards.nowMs;
-			this.#workloadMs = Infinity;
-			await this.pass(REJOIN_MS + this.goalMs + STEP_MS, () => this.#isCalm());
-			if (!this.#isCalm()) throw new Error("the boards do not return to the network");
+			this.#recovery.disturb();
+			this.#isWorking = false;
+			await this.pass(REJOIN_MS + this.goalMs + STEP_MS, () => this.#recovery.isOverForMembers);
+			if (!this.#recovery.isOverForMembers) throw new Error("the boards do not return to the network");
+			await this.pass(HOUR_MS + this.goalMs, () => !this.#awaitsClients);
 			this.#check("atEnd", this.#options.atEnd);
 			this.#isFinished = true;
 		}
@@ -193,30 +240,35 @@ export class Stage {
 		await this.boards.advance(0);
 	}
 
-	#work(): void {
-		const random = this.#random;
-		this.#workloadMs = this.boards.nowMs + random.below(WORKLOAD_MS_MAX);
-		this.#isFinished = false;
-		this.#options.workload?.(this.boards, (bound) => random.below(bound));
+	get #isWorkDue(): boolean {
+		return this.#isWorking && this.boards.nowMs >= this.#workloadMs;
 	}
 
-	#isCalm(): boolean {
-		return this.boards.nowMs > this.#calmMs + this.goalMs;
+	#work(): void {
+		const random = this.#random;
+		this.#workloadMs = this.boards.nowMs + random.between(...WORKLOAD_MS);
+		// A workload may count on finding a board that is on.
+		if (this.hasToured && !this.boards.all.some(({ isOn }) => isOn)) return;
+		this.#isFinished = false;
+		this.#options.workload?.(this.boards, (bound) => random.below(bound));
 	}
 
 	/** In the extra time it only warns, because the test may have been written for the first minutes. */
 	#check(name: "the goal" | "atEnd", rule: Rule | undefined): void {
 		const { nowMs, usage } = this.boards;
-		if (rule === undefined || this.#isPastDate || this.#missed.has(name)) return;
+		if (rule === undefined || this.#isPastDate || this.missed.has(name)) return;
 		try {
 			const answer = ask(rule, this.boards);
 			if (answer || answer === undefined) return;
 			// `atEnd` may only note a figure, as in `(boards) => (total += boards.notes.count)`.
 			if (answer !== false && name === "atEnd") return usage.warn(`atEnd gives ${answer}; let it give true or false`);
-			throw new Error(`${name} does not hold at ${nowMs} ms, ${nowMs - this.#calmMs} ms after a fault: ${rule}`);
+			const afterMs = nowMs - this.#recovery.disturbedMs;
+			throw new Error(`${name} does not hold at ${nowMs} ms, ${afterMs} ms after a fault: ${rule}`);
 		} catch (error) {
+			this.#awaitsClients = name === "the goal" && !this.#recovery.isOverForClients;
+			if (this.#awaitsClients) return;
 			if (!this.isExtra) throw error;
-			this.#missed.add(name);
+			this.missed.add(name);
 			usage.warn(`in the extra time of seed ${this.#options.seed}: ${messageOf(error)}`);
 		}
 	}

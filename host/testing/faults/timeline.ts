@@ -1,7 +1,8 @@
-/** What has led to a failure: every fault, the programs' last events one by one, and their earlier events folded. */
+/** What has led to a failure: every fault, the last events and inputs one by one, and the earlier ones folded. */
 import { seconds } from "./duration";
 
-const LAST_EVENTS = 10;
+/** How many of the last lines of each sort stay unfolded. So busy inputs do not displace the programs' events. */
+const LAST = { event: 10, input: 10, analog: 4 };
 const FOLDED_MAX = 50;
 
 interface Line {
@@ -13,12 +14,14 @@ interface Line {
 
 /** @returns the same text for events that differ only in a figure, other than a board's id, a pin or a digital level */
 function kindOf(event: string): string {
+	if (/^(analog )?input /.test(event)) return event.replace(/ (gets .*|is [\d.]+( V)?)$/, "");
 	return /^pin /.test(event) ? event.replace(/0\.\d+$/, "") : event.replace(/-?[\da-f.]*\d[\da-f.]*/g, "");
 }
 
 /** When lines must go, those with the lowest rank go first. */
 function rankOf({ repeats, text }: Line): number {
 	if (/: [A-Z_]+$|exception/.test(text)) return 3;
+	if (/: (analog )?input /.test(text) && repeats) return 0;
 	return Number(!text.endsWith(": done")) + Number(repeats === undefined);
 }
 
@@ -29,7 +32,11 @@ function textOf({ atMs, repeats, text }: Line): string {
 
 export class Timeline {
 	readonly #faults: Line[] = [];
-	readonly #last: (Line & { readonly kind: string })[] = [];
+	readonly #last: Record<keyof typeof LAST, (Line & { readonly kind: string })[]> = {
+		input: [],
+		analog: [],
+		event: [],
+	};
 	readonly #folded = new Map<string, Line>();
 
 	addFault(atMs: number, text: string): void {
@@ -38,8 +45,9 @@ export class Timeline {
 
 	addEvent(atMs: number, id: number, event: string): void {
 		const kind = `${this.#faults.length} ${id} ${kindOf(event)}`;
-		if (this.#last.push({ atMs, kind, text: `  board ${id}: ${event}` }) <= LAST_EVENTS) return;
-		const [line] = this.#last.splice(0, 1);
+		const sort = event.startsWith("input ") ? "input" : event.startsWith("analog input ") ? "analog" : "event";
+		if (this.#last[sort].push({ atMs, kind, text: `  board ${id}: ${event}` }) <= LAST[sort]) return;
+		const [line] = this.#last[sort].splice(0, 1);
 		const first = this.#folded.get(line.kind);
 		if (first === undefined) this.#folded.set(line.kind, line);
 		else first.repeats = { count: (first.repeats?.count ?? 0) + 1, last: line };
@@ -49,7 +57,8 @@ export class Timeline {
 		const folded = [...this.#folded.values()];
 		const kept = new Set([...folded].sort((one, other) => rankOf(one) - rankOf(other)).slice(-FOLDED_MAX));
 		const shown = folded.filter((line) => kept.has(line) || rankOf(line) === 3);
-		const all = [...this.#faults, ...shown, ...this.#last].sort((one, other) => one.atMs - other.atMs);
+		const last = Object.values(this.#last).flat();
+		const all = [...this.#faults, ...shown, ...last].sort((one, other) => one.atMs - other.atMs);
 		const missing = folded.length - shown.length;
 		return [
 			...(missing > 0 ? [`  (${missing} lines are left out, but no fault and no failed call)`] : []),

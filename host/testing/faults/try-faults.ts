@@ -6,7 +6,7 @@ import { BOARDS_OPTIONS, isExpected, type Programs, programsOf, STRICT_ADVICE } 
 import type { Costs } from "./calm";
 import { DAY_MS, duration } from "./duration";
 import { type FaultReport, reportText, Totals } from "./report";
-import { type Extras, mayHaveOutlasted, type Outcome, planOf, type RunOptions, run, shrunk } from "./run";
+import { type Extras, mayBlameTour, mayHaveOutlasted, type Outcome, planOf, type RunOptions, run, shrunk } from "./run";
 import { EXTRA_MS, messageOf } from "./stage";
 
 const SEEDS = 20;
@@ -51,9 +51,22 @@ function lateStart({ date, seed = 1, ticks }: RunOptions): Pick<RunOptions, "dat
 	return seed % 6 === 4 && date === undefined ? { date: YEARS_END } : {};
 }
 
-/** Runs one seed. A failure in its result is certain, unless the test is strict. */
+/** Runs one seed. If its tour fails, but not because of the tour's faults, a run without that tour decides. */
+async function runSeed(options: RunOptions, programs: Programs, extras: Extras): Promise<Outcome> {
+	const toured = await run(options, programs, planOf(options, extras));
+	if (!toured.failure || !(await mayBlameTour(toured, programs))) return toured;
+	const plain = await run({ ...options, log() {} }, programs, planOf(options, { ...extras, tours: undefined }));
+	if (plain.failure) return plain;
+	const [reason] = messageOf(toured.failure.error).split("\n");
+	const note = `seed ${options.seed} fails if faults go on in its extra time, perhaps only because the test is not meant for that time: ${reason}`;
+	// Later runs would end in the same way.
+	if (extras.tours) extras.tours.leftMs = 0;
+	return { ...plain, notes: [...plain.notes, note] };
+}
+
+/** Tries one seed, also with a late start. A failure in its result is certain, unless the test is strict. */
 async function trySeed(options: RunOptions, programs: Programs, extras: Extras): Promise<Outcome> {
-	const from = (start: Partial<RunOptions>) => run({ ...options, ...start }, programs, planOf(options, extras));
+	const from = (start: Partial<RunOptions>) => runSeed({ ...options, ...start }, programs, extras);
 	const doubted = ({ failure, ...outcome }: Outcome, when: string): Outcome => ({
 		...outcome,
 		warnings: [...outcome.warnings, `seed ${options.seed} fails ${when}: ${messageOf(failure?.error)}`],
@@ -70,7 +83,7 @@ async function trySeed(options: RunOptions, programs: Programs, extras: Extras):
 	return (await from({ ticks: start.ticks - DAY_MS, log() {} })).failure ? plain : late;
 }
 
-function storyOf({ failure, options, stage }: Outcome, given: RunOptions): string[] {
+function storyOf({ failure, notes, options, stage }: Outcome, given: RunOptions): string[] {
 	const { date, ticks = 0 } = options;
 	const origin = stage.boards.originOf(failure?.error);
 	return [
@@ -82,6 +95,7 @@ function storyOf({ failure, options, stage }: Outcome, given: RunOptions): strin
 			? []
 			: [`  Time.ticks wraps soon after each boot, as it does after ${duration(ticks)}. Use Time.delta.`]),
 		...stage.timeline.lines,
+		...notes.map((note) => `note: ${note}`),
 	];
 }
 
@@ -96,8 +110,9 @@ function seedsOf({ seed, seeds }: FaultOptions): [number, number] {
 /**
  * Tests a program under random faults, with one run for each seed. The faults isolate, slow down and restart the board
  * that holds a job, hit boards in the middle of a write, cut the power, split the network and change addresses. The
- * clocks of the boards drift. Runs go on until the program's slow timers have fired, and the first one measures what the
- * program uses up. The environment variable `BALSA_SEED` selects a single run.
+ * clocks of the boards drift. Runs go on until the program's slow timers have fired, and until each state of its outputs
+ * has met the loss of its board, an outage of the router and a power cut of the whole site. The first run measures what
+ * the program uses up. The environment variable `BALSA_SEED` selects a single run.
  * @returns what was exercised, what the program costs, and warnings. The same report is printed on standard error
  * @throws `RuleBroken` for the first seed in which `rule`, `goal` or `atEnd` does not hold, or the program throws
  * @example
@@ -144,19 +159,25 @@ export async function tryQuietly(options: FaultOptions, shrinks = true): Promise
 		if (options.strict) throw new RuleBroken(seed, [STRICT_ADVICE], new Error(text));
 		totals.warn(text);
 	};
+	const halfMs = (options.extraMs ?? EXTRA_MS) / 2;
+	const tours = { slowestMs: 0, leftMs: halfMs };
 	let costs = UNMEASURED;
 	// Later seeds only leave out steps at their end, so a failure also repeats when its seed runs alone.
 	for (let seed = first, spentMs = 0; seed < first + seeds; seed++) {
 		const outcome = await trySeed({ ...options, seed }, programs, {
-			followsTimers: spentMs < (options.extraMs ?? EXTRA_MS) / 2,
-			onCosts: seed === first && options.extraMs !== 0 ? (measured) => (costs = measured) : undefined,
+			followsTimers: spentMs < halfMs,
+			tours,
+			onCosts: seed === first && options.extraMs !== 0 ? (measured = costs) => (costs = measured) : undefined,
 		});
 		if (outcome.failure) {
 			const smallest = shrinks ? await shrunk(outcome, programs) : outcome;
 			throw new RuleBroken(seed, storyOf(smallest, options), smallest.failure?.error);
 		}
-		spentMs += outcome.stage.effortMs;
-		totals.add(outcome.stage.boards);
+		const { boards, effortMs, states, touredMs } = outcome.stage;
+		spentMs += effortMs - touredMs;
+		tours.leftMs -= touredMs;
+		tours.slowestMs = Math.max(tours.slowestMs, states.slowestMs);
+		totals.add(boards, outcome.notes);
 		for (const text of outcome.warnings) warn(seed, text);
 	}
 	for (const text of totals.conclusions()) warn(first, text);

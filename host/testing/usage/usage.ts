@@ -40,10 +40,13 @@ export class Usage {
 	/** By error: the endless loop or the main function that it has left. */
 	readonly #left = new WeakMap<object, string>();
 	readonly #warned = new Set<string>();
+	readonly #noted = new Set<string>();
 	readonly #onWarning: (text: string) => void;
+	readonly #onNote: (text: string) => void;
 
-	constructor(onWarning: (text: string) => void) {
+	constructor(onWarning: (text: string) => void, onNote: (text: string) => void) {
 		this.#onWarning = onWarning;
+		this.#onNote = onNote;
 	}
 
 	/** Passes on the first warning of each kind. */
@@ -51,6 +54,13 @@ export class Usage {
 		if (this.#warned.has(kindOf(text))) return;
 		this.#warned.add(kindOf(text));
 		this.#onWarning(text);
+	}
+
+	/** Passes on a remark about something that may be intended, once. Unlike a warning, it never fails a strict test. */
+	note(text: string): void {
+		if (this.#noted.has(text)) return;
+		this.#noted.add(text);
+		this.#onNote(text);
 	}
 
 	noteOutput(pin: number, level: number): void {
