@@ -3,14 +3,17 @@
 import { npmCommand } from "../../../host/terminal/npm-command";
 import { integer } from "../../../host/terminal/parse";
 import { RuleBroken, tryQuietly } from "../../../host/testing/faults/try-faults";
-import { optionsOf, TESTS } from "./table";
+import { optionsOf, SITE_NAMES, TESTS } from "./table";
 
 /** As many as `tryFaults` runs by default. */
 const SEEDS = 20;
+/** For the corrected programs whose rules are the easiest to break by a fault that nobody has thought of. */
+const SITE_SEEDS = 200;
 
 /** @returns the failure, or null */
 function attempt(name: string, hasBug: boolean, seed: number): Promise<RuleBroken | null> {
-	return tryQuietly({ ...optionsOf(name, hasBug), seed, seeds: SEEDS }, !hasBug).then(
+	const seeds = !hasBug && SITE_NAMES.includes(name) ? SITE_SEEDS : SEEDS;
+	return tryQuietly({ ...optionsOf(name, hasBug), seed, seeds }, !hasBug).then(
 		() => null,
 		(error) => (error instanceof RuleBroken ? error : Promise.reject(error)),
 	);

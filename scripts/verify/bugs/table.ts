@@ -1,10 +1,11 @@
-/** For each program of programs.js and slow-programs.js: the test that its author would write. */
+/** For each program of this folder: the test that its author would write. */
 import type { Board, Boards, FaultOptions } from "../../../host/exports/testing";
 
 type Test = Omit<FaultOptions, "program">;
 
 const OUTPUT = 4;
 const BUTTON = 0;
+const CLOSER = 5;
 
 const running = (boards: Boards) => boards.high(OUTPUT).length;
 const rule = (boards: Boards) => running(boards) <= 1;
@@ -45,6 +46,46 @@ const SLOW: Readonly<Record<string, Test>> = {
 	"stores each total under a new key": JOB,
 };
 
+/** @returns a rule for the time for which the output was off, each time that it comes on again */
+function rests(isAllowed: (restMs: number) => boolean): Test {
+	return {
+		key: false,
+		rule(boards) {
+			const { notes, nowMs } = boards;
+			if (running(boards) === 0) return void (notes["isOn"] = false);
+			const isKept = notes["isOn"] || notes["onMs"] === undefined || isAllowed(nowMs - notes["onMs"]);
+			Object.assign(notes, { isOn: true, onMs: nowMs });
+			return isKept;
+		},
+	};
+}
+
+/** Most of these have no cluster key, because their runs are long and simulate faster without one. */
+const SITE: Readonly<Record<string, Test>> = {
+	"restarts a compressor without its rest after an outage": rests((restMs) => restMs > 115_000),
+	"skips the purge of a burner that the store calls lit": rests((restMs) => restMs < 10_000 || restMs > 115_000),
+	"leaves the closing of a valve to the next holder": {
+		key: false,
+		// Water spills while the valve is open and no board controls it. A board without power cannot be blamed.
+		model(boards, stepMs) {
+			const { all, notes } = boards;
+			if (running(boards) > 0) notes["spillMs"] = 0;
+			else if (boards.high(CLOSER).length > 0) notes["spillMs"] = undefined;
+			else if (notes["spillMs"] !== undefined && all.every(({ isOn }) => isOn)) notes["spillMs"] += stepMs;
+		},
+		rule: ({ notes }) => (notes["spillMs"] ?? 0) < 7000,
+	},
+	"heats on every board that has lost the others": { key: false, rule: (boards) => running(boards) <= 2 },
+	"starts all motors at once after a power cut": {
+		rule({ all, notes, nowMs }) {
+			for (const board of all) notes[board.id] = board.pin(OUTPUT) ? (notes[board.id] ?? nowMs) : undefined;
+			return all.filter(({ id }) => notes[id] > nowMs - 500).length <= 1;
+		},
+	},
+};
+
+export const SITE_NAMES = Object.keys(SITE);
+
 export const TESTS: Readonly<Record<string, Test>> = {
 	"ignores onStop": JOB,
 	"keeps its flag in onStop": JOB,
@@ -67,6 +108,7 @@ export const TESTS: Readonly<Record<string, Test>> = {
 	},
 	"misspells a name in onStop": JOB,
 	...SLOW,
+	...SITE,
 };
 
 /** @returns the options of `tryFaults` for one program, with or without its mistake */
@@ -78,6 +120,6 @@ export function optionsOf(name: string, hasBug: boolean): FaultOptions {
 		seconds: () => Date.UTC(2026, 0, 1) / 1000 + boards.nowMs / 1000,
 		beat: () => (boards.notes[board.id] = boards.nowMs),
 	});
-	const program = new URL(name in SLOW ? "./slow-programs.js" : "./programs.js", import.meta.url);
+	const program = new URL(`./${name in SITE ? "site-" : name in SLOW ? "slow-" : ""}programs.js`, import.meta.url);
 	return { ...TESTS[name], program, strict: true, modules: { choice } };
 }
