@@ -76,6 +76,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 		"core/lsm/",
 		"core/opening",
 		"core/program",
+		"core/range-flags",
 		"core/reasons",
 		"core/reply",
 		"core/state-machine",

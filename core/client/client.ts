@@ -151,7 +151,7 @@ export class Client {
 	 * @param limit the most pairs in the answer, 0 for as many as fit into one datagram. The answer's `more` is true if
 	 * pairs were left out
 	 * @param revision as for `get`. To read further pages from the same state, pass the revision of the first page
-	 * @param flags KEYS_ONLY or COUNT_ONLY (core/store/view.ts), or 0. If the members have `Limits.commandKeys`, a count
+	 * @param flags KEYS_ONLY or COUNT_ONLY (core/range-flags.ts), or 0. If the members have `Limits.commandKeys`, a count
 	 * stops at that many keys. Then `more` is true, and the page's only pair has the key at which to go on counting
 	 */
 	range(

@@ -37,7 +37,7 @@ export class Question {
 		return this;
 	}
 
-	/** Sets the revision at which to read, or the lease to ask about; and the flags of core/store/view.ts. */
+	/** Sets the revision at which to read, or the lease to ask about; and the flags of core/range-flags.ts. */
 	at(revision: number, flags = 0): this {
 		this.revision = revision;
 		this.flags = flags;

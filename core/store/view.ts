@@ -1,6 +1,7 @@
 /** Reads the state as it is, or as it was at an earlier revision that the history still reaches. */
 import { stringHeaderBytes } from "../byte-string";
 import { copy, writeIntegers } from "../bytes";
+import { COUNT_ONLY, KEYS_ONLY } from "../range-flags";
 import { COMPACTED, DONE, FUTURE_REVISION } from "../reasons";
 import { WORK_LOOK } from "../work";
 import type { Engine } from "./engine";
@@ -8,11 +9,6 @@ import type { Found } from "./history";
 import { type Keys, NO_VALUE, NONE } from "./keys";
 import { NO_LEASE } from "./leases";
 import type { Bookmark, Range } from "./range";
-
-/** Flag of `range`: write the items with empty values. */
-export const KEYS_ONLY = 1;
-/** Flag of `range`: only count the keys. */
-export const COUNT_ONLY = 2;
 
 /** Integers of an item: create revision, modification revision, version and lease. */
 export const ITEM_INTEGERS = 4;

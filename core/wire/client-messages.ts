@@ -212,7 +212,7 @@ export const READ_REQUEST_BYTES = REQUEST_BYTES;
 export const READ_REQUEST_NOT_BEFORE = 7;
 /** The revision at which the state is read, 0 for the latest. KEEP_ALIVE, LEASE, LEASES: the id of a lease. */
 export const READ_REQUEST_REVISION = 8;
-/** Reads of a range: KEYS_ONLY or COUNT_ONLY (core/store/view.ts), or 0. */
+/** Reads of a range: KEYS_ONLY or COUNT_ONLY (core/range-flags.ts), or 0. */
 export const READ_REQUEST_FLAGS = 9;
 export const READ_REQUEST_COLUMNS = 10;
 /** Flag of a KEEP_ALIVE: the lease is to last its seconds and no longer (core/replica/kv/lease-clock.ts). */

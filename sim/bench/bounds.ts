@@ -2,7 +2,7 @@
 import { PUT } from "../../core/command";
 import type { Limits } from "../../core/limits";
 import type { Cipher, Flash } from "../../core/ports";
-import { COUNT_ONLY } from "../../core/store/view";
+import { COUNT_ONLY } from "../../core/range-flags";
 import { OPERATION_LEASE, OPERATION_RANGE, OPERATION_STATUS, OPERATION_WATCH } from "../../core/wire/client-messages";
 import { fullValue, KEY_BYTES, keyOf, Rig, type RigNode, scatteredKey } from "./rig";
 

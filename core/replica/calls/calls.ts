@@ -37,7 +37,7 @@ export class Calls {
 	readonly pageBytes: Uint16Array;
 	/** By call, for a read: the revision at which the state is read, 0 for the latest. */
 	readonly revisions: Float64Array;
-	/** By call, for a read: its flags (core/store/view.ts). */
+	/** By call, for a read: its flags (core/range-flags.ts). */
 	readonly flags: Uint8Array;
 	/** The two byte strings of each read and watch, kept until the node can serve it. */
 	readonly strings: CallStrings;

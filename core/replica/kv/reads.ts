@@ -1,10 +1,10 @@
 /** Reads of the store by clients: a key or a page of a range, now or at an earlier revision. */
 import type { Limits } from "../../limits";
 import type { Raft } from "../../raft/raft";
+import { COUNT_ONLY } from "../../range-flags";
 import { COMPACTED, DONE, KEY_NOT_FOUND } from "../../reasons";
 import { pairBytes } from "../../store/capacity";
 import type { Store } from "../../store/store";
-import { COUNT_ONLY } from "../../store/view";
 import { isUserKey, WITHOUT_USERS } from "../../user-keys";
 import {
 	isLeaderRead,

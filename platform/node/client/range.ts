@@ -1,6 +1,7 @@
 /** Reads ranges of any length, page by page at one revision. */
+
+import { COUNT_ONLY, KEYS_ONLY } from "../../../core/range-flags";
 import { COMPACTED, DONE } from "../../../core/reasons";
-import { COUNT_ONLY, KEYS_ONLY } from "../../../core/store/view";
 import { checkType, wholeOf } from "../arguments";
 import { badRequest, type CountAnswer, countOf, type Pair, pairsOf, type RangeAnswer } from "./answers";
 import type { Connection } from "./connection";

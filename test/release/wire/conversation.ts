@@ -14,9 +14,9 @@ import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configura
 import { PROFILE_M } from "../../../core/limits";
 import { EQUAL, LESS, TARGET_VALUE, TARGET_VERSION } from "../../../core/program";
 import { LEADER } from "../../../core/raft/data/role";
+import { COUNT_ONLY, KEYS_ONLY } from "../../../core/range-flags";
 import { reasonName } from "../../../core/reasons";
 import { Replica } from "../../../core/replica/replica";
-import { COUNT_ONLY, KEYS_ONLY } from "../../../core/store/view";
 import { WITH_BEFORE } from "../../../core/watch-flags";
 import * as wire from "../../../core/wire/client-messages";
 import { ConfigurationCodec } from "../../../core/wire/configuration";
