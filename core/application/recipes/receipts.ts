@@ -28,21 +28,26 @@ import type { Wait } from "../waiting";
 import { Clocks } from "./clocks";
 import { TICKET, Tickets, ticketFor } from "./tickets";
 
-/** Begins the stamp of a writer that copes with the loss of its receipt. Other receipts are never swept. */
+/**
+ * The first character of a receipt that other writers may delete (sweep), because its owner notices the loss. Release
+ * 0.3.0 writes its receipts without it, so they are never swept.
+ */
 const SWEEPABLE = "~";
 /** The upper bound of the random backoff after repeated conflicts. */
 const BACKOFF_MS = 250;
 /**
- * The part of the store's keys that the receipts under one prefix may take: of members, of client boards, and of
- * processes, whose ids are long. It is generous, because a writer that has ended looks like one that waits in doubt.
+ * The kinds of writers, by the end of their receipts' keys: members, client boards, and processes, whose ids are long.
+ * The receipts of one kind under one prefix may take `part` of the store's keys. That is generous, because a writer that
+ * has ended cannot be told from one that still needs its receipt to settle a lost answer.
  */
 const KINDS = Object.freeze([
 	Object.freeze({ pattern: "/\\d+$", part: 0 }),
 	Object.freeze({ pattern: "/c\\d{1,5}$", part: 1 / 2 }),
 	Object.freeze({ pattern: "/c\\d{6,}$", part: 1 / 4 }),
 ]);
-/** The limits of that bound. The lower one applies while the store has no more free keys than that. */
+/** Each kind may keep this many receipts. It may keep no more while the store has at most this many free keys. */
 const RECEIPTS_MIN = 8;
+/** No kind keeps more receipts than this, however large the store is. */
 const RECEIPTS_MAX = 256;
 
 export interface Write<Result> {
@@ -98,7 +103,7 @@ export class Receipts {
 		this.count++;
 	}
 
-	/** Ends so many admitted calls. */
+	/** Notes that a number of admitted calls have ended. */
 	dismiss(count: number): void {
 		this.count -= count;
 	}
@@ -153,8 +158,8 @@ export class Receipts {
 			if (result === undefined) break;
 			if (!receipt) draft.shrink();
 			receipt ??= await this.mark(wait, receipt, SWEEPABLE);
-			// In a full store, the write itself may free the room for its receipt. Its condition is then that the receipt is
-			// missing, which would hold again after a sweep.
+			// In a full store the receipt may still be missing, and the write itself may free the room for it. The write's
+			// condition is then that the receipt is missing. A sweep would make that true again, so such a receipt is not swept.
 			const text = receipt || holdsOnce ? SWEEPABLE + stamp : stamp;
 			if (!holdsOnce) draft.expect(key, TARGET_MOD_REVISION, receipt?.modRevision ?? 0);
 			if (await this.send(wait, draft.set(key, bytesOf(text)))) break;

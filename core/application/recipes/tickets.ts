@@ -13,7 +13,7 @@ import { bytesOf, keyOf } from "../../client/recipes/names";
 import type { Entry } from "../view";
 import { ignoring, type Wait } from "../waiting";
 
-/** Begins a ticket. A mask follows, with one bit for the hash of each key. */
+/** The first character of a receipt that holds a ticket. A mask follows, with one bit for the hash of each key. */
 export const TICKET = "?";
 /** How long a writer waits for the next ticket to be used, because its owner may have died. */
 const PATIENCE_MS = 2000;
@@ -29,7 +29,11 @@ export function ticketFor(keys: readonly Uint8Array[]): string {
 	return TICKET + maskOf(keys).toString(36);
 }
 
-/** @returns where the writers of a key may have their receipts. A client has its own under a prefix of the key */
+/**
+ * Lists the prefixes under which other writers of a key may keep their receipts, and so their tickets. A client that is
+ * limited to a prefix keeps its receipt there. That prefix is unknown, but it must begin the key. So for `a/b/count`,
+ * the list has `a/receipt/` and `a/b/receipt/`, besides the prefixes of the members, of unlimited clients and of this board.
+ */
 function foldersOf(key: Uint8Array, ownPrefix: string): Uint8Array[] {
 	const prefixes = [...new Set([ownPrefix, OWN_PREFIX, ""])].map((prefix) => bytesOf(prefix));
 	for (let at = key.indexOf(0x2f); at >= 0; at = key.indexOf(0x2f, at + 1)) prefixes.push(key.subarray(0, at + 1));
@@ -41,24 +45,26 @@ export class Tickets {
 	lostMs = -Infinity;
 	private gaveWayMs = -Infinity;
 	private wroteMs = -Infinity;
-	/** Tickets up to this revision have had their time. */
+	/** This board ignores tickets up to this revision, because it has waited for them in vain. */
 	private staleRevision = 0;
 
 	hasLost(nowMs: number): boolean {
 		return nowMs < this.lostMs + RECENT_MS;
 	}
 
+	/** Keeps a recent loss recent. */
 	prolong(nowMs: number): void {
 		if (this.hasLost(nowMs)) this.lostMs = nowMs;
 	}
 
+	/** @returns true if this board has recently lost against another writer, or has waited for one */
 	isContested(nowMs: number): boolean {
 		return this.hasLost(nowMs) || nowMs < this.gaveWayMs + RECENT_MS;
 	}
 
 	/**
 	 * Waits for the writers that have a ticket for these keys now, unless this board's own ticket is older. A board that
-	 * writes rarely starves nobody, and saves the reads.
+	 * has not written recently does not look for tickets, because it starves nobody.
 	 */
 	async giveWay(wait: Wait, keys: readonly Uint8Array[], receipt: Entry | undefined): Promise<void> {
 		const { runtime } = wait;
@@ -86,7 +92,7 @@ export class Tickets {
 		};
 		const folders = foldersOf(keys[0], wait.runtime.prefix);
 		const copy = wait.runtime.side.local();
-		// A member needs no requests, and saves the memory of their promises.
+		// A member reads its copy directly, because the promises of `Wait.list` would take much of its memory.
 		if (copy) for (const folder of folders) for (const entry of copy.entries(folder)) visit(entry);
 		else await Promise.all(folders.map((one) => wait.list(one, visit).catch(ignoring("FORBIDDEN", "KEY_TOO_LARGE"))));
 		return found;
