@@ -32,6 +32,7 @@ export interface Listener {
 }
 
 export interface View {
+	/** The view has all changes up to this revision. Over the network, some keys may already be in a later state. */
 	readonly revision: number;
 	/** Differs from its earlier value if a key or a lease may have changed. */
 	readonly changes: number;
@@ -58,6 +59,13 @@ export interface View {
 	replay(prefix: Uint8Array, revision: number, listener: Listener): boolean;
 	/** @param id that a key of the view spells (core/client/keys.ts) */
 	hasLease(id: number): boolean;
+	/**
+	 * Lets a view over the network read only its first few keys, until `covers` asks for more. Call it before `reach`.
+	 * @param endOfGap returns, for a key that the caller does not need, the key at which the view goes on reading
+	 */
+	skim?(endOfGap: (key: Uint8Array) => Uint8Array | undefined): void;
+	/** @returns true if the view has read its keys up to this one, or all of them for undefined. Otherwise it reads more */
+	covers?(key: Uint8Array | undefined): boolean;
 	/**
 	 * A view over the network follows changes only while it listens, because members have few slots for watches.
 	 * Otherwise only `reach` moves it on.

@@ -1,6 +1,12 @@
 /**
  * The view of a process that has no copy of the store. It reads a range of keys from the leader. While it listens, it
  * watches the range from the revision of that read, and reads again if it has fallen behind the history.
+ *
+ * In a busy store, the history may not last for all pages of a read. The later pages are then of later revisions, and
+ * the view has the revision of the first page. The watch runs during the read, and brings the earlier pages up to date:
+ *
+ *   read    keys a to f at 20   keys g to m at 57
+ *   watch   from 21 on:  b changes at 31, which is applied;  h changes at 44, which its page already has
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isPassing } from "../../../core/application/errors";
@@ -10,8 +16,26 @@ import { timeToLive } from "../../../core/client/leases";
 import { RETRY_MS_MIN } from "../../../core/client/timing";
 import { COMPACTED, DONE, LEASE_NOT_FOUND } from "../../../core/reasons";
 import type { Connection } from "./connection";
-import { readRange } from "./range";
+import { nextKey } from "./data";
+import { readPage } from "./range";
 import { type Revision, type WatchEvent, WatchFailure, watchRange } from "./watch";
+
+/** The number of keys that a view reads at first if it skims. */
+const SKIMMED_KEYS = 8;
+
+/** The keys from `from` up to the next part were read at this revision. */
+interface Part {
+	readonly from: Uint8Array;
+	readonly revision: number;
+}
+
+/** The result of a read. */
+interface Contents {
+	readonly entries: Map<string, Entry>;
+	readonly parts: Part[];
+	/** The first key that was not read, if the read has stopped at its limit. */
+	rest?: Uint8Array;
+}
 
 /**
  * Asks for the leases that keys spell without being attached to them (core/client/keys.ts).
@@ -41,7 +65,10 @@ export class RemoteView implements View {
 	readonly #from: Uint8Array;
 	readonly #to: Uint8Array;
 	readonly #onChange: () => void;
-	#entries = new Map<string, Entry>();
+	#contents: Contents = { entries: new Map(), parts: [] };
+	/** A read stops after this many keys. */
+	#limit = Infinity;
+	#endOfGap: ((key: Uint8Array) => Uint8Array | undefined) | undefined;
 	#leases = new Set<number>();
 	/** The events that have led from an earlier revision to the present one. */
 	#last: { readonly since: number; readonly events: readonly WatchEvent[] } | undefined;
@@ -70,11 +97,11 @@ export class RemoteView implements View {
 	}
 
 	get(key: Uint8Array): Entry | undefined {
-		return this.#entries.get(spellingOf(key));
+		return this.#contents.entries.get(spellingOf(key));
 	}
 
 	entries(prefix: Uint8Array): Entry[] {
-		const found = [...this.#entries.values()].filter(({ key }) => begins(key, prefix));
+		const found = [...this.#contents.entries.values()].filter(({ key }) => begins(key, prefix));
 		return found.sort((one, other) => Buffer.compare(one.key, other.key));
 	}
 
@@ -87,6 +114,21 @@ export class RemoteView implements View {
 
 	hasLease(id: number): boolean {
 		return this.#leases.has(id);
+	}
+
+	skim(endOfGap: (key: Uint8Array) => Uint8Array | undefined): void {
+		this.#endOfGap = endOfGap;
+		this.#limit = SKIMMED_KEYS;
+	}
+
+	covers(key: Uint8Array | undefined): boolean {
+		const { entries, rest } = this.#contents;
+		if (!rest || (key && Buffer.compare(key, rest) < 0)) return true;
+		this.#limit = Math.max(SKIMMED_KEYS, 2 * entries.size);
+		// A read that the watch overtakes would be dropped.
+		this.listen(false);
+		if (this.#isOpen) void this.#refresh();
+		return false;
 	}
 
 	listen(isOn: boolean): void {
@@ -114,10 +156,12 @@ export class RemoteView implements View {
 	}
 
 	async #follow(signal: AbortSignal): Promise<void> {
-		while (this.#isOpen && !signal.aborted) {
-			if (this.revision !== NO_STATE) await this.#attempt(() => this.#watch(signal));
-			if (!signal.aborted) await this.#refresh();
-		}
+		if (this.revision !== NO_STATE) await this.#attempt(() => this.#watch(this.revision, signal));
+		while (this.#isOpen && !signal.aborted)
+			await this.#attempt(async () => {
+				const now = await readPage(this.#connection, this.#from, this.#to, { keysOnly: true, limit: 1 });
+				return now.reason === DONE ? this.#watch(now.revision, signal) : now.reason;
+			});
 	}
 
 	/** Runs a step that returns a reason. It pauses after a failure that passes, and notes any other. */
@@ -128,39 +172,84 @@ export class RemoteView implements View {
 			return DONE;
 		});
 		if (reason === DONE) return;
-		if (reason === COMPACTED || isPassing(reason)) await sleep(RETRY_MS_MIN, undefined, { ref: false });
-		else this.refusal = reason;
+		if (reason === COMPACTED || isPassing(reason)) return sleep(RETRY_MS_MIN, undefined, { ref: false });
+		this.refusal = reason;
+		this.#onChange();
 	}
 
 	async #read(): Promise<number> {
-		const { isOneState, pairs, reason, revision } = await readRange(this.#connection, this.#from, this.#to, {});
+		const contents: Contents = { entries: new Map(), parts: [] };
+		const reason = await this.#readPages(contents);
 		if (reason !== DONE) return reason;
-		if (!isOneState) return COMPACTED;
-		const leases = await strayLeases(this.#connection, pairs);
-		if (revision <= this.revision) return DONE;
-		this.#entries = new Map(pairs.map((pair) => [spellingOf(pair.key), pair]));
-		this.#last = undefined;
+		const leases = await strayLeases(this.#connection, [...contents.entries.values()]);
+		const [{ revision }] = contents.parts;
+		if (revision < this.revision) return DONE;
+		this.#last = { since: this.revision, events: difference(this.#contents.entries, contents.entries) };
+		this.#contents = contents;
 		this.#advance(revision, leases);
 		return DONE;
 	}
 
-	async #watch(signal: AbortSignal): Promise<number> {
-		const options = { revision: this.revision + 1, isResumed: true, withProgress: true, signal };
-		const quiet = this.#isPolled ? { onPlace() {} } : {};
-		for await (const next of watchRange(this.#connection, this.#from, this.#to, { ...options, ...quiet }))
-			await this.#apply(next);
+	/** Reads each page at the revision of the page before it, or at the latest revision if the history has moved on. */
+	async #readPages(contents: Contents): Promise<number> {
+		const { entries, parts } = contents;
+		const keysMax = this.#limit;
+		let [from, revision] = [this.#from, 0];
+		while (entries.size < keysMax) {
+			const limit = keysMax === Infinity ? 0 : keysMax - entries.size;
+			let page = await readPage(this.#connection, from, this.#to, { limit, revision });
+			if (page.reason === COMPACTED) {
+				revision = 0;
+				page = await readPage(this.#connection, from, this.#to, { limit });
+			}
+			if (page.reason !== DONE) return page.reason;
+			revision ||= page.revision;
+			if (revision !== parts.at(-1)?.revision) parts.push({ from, revision });
+			for (const pair of page.pairs) {
+				const endOfGap = this.#endOfGap?.(pair.key);
+				if (!endOfGap) entries.set(spellingOf(pair.key), pair);
+				from = endOfGap ?? nextKey(pair.key);
+			}
+			if (!page.more || page.pairs.length === 0) return DONE;
+		}
+		contents.rest = from;
 		return DONE;
 	}
 
-	async #apply({ events, revision }: Revision): Promise<void> {
-		const puts = events.filter(({ isDeletion }) => !isDeletion);
+	/** Applies the changes after a revision. If the view is older than that, they wait for a read. */
+	async #watch(since: number, signal: AbortSignal): Promise<number> {
+		const options = { revision: since + 1, isResumed: true, withProgress: true, signal };
+		const quiet = this.#isPolled ? { onPlace() {} } : {};
+		let applied = this.#readUpTo(since, signal);
+		try {
+			for await (const next of watchRange(this.#connection, this.#from, this.#to, { ...options, ...quiet })) {
+				applied = applied.then(() => (this.revision < since ? undefined : this.#apply(next)));
+				// During the read the watch must not pause, or it would fall behind the history. A rejection is thrown below.
+				if (this.revision < since) applied.catch(() => {});
+				else await applied;
+			}
+		} finally {
+			await applied;
+		}
+		return DONE;
+	}
+
+	async #readUpTo(revision: number, signal: AbortSignal): Promise<void> {
+		while (this.revision < revision && this.#isOpen && !signal.aborted) await this.#refresh();
+	}
+
+	async #apply({ events: all, revision }: Revision): Promise<void> {
+		const puts = all.filter(({ isDeletion }) => !isDeletion);
 		// The end of a lease without keys is no event, so ask again for the known ones.
 		const known = [...this.#leases];
 		const found = [...(await existing(this.#connection, known)), ...(await strayLeases(this.#connection, puts))];
 		if (revision < this.revision) return;
+		const { entries, parts } = this.#contents;
+		const partOf = (key: Uint8Array) => parts.filter(({ from }) => Buffer.compare(from, key) <= 0).at(-1);
+		const events = all.filter(({ key }) => revision > (partOf(key)?.revision ?? 0));
 		for (const event of events) {
-			if (event.isDeletion) this.#entries.delete(spellingOf(event.key));
-			else this.#entries.set(spellingOf(event.key), event);
+			if (event.isDeletion) entries.delete(spellingOf(event.key));
+			else entries.set(spellingOf(event.key), event);
 		}
 		this.#last = { since: this.revision, events };
 		this.#advance(revision, new Set([...found, ...[...this.#leases].filter((id) => !known.includes(id))]));
@@ -172,6 +261,15 @@ export class RemoteView implements View {
 		this.#leases = leases;
 		this.changes++;
 	}
+}
+
+/** @returns the events that lead from one state to another, the deletions first */
+function difference(before: Map<string, Entry>, after: Map<string, Entry>): WatchEvent[] {
+	const events: WatchEvent[] = [];
+	for (const [name, entry] of before) if (!after.has(name)) events.push({ ...entry, isDeletion: true });
+	for (const [name, entry] of after)
+		if (before.get(name)?.modRevision !== entry.modRevision) events.push({ ...entry, isDeletion: false });
+	return events;
 }
 
 function begins(key: Uint8Array, prefix: Uint8Array): boolean {
