@@ -8,6 +8,7 @@
 import type { Call } from "../client/call";
 import type { Verb } from "../client/recipes/driver";
 import { endOf, nextKey } from "../client/recipes/names";
+import { COUNT_ONLY } from "../range-flags";
 import { DONE, OUTCOME_UNKNOWN } from "../reasons";
 import { PAGE_PAIR, PageReader } from "../wire/page";
 import { type CallOptions, timeoutFrom } from "./data";
@@ -149,13 +150,33 @@ export class Wait {
 		).catch(ignoring("CONFLICT", ...refusals));
 	}
 
-	/** Visits the keys with a prefix: in this board's copy if there is one, and else page by page at the leader. */
-	async list(prefix: Uint8Array, visit: (entry: Entry) => void): Promise<void> {
+	/** Asks the leader how many keys have a prefix. A store on flash counts a large range in parts. */
+	async count(prefix: Uint8Array): Promise<number> {
+		const [reader, to] = [new PageReader(), endOf(prefix)];
+		let [from, total] = [prefix, 0];
+		const verb: Verb = (client, call) => client.range(call, 0, from, 0, from.length, to, 0, to.length, 0, COUNT_ONLY);
+		const readPart = ({ answer, answerLength, answerOffset, count, more }: Call) => {
+			total += count;
+			reader.begin(answerOffset, answerLength);
+			if (!more || reader.next(answer) !== PAGE_PAIR) return false;
+			from = entryAt(answer, reader).key;
+			return true;
+		};
+		while (await this.call(verb, readPart));
+		return total;
+	}
+
+	/**
+	 * Visits the keys with a prefix: in this board's copy if there is one, and else page by page at the leader.
+	 * @param isDone ends the listing early, at the latest after the present page
+	 */
+	async list(prefix: Uint8Array, visit: (entry: Entry) => void, isDone = never): Promise<void> {
 		const copy = this.runtime.side.local();
 		if (copy) {
 			for (const entry of copy.scan(prefix)) {
 				if (entry) visit(entry);
 				else await this.until(() => this.runtime.isReady);
+				if (isDone()) break;
 			}
 			return;
 		}
@@ -167,7 +188,7 @@ export class Wait {
 				from = nextKey(entry.key);
 				visit(entry);
 			}
-			return more && answerLength > 0;
+			return more && answerLength > 0 && !isDone();
 		};
 		while (await this.call((client, call) => client.range(call, 0, from, 0, from.length, to, 0, to.length), readPage));
 	}

@@ -5,7 +5,7 @@
  *   fuse/r00000000002a        the same for a share or a shared lock
  *   jobs/00000000002f         an item of the queue "jobs", pushed when the store had revision 2f
  *   jobs/00000000002f/taken   the claim of the board that works on the item
- *   jobs/00000000002f/takes   the item's note: how often it was taken, and when it expires
+ *   jobs/00000000002f/takes   the item's note: how often it was taken and has failed, and when it expires
  *   jobs/aside/000000000030   the item after a worker has set it aside
  *   balsa/receipt/3           the receipt of member 3
  *   sensors/receipt/c7        the receipt of client 7, whose prefix is "sensors/"
@@ -87,21 +87,35 @@ export function isAside(key: Uint8Array, prefix: Uint8Array): boolean {
 	return /^aside\/[0-9a-f]{12}$/.test(spellingOf(key.subarray(prefix.length)));
 }
 
-/** The value of a note is "2 takes", or "2 takes CLOCK END" for an item that expires. */
+/**
+ * The value of a note is "5 takes", or "5 takes CLOCK END" for an item that expires. A suffix such as ",2:31" says that
+ * only 2 tries have failed, at the boards 3 and 1. Release 0.4.0 ignores the suffix, and drops it when it writes the note.
+ */
 export interface Note {
 	readonly takes: number;
+	/** How many of the takes count as failed tries. Without the suffix, all of them do. */
+	readonly failures: number;
+	/** One character for each board that has failed the item, the latest last. */
+	readonly boards: string;
 	/** Names the clock by which the item expires at `endMs`; "" if it never does. */
 	readonly clock: string;
 	readonly endMs: number;
 }
 
 export function noteOf(value: Uint8Array | undefined): Note {
-	const found = (value && /^(\d+) takes(?: (\S+) (\d+))?/.exec(spellingOf(value))) || [];
-	return { takes: Number(found[1] ?? 0), clock: found[2] ?? "", endMs: Number(found[3] ?? 0) };
+	const found = (value && /^(\d+) takes(?: (\S+) (\d+))?(?:,(\d+):(\w*))?/.exec(spellingOf(value))) || [];
+	return {
+		takes: Number(found[1] ?? 0),
+		failures: Number(found[4] ?? found[1] ?? 0),
+		boards: found[5] ?? "",
+		clock: found[2] ?? "",
+		endMs: Number(found[3] ?? 0),
+	};
 }
 
-export function noteText({ clock, endMs, takes }: Note): string {
-	return clock === "" ? `${takes} takes` : `${takes} takes ${clock} ${endMs}`;
+export function noteText({ boards, clock, endMs, failures, takes }: Note): string {
+	const text = clock === "" ? `${takes} takes` : `${takes} takes ${clock} ${endMs}`;
+	return takes === 0 ? text : `${text},${failures}:${boards}`;
 }
 
 export function isNote({ key, value }: Pair): boolean {

@@ -7,6 +7,8 @@ import type { Lease } from "../lease";
 import { Draft } from "../transaction";
 import type { Entry } from "../view";
 import { ignoring, Wait } from "../waiting";
+import { Attempt } from "./attempt";
+import { afterFailure, letterOf, type Patience } from "./backoff";
 import type { Receipts } from "./receipts";
 import { adding, planUpdate } from "./values";
 
@@ -38,7 +40,10 @@ export interface Item<Value = string> {
 	 * changed
 	 */
 	finish(changes?: ItemChanges, options?: CallOptions): Promise<boolean>;
-	/** Returns the item to its old position in the queue, so that any board can take it. */
+	/**
+	 * Returns the item to its old position in the queue, so that any board can take it. In a worker, that is a failed try.
+	 * After `take`, it is one only within the first second.
+	 */
 	release(options?: CallOptions): Promise<void>;
 }
 
@@ -48,28 +53,45 @@ export interface Offer {
 	readonly note: Note;
 	/** 0 if the note has no key. */
 	readonly noteRevision: number;
+	/** When the backoff ends, if the board has waited for it without a claim. */
+	readonly dueMs?: number;
+}
+
+/** How a call of `take` or a worker claims its items. */
+export interface Terms extends Patience {
+	readonly lease: Lease;
+	readonly asBytes: boolean;
+	/** A release after this time is no failure, and the item's earlier failures are forgotten. */
+	readonly usedMs: number;
+	/** For the waits of the claim, as for `Wait`. */
+	readonly closings: number;
+}
+
+/** @returns the id of the board that has written the value of a claim */
+export function boardOf(mark: string): number {
+	return Number(mark.split(" ")[1]);
 }
 
 export class Claim<Value> implements Item<Value> {
 	readonly value: Value;
 	readonly #receipts: Receipts;
 	readonly #offer: Offer;
-	readonly #lease: Lease;
-	readonly #closings: number;
+	readonly #terms: Terms;
 	/** 0 once the item is given up. */
 	#leaseId: number;
 	/** The value of the claim. It distinguishes this claim from a later claim of the same item. */
 	readonly #mark: Uint8Array;
+	/** The note that counts this try, for as long as the store has had no room for it. */
+	#unstored: Note | undefined;
+	#attempt: Attempt | undefined;
 
-	/** @param closings as for `Wait` */
-	constructor(receipts: Receipts, offer: Offer, value: Value, lease: Lease, closings: number) {
+	constructor(receipts: Receipts, offer: Offer, value: Value, terms: Terms) {
 		const { entropy, id } = receipts.runtime.host;
 		this.value = value;
 		this.#receipts = receipts;
 		this.#offer = offer;
-		this.#lease = lease;
-		this.#closings = closings;
-		this.#leaseId = lease.id;
+		this.#terms = terms;
+		this.#leaseId = terms.lease.id;
 		this.#mark = bytesOf(`board ${id} ${entropy.random32().toString(36)}`);
 	}
 
@@ -79,42 +101,47 @@ export class Claim<Value> implements Item<Value> {
 
 	/** True once the item is finished or given up, or the lease has ended. */
 	get isOver(): boolean {
-		return this.#leaseId === 0 || this.#leaseId !== this.#lease.id;
+		return this.#leaseId === 0 || this.#leaseId !== this.#terms.lease.id;
 	}
 
 	get isHeld(): boolean {
-		if (!this.isOver && this.#lease.isAlive) return true;
-		// The lease may survive the outage, and the program will drop the item.
-		this.abandon(this.deliveries);
+		if (!this.isOver && this.#terms.lease.isAlive) return true;
+		// The program will now drop the item, so give it back even if the lease survives the outage.
+		this.abandon();
 		return false;
 	}
 
 	/**
-	 * Writes the claim. Its mark serves as its receipt.
+	 * Writes the claim. If the answer is lost, the claim's value shows whether the write has happened.
 	 * @returns false if another board was faster
 	 */
 	async acquire(wait: Wait): Promise<boolean> {
 		// Without a lease the claim would stay forever.
 		if (this.isOver) return false;
-		let holds = await this.#send(wait, this.deliveries).catch(ignoring("NO_SPACE"));
+		const { runtime } = this.#receipts;
+		const note = afterFailure(this.#offer.note, letterOf(runtime.host.id));
+		let holds = await this.#send(wait, note).catch(ignoring("NO_SPACE"));
 		if (holds === undefined) {
 			// In a full store, a receipt makes room. If that is not enough, the count stays in RAM until the item is released.
 			const spare = await this.#receipts.spare(wait);
-			if (spare) holds = await this.#send(wait, this.deliveries, spare).catch(ignoring("NO_SPACE"));
-			holds ??= await this.#send(wait, 0, spare);
+			if (spare) holds = await this.#send(wait, note, spare).catch(ignoring("NO_SPACE"));
+			if (holds === undefined) this.#unstored = note;
+			holds ??= await this.#send(wait, { ...note, takes: 0 }, spare);
 		}
 		const isOwn = holds || (wait.isInDoubt && this.#isOwn(await wait.read(this.#key(CLAIM))));
 		wait.isInDoubt = false;
+		if (isOwn)
+			this.#attempt = runtime.begin(new Attempt(this.#receipts, this.#terms.lease, this.#leaseId, this.#key(NOTE)));
 		return isOwn;
 	}
 
-	#send(wait: Wait, takes: number, spare?: Entry): Promise<boolean> {
+	#send(wait: Wait, note: Note, spare?: Entry): Promise<boolean> {
 		const { item, noteRevision } = this.#offer;
 		const draft = this.#draft();
 		draft.expect(item.key, TARGET_MOD_REVISION, item.modRevision);
 		draft.expect(this.#key(CLAIM), TARGET_MOD_REVISION, 0).expect(this.#key(NOTE), TARGET_MOD_REVISION, noteRevision);
 		if (spare) draft.expect(spare.key, TARGET_MOD_REVISION, spare.modRevision).remove(spare.key);
-		return this.#receipts.send(wait, this.#noting(draft, takes).set(this.#key(CLAIM), this.#mark, this.#leaseId));
+		return this.#receipts.send(wait, this.#noting(draft, note).set(this.#key(CLAIM), this.#mark, this.#leaseId));
 	}
 
 	finish(changes: ItemChanges = {}, options: CallOptions = {}): Promise<boolean> {
@@ -155,27 +182,37 @@ export class Claim<Value> implements Item<Value> {
 		} finally {
 			receipts.leave(wait);
 		}
+		this.#attempt?.end(!isFinished);
 		this.#leaseId = 0;
 		return isFinished === true;
 	}
 
 	async release(options: CallOptions = {}): Promise<void> {
 		const wait = this.#wait("releasing the item", options);
+		const wasUsed = wait.runtime.nowMs >= (this.#attempt as Attempt).startMs + this.#terms.usedMs;
+		const note = wasUsed ? { ...this.#offer.note, takes: this.deliveries, failures: 0, boards: "" } : this.#unstored;
+		this.#attempt?.end();
 		try {
-			await wait.runtime.traced(this.#giveBack(wait, this.deliveries));
+			await wait.runtime.traced(this.#giveBack(wait, note));
 			this.#leaseId = 0;
 		} finally {
-			this.abandon(this.deliveries);
+			this.abandon(note);
 		}
+	}
+
+	/** Gives the item back as if the board had never claimed it. Call it only if the program has not got the item. */
+	withdraw(): void {
+		this.abandon(this.#offer.note);
 	}
 
 	/**
 	 * Gives the item back as soon as the cluster answers.
-	 * @param takes the count that its note gets
+	 * @param note replaces the item's note, which counts this try as failed
 	 */
-	abandon(takes: number): void {
+	abandon(note = this.#unstored): void {
+		this.#attempt?.end();
 		// If this fails, the `Cluster` is closed, and the claim ends with its lease.
-		if (!this.isOver) this.#giveBack(this.#wait("releasing the item", {}), takes).catch(() => {});
+		if (!this.isOver) this.#giveBack(this.#wait("releasing the item", {}), note).catch(() => {});
 		this.#leaseId = 0;
 	}
 
@@ -184,15 +221,16 @@ export class Claim<Value> implements Item<Value> {
 		const { item } = this.#offer;
 		const move = async (draft: Draft) => this.#receipts.tidy(wait, draft.remove(item.key).set(key, item.value));
 		const fenced = this.#draft().expect(this.#key(CLAIM), TARGET_LEASE, this.#leaseId);
-		// The longest keys and values leave no room for the condition. Then an outage may set a finished item aside.
+		// With the longest keys and values, the condition does not fit into the request. Without it, a board that has lost
+		// its claim in an outage may set aside an item that another board has finished.
 		await move(fenced).catch((error) => ignoring("REQUEST_TOO_LARGE")(error) ?? move(this.#draft()));
-		this.abandon(0);
+		this.abandon({ ...this.#offer.note, takes: 0 });
 	}
 
-	#giveBack(wait: Wait, takes: number): Promise<boolean> {
+	#giveBack(wait: Wait, note: Note | undefined): Promise<boolean> {
 		return this.#receipts.inTurn(wait, () => {
 			const draft = this.#draft().expect(this.#key(CLAIM), TARGET_VALUE, this.#mark).remove(this.#key(CLAIM));
-			return this.#receipts.send(wait, this.#noting(draft, takes));
+			return this.#receipts.send(wait, note ? this.#noting(draft, note) : draft);
 		});
 	}
 
@@ -200,10 +238,10 @@ export class Claim<Value> implements Item<Value> {
 		return claim?.value.join() === this.#mark.join();
 	}
 
-	#noting(draft: Draft, takes: number): Draft {
-		const { note } = this.#offer;
-		if (takes === 0 && note.clock === "") return draft.remove(this.#key(NOTE));
-		return draft.set(this.#key(NOTE), bytesOf(noteText({ ...note, takes })));
+	/** Adds the write of the note to a draft. An item without takes that never expires needs no note. */
+	#noting(draft: Draft, note: Note): Draft {
+		if (note.takes === 0 && note.clock === "") return draft.remove(this.#key(NOTE));
+		return draft.set(this.#key(NOTE), bytesOf(noteText(note)));
 	}
 
 	#key(end: string): Uint8Array {
@@ -216,6 +254,6 @@ export class Claim<Value> implements Item<Value> {
 
 	#wait(subject: string, options: CallOptions): Wait {
 		checkCall(options);
-		return new Wait(this.#receipts.runtime, subject, options, this.#closings);
+		return new Wait(this.#receipts.runtime, subject, options, this.#terms.closings);
 	}
 }

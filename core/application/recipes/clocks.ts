@@ -61,5 +61,5 @@ export class Clocks {
 
 /** @returns the note of an item that expires `leftMs` from now at the latest */
 export function expiringNote({ clock, uptimeMs }: Report, leftMs: number): Note {
-	return { takes: 0, clock, endMs: uptimeMs + Math.floor(Math.max(0, leftMs) / DRIFT) };
+	return { takes: 0, failures: 0, boards: "", clock, endMs: uptimeMs + Math.floor(Math.max(0, leftMs) / DRIFT) };
 }

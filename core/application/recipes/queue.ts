@@ -4,7 +4,7 @@
  * core/client/keys.ts shows the keys.
  */
 import { ASIDE, CLAIM, isAside, isItem, isNote, NOTE, noteOf, noteText, spellingOf } from "../../client/keys";
-import { bytesOf, endOf, keyOf, SORTABLE_BYTES, sortable } from "../../client/recipes/names";
+import { bytesOf, keyOf, SORTABLE_BYTES, sortable } from "../../client/recipes/names";
 import { TARGET_MOD_REVISION } from "../../program";
 import { KEY_TOO_LARGE, NO_SPACE } from "../../reasons";
 import { Cluster } from "../cluster";
@@ -38,12 +38,22 @@ const OWN_BYTES = 1 + SORTABLE_BYTES + CLAIM.length;
 const CAPACITY = 32;
 /** A bound for the bytes of a claim, a note, a receipt or an item's key, besides the name of the queue. */
 const KEY_BYTES = 48;
-/** With room for fewer items, boards that push at the same moment could take the room of the claim. */
+/**
+ * If the store has room for fewer items than this, boards that push at the same moment could together use up the room
+ * for a claim. A push then gets a guard: the condition that no other item was pushed since it has checked the room.
+ */
 const TIGHT_ITEMS = 16;
-/** The condition against that fits the smallest request beside so many bytes of keys and values. */
-const WIDE_BYTES_MAX = 320;
-/** How often `take` delivers an item without a backoff. */
-const PROMPT_TAKES = 4;
+/**
+ * The guard covers the items whose keys are within this many revisions of the new one. With three keys for each item,
+ * that stays below the 256 keys that one command may compare in profile F.
+ */
+const GUARD_REVISIONS = 40;
+/** The guard fits into a request of profile A only if the push has at most this many bytes of keys and value. */
+const GUARDED_BYTES_MAX = 296;
+/** `take` backs off after this many failures in a row. */
+const TAKE_BACKOFF_FROM = 4;
+/** After `take`, a release is no failure if the board has held the item for a second. A timer may fire slightly early. */
+const TAKE_USED_MS = 990;
 const TRIES = 4;
 const TRIES_MAX = 1000;
 
@@ -57,7 +67,7 @@ export interface QueueOptions {
 
 /** The options of `Queue.work`. */
 export interface WorkOptions {
-	/** How often an item is delivered before it is set aside: 1 to 1,000, by default 4. */
+	/** After how many failed tries an item is set aside: 1 to 1,000, by default 4. An outage is no failed try. */
 	readonly tries?: number;
 	/**
 	 * How long the work on one item may take, by default without a limit. After that time the try has failed, and the
@@ -185,34 +195,43 @@ export class Queue {
 			const key = keyOf(prefix, sortable(revision));
 			if (key.length + CLAIM.length > report.keyBytes) throw wait.error(KEY_TOO_LARGE);
 			const room = Math.min(report.freeKeys / keys, report.freeBytes / size);
-			if (!(await this.#hasRoom(wait, room >= 1))) continue;
+			// A store with fewer keys than the capacity cannot have a full queue.
+			const isSmall = report.freeKeys < Infinity && report.keys - report.freeKeys < this.#capacity;
+			if ((room < 1 || !isSmall) && !(await this.#hasRoom(wait, revision, room >= 1))) continue;
 			if (expires) draft.set(keyOf(key, NOTE), bytesOf(noteText(expiringNote(report, endMs - runtime.nowMs))));
-			const isWide = room < TIGHT_ITEMS && bytes.length + 4 * key.length <= WIDE_BYTES_MAX;
-			if (isWide) draft.expectNoNewKey(prefix, endOf(prefix), revision);
+			const near = (distance: number) => keyOf(prefix, sortable(Math.max(0, revision + distance)));
+			const isGuarded = room < TIGHT_ITEMS && bytes.length + (expires ? 4 : 3) * key.length <= GUARDED_BYTES_MAX;
+			if (isGuarded) draft.expectNoNewKey(near(-GUARD_REVISIONS), near(GUARD_REVISIONS), revision);
 			else draft.expect(key, TARGET_MOD_REVISION, 0);
 			return draft.set(key, bytes);
 		}
 	}
 
 	/**
-	 * Checks the capacity.
+	 * Checks the capacity. A client first asks for the number of keys, because it would have to download them to list them.
+	 * @param revision any that the store has had before this call
 	 * @param fits true if the store has room
 	 * @returns false if it has first removed an expired item, and must be asked again
 	 * @throws ClusterError NO_SPACE
 	 */
-	async #hasRoom(wait: Wait, fits: boolean): Promise<boolean> {
+	async #hasRoom(wait: Wait, revision: number, fits: boolean): Promise<boolean> {
 		const { prefix, receipts } = this.#taker;
 		const { clocks } = receipts;
-		let count = 0;
+		// The count includes claims and notes. The listing subtracts them, until the rest is below the capacity.
+		let itemsMax = fits && !wait.runtime.side.isMember ? await wait.count(prefix) : Infinity;
+		const isBelow = () => itemsMax < this.#capacity;
+		let items = 0;
 		let followsItem = false;
 		let expired = undefined as Entry | undefined;
-		await wait.list(prefix, (entry) => {
+		const visit = (entry: Entry) => {
 			// A claim would stand between an item and its note.
 			if (followsItem && isNote(entry) && clocks.hasExpired(noteOf(entry.value), wait.runtime.nowMs)) expired ??= entry;
 			followsItem = isItem(entry.key, prefix);
-			if (followsItem || isAside(entry.key, prefix)) count++;
-		});
-		if (fits && count < this.#capacity) return true;
+			if (followsItem || isAside(entry.key, prefix)) items++;
+			else if (entry.createRevision <= revision) itemsMax--;
+		};
+		if (!isBelow()) await wait.list(prefix, visit, isBelow);
+		if (fits && (isBelow() || items < this.#capacity)) return true;
 		if (!expired) throw wait.error(NO_SPACE);
 		await this.#taker.drop(wait, expired, EXPIRED);
 		return false;
@@ -222,8 +241,8 @@ export class Queue {
 	 * Works on the items, one at a time, until you call `close()`. When your function has returned and its promise has
 	 * resolved, the item is finished. Call `item.finish` yourself to change keys in the same transaction.
 	 *
-	 * If the function throws or the board crashes, the item is delivered again after a backoff. After its last try, it is
-	 * set aside under the key `NAME/aside/…`. No error and no outage ends the worker.
+	 * If the function throws or the board crashes, the item is delivered again after a backoff, preferably to another
+	 * board. After its last try, it is set aside under the key `NAME/aside/…`. No error and no outage ends the worker.
 	 * @returns an object whose `close()` ends the worker after its present item
 	 * @example
 	 * import { Queue } from "balsa/recipes";
@@ -243,7 +262,8 @@ export class Queue {
 		const timeoutMs = checkCall(options, { tries: "number", bytes: "boolean" }) ?? Infinity;
 		const { bytes = false, tries = TRIES } = options;
 		checkRange(tries, "tries", 1, TRIES_MAX);
-		const terms = { lease: Lease.hold(runtime, this.#seconds), asBytes: bytes, prompt: 1, tries, closings: OUTLASTING };
+		const lease = Lease.hold(runtime, this.#seconds);
+		const terms = { lease, asBytes: bytes, backoffFrom: 1, tries, usedMs: Infinity, closings: OUTLASTING };
 		return runtime.begin(new Worker(this.#taker, terms, handle, timeoutMs));
 	}
 
@@ -285,7 +305,8 @@ export class Queue {
 
 	/**
 	 * Takes the oldest item that no board holds. It waits until there is such an item, or until its timeout or its signal
-	 * ends the wait. From its fifth delivery on, an item comes after a backoff. Prefer `work`, which handles errors.
+	 * ends the wait. If an item was released at once or has crashed its board four times in a row, the boards that have
+	 * failed it get it only after a backoff. Prefer `work`, which handles errors.
 	 * @example
 	 * import { Queue } from "balsa/recipes";
 	 *
@@ -307,8 +328,9 @@ export class Queue {
 			const terms = {
 				lease,
 				asBytes: options.bytes === true,
-				prompt: PROMPT_TAKES,
+				backoffFrom: TAKE_BACKOFF_FROM,
 				tries: Infinity,
+				usedMs: TAKE_USED_MS,
 				closings: this.#closings,
 			};
 			return runtime.traced(this.#taker.take(wait, terms));

@@ -3,14 +3,15 @@ import { CALLBACK_WORK } from "../../text/thrown";
 import { guarded, report } from "../errors";
 import type { Activity } from "../runtime";
 import { OUTLASTING, Wait } from "../waiting";
-import type { AnyClaim, Taker, Terms } from "./taker";
+import type { Terms } from "./claim";
+import type { AnyClaim, Taker } from "./taker";
 
 /** The pause after the cluster has refused the worker itself, for example for lack of rights. */
 const REFUSED_PAUSE_MS = 60_000;
 
 export class Worker implements Activity {
 	isOver = false;
-	/** True after `close`. The worker is the signal of its own waits. */
+	/** True after `close`. The worker passes itself as the `signal` of its waits, so this field cancels them. */
 	aborted = false;
 	private hasItem = false;
 	private readonly taker: Taker;
@@ -18,7 +19,7 @@ export class Worker implements Activity {
 	private readonly handle: (item: never) => unknown;
 	private readonly timeoutMs: number;
 
-	/** @param terms the worker holds their lease until its last item has ended */
+	/** @param terms the caller has called `Lease.hold` for `terms.lease`. The worker releases that lease when it ends */
 	constructor(taker: Taker, terms: Terms, handle: (item: never) => unknown, timeoutMs: number) {
 		this.taker = taker;
 		this.terms = terms;
@@ -57,7 +58,7 @@ export class Worker implements Activity {
 
 	private async work(claim: AnyClaim, subject: string): Promise<void> {
 		const { runtime } = this.taker.receipts;
-		if (this.aborted) return claim.abandon(claim.deliveries - 1);
+		if (this.aborted) return claim.withdraw();
 		let hasSucceeded = undefined as boolean | undefined;
 		const onEnd = (isGood: boolean) => {
 			hasSucceeded = isGood;
@@ -71,7 +72,7 @@ export class Worker implements Activity {
 			if (!claim.isOver) await (hasSucceeded ? claim.finish() : claim.release());
 		} catch (error) {
 			report(runtime, CALLBACK_WORK, subject, error);
-			claim.abandon(claim.deliveries);
+			claim.abandon();
 		}
 		this.hasItem = false;
 	}

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { type Item, Queue } from "../../../core/application/recipes/all";
 import { PROFILE_A } from "../../../core/limits";
+import { LoneMember } from "../../../scripts/measure/scans";
 import { Random } from "../../../sim/random";
 import { cases } from "../../cases";
 import { elected, keysOf, losingAnswers, Plant, type Station } from "./plant";
@@ -133,6 +134,33 @@ describe("push and finish", () => {
 		long.work(() => assert.fail(), { tries: 1 });
 		await plant.advance(2000);
 		assert.match(keysOf(leader, "").join(), /^balsa\/receipt\/1,door\/last,q+\/aside\/\w+$/);
+	});
+
+	for (const folder of ["q", "q/aside"])
+		it(`end with NO_SPACE in a full store on flash that has 300 keys in ${folder}/`, async () => {
+			const member = new LoneMember();
+			const { cluster } = member;
+			const [queue, value] = [new Queue(cluster, "q", { capacity: 1000 }), "x".repeat(250)];
+			await member.forItems("big", 1405, (key) => cluster.put(key, value));
+			await member.forItems(folder, 300, (key) => cluster.put(key, ""));
+			let pushed = 0;
+			await assert.rejects(async () => {
+				for (; ; pushed++) await member.run(() => queue.push(value.slice(150)));
+			}, /NO_SPACE/);
+			assert.ok(pushed > 16, `only ${pushed} items fit`);
+			const { result } = await member.run(async () => (await queue.take()).finish());
+			assert.equal(result, true);
+		});
+
+	it("work with the longest name and a time to live, when a claim needs the room of a receipt", async () => {
+		const plant = new Plant(1, { limits: { ...PROFILE_A, keys: 5 } });
+		const [leader] = await plant.elect();
+		const queue = new Queue(leader.cluster, "q".repeat(45));
+		await plant.wait(queue.push("a", { ttlSeconds: 86_400 }));
+		const [, key] = keysOf(leader, "q");
+		await plant.wait(leader.cluster.put(key, `${leader.cluster.get(key)?.replace("0", "1000")},6:234567`));
+		await plant.wait(leader.cluster.transaction({ put: { a: "", b: "" } }));
+		assert.equal((await plant.wait(queue.take())).value, "a");
 	});
 
 	it("go on in a store that others have filled since", async () => {

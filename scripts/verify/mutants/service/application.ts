@@ -167,8 +167,8 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "application/recipes/Queue",
-				find: "if (isWide) draft.expectNoNewKey(prefix, endOf(prefix), revision); else draft.expect(key, TARGET_MOD_REVISION, 0);",
-				replace: "if (isWide) draft.expectNoNewKey(prefix, endOf(prefix), revision);",
+				find: "if (isGuarded) draft.expectNoNewKey(near(-GUARD_REVISIONS), near(GUARD_REVISIONS), revision); else draft.expect(key, TARGET_MOD_REVISION, 0);",
+				replace: "if (isGuarded) draft.expectNoNewKey(near(-GUARD_REVISIONS), near(GUARD_REVISIONS), revision);",
 			},
 		],
 	},

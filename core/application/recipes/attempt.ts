@@ -1,0 +1,88 @@
+/**
+ * One try of an item, from its claim to its end. The claim has already counted the try as failed. If an outage ends the
+ * try, the board corrects that count as soon as the cluster answers again, even while the program still works.
+ *
+ * A function that blocks the board also loses the lease, and that is a failure. The board can tell the two apart,
+ * because it keeps getting turns during an outage.
+ */
+import { noteOf, noteText } from "../../client/keys";
+import { bytesOf } from "../../client/recipes/names";
+import type { Lease } from "../lease";
+import type { Activity } from "../runtime";
+import { OUTLASTING, Wait } from "../waiting";
+import { letterOf } from "./backoff";
+import type { Receipts } from "./receipts";
+
+export class Attempt implements Activity {
+	isOver = false;
+	readonly startMs: number;
+	private readonly receipts: Receipts;
+	private readonly lease: Lease;
+	private readonly leaseId: number;
+	private readonly noteKey: Uint8Array;
+	/** The last turn in which the board could rely on its lease. */
+	private aliveMs: number;
+	/** The time from that turn to the next one; -1 until the board has had a turn without its lease. */
+	private gapMs = -1;
+
+	/** @param leaseId to which the claim is attached */
+	constructor(receipts: Receipts, lease: Lease, leaseId: number, noteKey: Uint8Array) {
+		this.receipts = receipts;
+		this.lease = lease;
+		this.leaseId = leaseId;
+		this.noteKey = noteKey;
+		this.startMs = this.aliveMs = receipts.runtime.nowMs;
+	}
+
+	/** A board that has no turn for this long counts as blocked. A shorter pause cannot cost it the lease. */
+	private get blockedMs(): number {
+		return this.lease.seconds * 500;
+	}
+
+	/** Does nothing, because the try ends with the lease at the latest. */
+	close(): void {}
+
+	turn(nowMs: number): number {
+		if (this.lease.id === this.leaseId) this.checkLease(nowMs);
+		else this.end();
+		return nowMs + this.blockedMs / 2;
+	}
+
+	/**
+	 * Ends the try. If the board has lost its lease or its claim without blocking, the try does not count as failed.
+	 * @param hasLostClaim true if the cluster has shown that the claim is gone
+	 */
+	end(hasLostClaim = false): void {
+		if (this.isOver) return;
+		this.isOver = true;
+		const { lease, receipts } = this;
+		const hasLease = this.checkLease(receipts.runtime.nowMs);
+		if ((hasLease && !hasLostClaim) || this.gapMs >= this.blockedMs || !lease.isWanted) return;
+		const wait = new Wait(receipts.runtime, "", {}, OUTLASTING);
+		// If this is refused, the item only has one try fewer.
+		receipts.inTurn(wait, () => this.forgive(wait)).catch(() => {});
+	}
+
+	/** @returns true if the board can rely on the lease of the claim */
+	private checkLease(nowMs: number): boolean {
+		if (!this.lease.isAlive || this.lease.id !== this.leaseId) {
+			if (this.gapMs < 0) this.gapMs = nowMs - this.aliveMs;
+			return false;
+		}
+		this.aliveMs = nowMs;
+		this.gapMs = -1;
+		return true;
+	}
+
+	/** Takes this board's failure out of the note. Another board may have claimed the item and changed the note since. */
+	private async forgive(wait: Wait): Promise<void> {
+		const letter = letterOf(wait.runtime.host.id);
+		for (;;) {
+			const stored = await wait.read(this.noteKey);
+			const note = noteOf(stored?.value);
+			if (!note.boards.includes(letter)) return;
+			const corrected = { ...note, failures: note.failures - 1, boards: note.boards.replace(letter, "") };
+			if (await wait.replace(this.noteKey, stored, bytesOf(noteText(corrected)))) return;
+		}
+	}
+}

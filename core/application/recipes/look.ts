@@ -1,0 +1,84 @@
+/** One pass over the head of a queue, up to the first item that this board may claim. It may take several turns. */
+import { CLAIM, isItem, isNote, NOTE, noteOf, spellingOf } from "../../client/keys";
+import { endOf, keyOf, SORTABLE_BYTES } from "../../client/recipes/names";
+import type { Entry, View } from "../view";
+import { isFreeFor, letterOf, type Patience } from "./backoff";
+import type { Offer } from "./claim";
+import type { Receipts } from "./receipts";
+
+/** A look ends after this many items that have a backoff. That bounds its work, and the harm that a broken board does. */
+const DELAYED_MAX = 8;
+
+export class Look {
+	/** The view's revision when the look began. */
+	readonly revision: number;
+	/** The oldest item that this board may claim at once, or a note whose item somebody has deleted. */
+	found: Offer | Entry | undefined = undefined;
+	/** Of the older items that this board may not claim yet, the one with the fewest failures. */
+	delayed: Offer | undefined = undefined;
+	/** The values of the claims that the look has passed. */
+	readonly marks: string[] = [];
+	/** The result depends on no key after this one. */
+	lastKey: Uint8Array | undefined = undefined;
+	private delayedCount = 0;
+	private readonly receipts: Receipts;
+	private readonly view: View;
+	private readonly prefix: Uint8Array;
+	private readonly patience: Patience;
+	private readonly rest: Iterator<Entry | undefined>;
+
+	constructor(receipts: Receipts, view: View, prefix: Uint8Array, patience: Patience) {
+		this.receipts = receipts;
+		this.view = view;
+		this.prefix = prefix;
+		this.patience = patience;
+		this.revision = view.revision;
+		this.rest = (view.scan?.(prefix) ?? view.entries(prefix))[Symbol.iterator]();
+	}
+
+	/** @returns false if the look has done the work of a turn, and must go on in the next one */
+	advance(): boolean {
+		for (let step = this.rest.next(); !step.done; step = this.rest.next()) {
+			const entry = step.value;
+			if (!entry) {
+				this.receipts.runtime.host.wake();
+				return false;
+			}
+			if (isNote(entry)) this.visitNote(entry);
+			else if (isItem(entry.key, this.prefix)) this.visitItem(entry);
+			if (!this.found && this.delayedCount < DELAYED_MAX) continue;
+			this.lastKey = keyOf(entry.key, NOTE);
+			break;
+		}
+		return true;
+	}
+
+	private visitNote(note: Entry): void {
+		const { prefix, receipts, view } = this;
+		const key = itemOf(note);
+		receipts.clocks.meet(noteOf(note.value), receipts.runtime, prefix);
+		if (isItem(key, prefix) && !view.find(key) && !view.find(keyOf(key, CLAIM))) this.found = note;
+	}
+
+	private visitItem(item: Entry): void {
+		const claim = this.view.get(keyOf(item.key, CLAIM));
+		if (claim) return void this.marks.push(spellingOf(claim.value));
+		const stored = this.view.get(keyOf(item.key, NOTE));
+		// An older note is left from another item with the same key.
+		const note = noteOf(stored && stored.modRevision >= item.createRevision ? stored.value : undefined);
+		const offer = { item, note, noteRevision: stored?.modRevision ?? 0 };
+		if (isFreeFor(note, letterOf(this.receipts.runtime.host.id), this.patience)) this.found = offer;
+		else if (this.delayedCount++ === 0 || note.failures < (this.delayed as Offer).note.failures) this.delayed = offer;
+	}
+}
+
+/** @returns the key of a note's item */
+export function itemOf({ key }: Pick<Entry, "key">): Uint8Array {
+	return key.slice(0, -NOTE.length);
+}
+
+/** @returns for a key that belongs to no item, such as `NAME/aside/…`, the end of the keys that begin like it */
+export function endOfForeign(key: Uint8Array, prefix: Uint8Array): Uint8Array | undefined {
+	const at = spellingOf(key.subarray(prefix.length, prefix.length + SORTABLE_BYTES)).search(/[^0-9a-f]/);
+	return at < 0 ? undefined : endOf(key.subarray(0, prefix.length + at + 1));
+}
