@@ -6,7 +6,7 @@
  * more than a fifth of its heartbeats are late. If its link is too bad even for the transfer, it steps down.
  *
  * A leader cannot distinguish its own bad link from a network that is bad everywhere. So a node that has already handed
- * over once waits longer the next time, until it has seen a run of prompt heartbeats.
+ * over once waits longer the next time, until it has seen a long run of prompt heartbeats.
  */
 import { NOBODY } from "../../configuration";
 import { NO_CALL } from "../../raft/data/proposals";
@@ -16,11 +16,13 @@ import { mayLead } from "../../raft/rules/successors";
 
 /** A late heartbeat adds this to the score, and a prompt heartbeat subtracts 1. */
 const LATE = 4;
-/** This many prompt heartbeats in a row reset the score. This many late ones take the score from 0 to its limit. */
+/** This many prompt heartbeats in a row take the score back to its start. This many late ones take the score from 0 to its limit. */
 const STRETCH = 16;
 const SCORE_MAX = LATE * STRETCH;
+/** This many prompt heartbeats in a row end the credit. A lossy network often has a shorter stretch by chance. */
+const LONG_STRETCH = 4 * STRETCH;
 /**
- * After a handover, the score of the next term begins below 0 by a credit that doubles each time. With the default
+ * After a handover, the score of the next term begins below 0 by a credit that grows fourfold each time. With the default
  * heartbeat, the smallest credit lasts a minute and the largest an hour.
  */
 const CREDIT_MIN = 1600;
@@ -50,10 +52,11 @@ export class BadLink {
 	/** Call it with each heartbeat of the leader. @param isPrompt true if a majority has answered the last one */
 	count(isPrompt: boolean): void {
 		if (this.score === LEAVING || (!isPrompt && this.promptInRow === NEVER)) return;
-		this.promptInRow = isPrompt ? Math.min(this.promptInRow + 1, STRETCH) : 0;
+		this.promptInRow = isPrompt ? Math.min(this.promptInRow + 1, LONG_STRETCH) : 0;
 		if (!isPrompt) this.score = Math.min(this.score + LATE, SCORE_MAX);
-		else if (this.promptInRow === STRETCH) this.score = this.credit = 0;
-		else if (this.score > 0) this.score--;
+		else if (this.promptInRow === LONG_STRETCH) this.score = this.credit = 0;
+		else if (this.promptInRow === STRETCH) this.score = -this.credit;
+		else if (this.score > -this.credit) this.score--;
 	}
 
 	/** Begins a transfer, or steps down if that has failed. */
@@ -62,7 +65,7 @@ export class BadLink {
 		const target = successorOf(raft);
 		if (target === NOBODY) return;
 		this.score = LEAVING;
-		this.credit = Math.min(Math.max(2 * this.credit, CREDIT_MIN), CREDIT_MAX);
+		this.credit = Math.min(Math.max(4 * this.credit, CREDIT_MIN), CREDIT_MAX);
 		raft.transferLeadership(target, NO_CALL);
 	}
 

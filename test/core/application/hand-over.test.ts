@@ -81,15 +81,23 @@ describe("a Raft leader beside an application", () => {
 		assert.deepEqual(await termsIn(plant, 300_000), [2]);
 	});
 
-	it("changes ever more seldom in a network that is lossy everywhere, and is quick again after a good stretch", async () => {
+	it("changes at most once for each member if 30 % of all datagrams are lost at random", async () => {
+		const plant = new Plant(3);
+		await plant.elect();
+		plant.passes = () => !plant.random.chance(300);
+		const terms = await termsIn(plant, 900_000);
+		assert.ok(terms.length <= 3, String(terms));
+	});
+
+	it("changes ever more seldom in a network that is lossy everywhere, and is quick again after ten good seconds", async () => {
 		const plant = new Plant(3);
 		await plant.elect();
 		plant.passes = () => plant.nowMs % 900 >= 450;
 		const terms = await termsIn(plant, 900_000);
-		const gaps = terms.slice(3).map((seconds, at) => seconds - terms[at + 2]);
+		const gaps = [...terms.slice(3), 900].map((seconds, at) => seconds - terms[at + 2]);
 		assert.ok(Math.min(...gaps) >= 60 && Math.max(...gaps) >= 240, String(terms));
 		plant.heal();
-		await plant.advance(3000);
+		await plant.advance(10_000);
 		plant.slow((await plant.elect())[0], 100);
 		assert.deepEqual(await termsIn(plant, 5000), [2]);
 	});
