@@ -1,6 +1,7 @@
 /** The queue in which a program's calls wait for a leader and for a free slot in the client. It allocates nothing. */
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
+import { hurry } from "../client/retry-policy";
 import { RETRY_MS_MAX, RETRY_MS_MIN, TIMEOUT_MS } from "../client/timing";
 import { BUSY, DONE, NO_LEADER, SESSION_LIMIT } from "../reasons";
 import type { Route } from "./host";
@@ -11,12 +12,20 @@ import type { Route } from "./host";
  */
 const SESSION_PAUSE_MS = 50;
 
+/** A request that hurries waits for this fraction of the time that is left. That gives thirty tries in three seconds. */
+const TRIES_LEFT = 16;
+const HURRIED_MS_MIN = 50;
+/** A leader that has missed three heartbeats is probably dead, and more tries would only be in the way of the election. */
+const LEADER_SILENCE_MS = 500;
+
 /** What the queue needs from the program's side (side.ts). */
 export interface Caller {
 	/** Is called once. The route gives the client's answers to `calls`. */
 	route(calls: Calls): Route;
 	/** @returns true if this board's copy shows that the store has evicted a session */
 	hasEvicted(session: number): boolean;
+	/** @returns the term of a leader that the node has heard since that time; -1 for none, and 0 on a client */
+	termSince(sinceMs: number): number;
 }
 
 export abstract class Request {
@@ -30,6 +39,11 @@ export abstract class Request {
 	/** True for Balsa's own requests, such as lease renewals. They go first, and are not included in `Calls.count`. */
 	get isUrgent(): boolean {
 		return false;
+	}
+
+	/** The time after which an answer is of no use, if the request should hurry before it instead of backing off. */
+	get neededByMs(): number {
+		return Infinity;
 	}
 
 	/** False while the request waits for something other than the client. */
@@ -123,6 +137,9 @@ export class Calls {
 		if (client !== null) dropEvictedSession(client, caller);
 		for (let request: Request | null = this.first, next = null; request !== null; request = next) {
 			next = request.next as Request | null;
+			const leftMs = request.neededByMs - nowMs;
+			if (leftMs < TIMEOUT_MS && client !== null && caller.termSince(nowMs - LEADER_SILENCE_MS) >= 0)
+				hurry(client.attempts, request.number, Math.max(Math.floor(leftMs / TRIES_LEFT), HURRIED_MS_MIN));
 			if (request.number !== 0) continue;
 			if (nowMs >= request.deadlineMs) this.end(request, link.hasLeader ? BUSY : NO_LEADER, null);
 			else if (client === null || !link.hasLeader || isPaused || !request.mayBegin || !this.begin(request, client))
@@ -145,7 +162,7 @@ export class Calls {
 }
 
 /**
- * Adapts the client's retry timeout to about two round trips, so that a lossy link gets many attempts within one lease.
+ * Adapts the client's retry timeout to about two round trips, so that a call on a lossy link gets many attempts.
  * A slow answer may be the answer to a retry, so the estimate rises slowly but falls at once.
  */
 function followRoundTrip({ attempts }: Client, tookMs: number): void {

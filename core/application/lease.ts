@@ -116,6 +116,10 @@ export class Lease extends Chore implements Activity {
 		return !this.isWanted && this.id === 0 && !this.isUnderWay;
 	}
 
+	override get neededByMs(): number {
+		return this.id === 0 || this.isEnding ? Infinity : this.renewsUntilMs;
+	}
+
 	protected get subject(): string {
 		return "a lease";
 	}

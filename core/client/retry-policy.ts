@@ -32,6 +32,7 @@ import {
 	isPaged,
 	OPERATION_CHANGE,
 	OPERATION_DRAIN,
+	OPERATION_GET,
 	OPERATION_REGISTER,
 	OPERATION_TRANSFER,
 	OPERATION_WATCH,
@@ -48,7 +49,7 @@ import {
 } from "../wire/client-messages";
 import { CLIENT_ID } from "../wire/frame";
 import type { Attempts } from "./attempts";
-import { type Call, WAITING } from "./call";
+import { type Call, DUE, RESTING, WAITING } from "./call";
 import type { Datagrams } from "./datagrams";
 import { type Endpoints, NO_ENDPOINT } from "./endpoints";
 import { endReason } from "./paths";
@@ -65,6 +66,8 @@ import {
 
 /** In `expected` of a transfer: the asked member did not answer and may have handed over. */
 const SILENT = 1;
+/** A call that hurries asks another member after so many silences. */
+const TRIES_IN_ROW = 3;
 
 /** @returns true for a transfer without a target. Repeating it at the next leader would move leadership again */
 function isTransferToAny(call: Call): boolean {
@@ -212,6 +215,24 @@ function awaitElection(attempts: Attempts, call: Call, memberIndex: number): voi
  */
 export function patienceMs({ nowMs }: Attempts, call: Call): number {
 	return call.reason === NO_LEADER && nowMs - call.sentMs < RETRY_MS_MAX ? RETRY_MS_MIN : call.retryMs;
+}
+
+/**
+ * Lets a read that has had an attempt in vain wait for at most `waitMs` from now, instead of backing off. Its request
+ * number stays, so its answer still counts from the first sending. A call that waits for an election is not hurried.
+ * @param number the caller's number of the call; 0 for all gets, if that call waits for one of their records
+ */
+export function hurry({ calls, nowMs, used }: Attempts, number: number, waitMs: number): void {
+	for (let at = 0; at < used; at++) {
+		const call = calls[at];
+		if (!call.isUnderWay() || (number === 0 ? call.operation !== OPERATION_GET : call.call !== number)) continue;
+		if (call.phase === RESTING ? call.reason === NO_LEADER : call.silences === 0) continue;
+		// So short a silence is probably a lost datagram. The call asks the same member again, and does not ask for its status.
+		if (call.phase === DUE && call.silent !== 0 && call.silences % TRIES_IN_ROW !== 0)
+			call.target = 31 - Math.clz32(call.silent);
+		call.silent = 0;
+		call.timerMs = Math.min(call.timerMs, nowMs + waitMs);
+	}
 }
 
 /** Waits, longer each time, and then asks the member at `memberIndex`. */

@@ -4,7 +4,7 @@ import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configura
 import { noteOldImage } from "../../../core/journal/boot/remains";
 import { SECRET_BYTES } from "../../../core/journal/secret";
 import { PROFILE_A } from "../../../core/limits";
-import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../../core/wire/client-messages";
+import { KEYS_ADD, KEYS_REMOVE, KEYS_USE, OPERATION_GET } from "../../../core/wire/client-messages";
 import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame";
 import { Plant, PORT, Station } from "./plant";
 
@@ -140,7 +140,7 @@ describe("lead", () => {
 		assert.deepEqual(pumps.events, [`+${first.id}`]);
 	});
 
-	it("repeats a renewal four times a second on a quick link, and less often on a slow one", async () => {
+	it("lets other calls repeat four times a second on a link whose renewals are quick, and less often on a slow one", async () => {
 		for (const [delayMs, least, most] of [
 			[0, 7, 10],
 			[500, 3, 5],
@@ -148,13 +148,11 @@ describe("lead", () => {
 			const { first, plant } = await line();
 			plant.slow(first, delayMs);
 			await plant.advance(20_000);
-			const times: number[] = [];
-			plant.passes = ({ bytes, from, to }) => {
-				if (from === first.id && bytes[SENDER_AT] === CLIENT_ID) times.push(plant.nowMs);
-				return to !== first.id || bytes[RECEIVER_AT] !== CLIENT_ID;
-			};
-			await plant.advance(3500);
-			const count = new Set(times.filter((ms) => ms < times[0] + 2000)).size;
+			plant.dropAnswers(first);
+			first.cluster.read("a").catch(() => {});
+			await plant.advance(2000);
+			const calls = first.runtime.calls.link.client?.attempts.calls ?? [];
+			const count = calls.find((call) => call.isUnderWay() && call.operation === OPERATION_GET)?.attempts ?? 0;
 			assert.ok(count >= least && count <= most, `${count} with ${delayMs} ms`);
 		}
 	});

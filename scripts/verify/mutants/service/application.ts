@@ -284,4 +284,18 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		why: "laptops and client boards cannot write",
 		edits: [{ in: "LostRouter.turn", find: "nowMs < this.handOverMs", replace: "true" }],
 	},
+	{
+		id: "335k",
+		name: "a renewal backs off like any other call",
+		oracle: "L",
+		why: "it gets few tries before its deadline, so a weak link stops the job",
+		edits: [{ in: "Calls.turn", find: "leftMs < TIMEOUT_MS", replace: "false" }],
+	},
+	{
+		id: "335l",
+		name: "a renewal hurries although the leader is silent",
+		oracle: "L",
+		why: "its datagrams are in the way of the election",
+		edits: [{ in: "Calls.turn", find: "caller.termSince(nowMs - LEADER_SILENCE_MS) >= 0", replace: "true" }],
+	},
 ];
