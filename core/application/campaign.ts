@@ -22,7 +22,7 @@ import { CALLBACK_START, CALLBACK_STOP } from "../text/thrown";
 import { Chore, doubled } from "./chore";
 import { checkRange, textOf } from "./data";
 import { CLOSED, ClusterError, guarded } from "./errors";
-import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "./lease";
+import { EXACT_SECONDS_MIN, LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "./lease";
 import { type Output, Outputs } from "./output";
 import type { Activity, Runtime } from "./runtime";
 import type { Entry, View } from "./view";
@@ -62,6 +62,7 @@ const FIRST = 2;
 export interface LeadOptions {
 	/**
 	 * The length of the lease, which is how long the other boards wait after the holder has died: 3 to 300, by default 5.
+	 * With `exact` it may also be 2.
 	 */
 	readonly seconds?: number;
 	/**
@@ -137,7 +138,9 @@ export function checkCampaign(
 	if (options.onStart && !options.onStop)
 		throw new TypeError(`${verb} needs the options onStart and onStop together, to switch off what it switches on`);
 	const { seconds = LEASE_SECONDS } = options;
-	checkRange(seconds, "seconds", SECONDS_MIN, SECONDS_MAX);
+	if (seconds === EXACT_SECONDS_MIN && !options.exact)
+		throw new RangeError("the option seconds must be a whole number from 3 to 300, or 2 together with exact: true");
+	checkRange(seconds, "seconds", options.exact ? EXACT_SECONDS_MIN : SECONDS_MIN, SECONDS_MAX);
 	return seconds;
 }
 

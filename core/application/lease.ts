@@ -28,6 +28,8 @@ const MARGIN_MS = 1000;
 /** The time of a lease unless the program chooses another. */
 export const LEASE_SECONDS = 5;
 export const SECONDS_MIN = 3;
+/** Only for an exact lease, because the floor would make it a lease of 4.8 s on which the board relies for one. */
+export const EXACT_SECONDS_MIN = 2;
 export const SECONDS_MAX = 300;
 /** How many times the board renews the lease within the time for which it relies on one answer. */
 const RENEWALS = 4;

@@ -48,8 +48,6 @@ export interface Side extends Caller {
 	keepsUp(revision: number): boolean;
 	/** @returns true if the copy shows that a lease has ended */
 	hasEnded(lease: number): boolean;
-	/** @returns the term of a leader that the node has heard since that time; -1 for none, and 0 on a client */
-	termSince(sinceMs: number): number;
 
 	/** Remembers the ids of this board's leases, so that its next boot can revoke them. Only a member does that. */
 	noteLeases(ids: readonly number[]): void;

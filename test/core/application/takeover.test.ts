@@ -70,6 +70,8 @@ describe("an exact lease", () => {
 	for (const [title, options, level, expectedMs] of [
 		["lasts its seconds and the drift", EXACT, SHORT_LEASES_LEVEL, 3060],
 		["has the floor below its level", EXACT, OPENINGS_LEVEL, 4800],
+		["may last two seconds", { seconds: 2, exact: true }, SHORT_LEASES_LEVEL, 2040],
+		["of two seconds has the floor below its level", { seconds: 2, exact: true }, OPENINGS_LEVEL, 4800],
 		["is not given to a program that does not ask", { seconds: 3 }, SHORT_LEASES_LEVEL, 4800],
 	] as const)
 		it(title, async () => {
@@ -77,6 +79,13 @@ describe("an exact lease", () => {
 			await dieAfterRenewal();
 			await assertMovesAfter(expectedMs);
 		});
+
+	it("is the only kind that may last two seconds, and none is shorter", async () => {
+		const { cluster } = (await elected()).leader;
+		for (const exact of [{}, { exact: false }])
+			assert.throws(() => cluster.lead("pump", { seconds: 2, ...exact }), /or 2 together with exact: true/);
+		assert.throws(() => cluster.lead("pump", { seconds: 1, exact: true }), /from 2 to 300/);
+	});
 
 	it("loses the floor when the level is raised, for one entry", async () => {
 		const { assertMovesAfter, dieAfterRenewal, leader, plant } = await pumps(EXACT, OPENINGS_LEVEL);
