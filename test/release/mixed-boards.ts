@@ -12,6 +12,8 @@ const STEP_MS = 10;
 export class MixedBoards {
 	/** The id of a board that reaches no other; 0 for none. */
 	cutOff = 0;
+	/** While true, each datagram is sent twice. With `lossPerMille`, some copies come long after the other. */
+	duplicates = false;
 	/** It is checked after each step. */
 	rule = () => {};
 	readonly #builds: readonly [old: Boards, today: Boards];
@@ -35,7 +37,8 @@ export class MixedBoards {
 		for (const { network } of this.#builds)
 			network.send = (datagram) => {
 				const apart = addressNumber(`${network.subnet}.${10 + this.cutOff}`);
-				if (datagram.from !== apart && datagram.to !== apart) for (const send of senders) send(datagram);
+				if (datagram.from === apart || datagram.to === apart) return;
+				for (const send of this.duplicates ? [...senders, ...senders] : senders) send(datagram);
 			};
 	}
 

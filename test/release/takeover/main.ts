@@ -1,30 +1,47 @@
-/** `npm run check -- takeover`. It is in this folder because it runs release 0.3.0 beside today's code. */
+/** `npm run check -- takeover`. It is in this folder because it runs earlier releases beside today's code. */
 import { npmCommand } from "../../../host/terminal/npm-command";
 import { emulatedTakeovers } from "./emulated";
 import { tryExclusion } from "./safety";
-import { badHours, survivesDeath, takeoverMs } from "./simulated";
+import { badHours, electionMs, type Loss, lossyHours, survivesDeath, takeoverMs } from "./simulated";
 import { LEASES, medianAndWorst, nameOf, type Terms, WITH_FLOOR } from "./site";
 
-const options = npmCommand("check -- takeover", "Measures how soon the job of a dead board moves, for each lease.")
+const options = npmCommand(
+	"check -- takeover",
+	"Measures for each lease how soon the job of a dead board moves, and how often a job stops on lossy Wi-Fi.",
+)
 	.option("--seeds <count>", "how many seeds, or deaths of emulated boards", Number, 30)
 	.option("--seed <number>", "the first one", Number, 1)
 	.option("--seconds <number>", "measure only the leases of this length", Number)
+	.option("--exact", "measure only the exact leases")
+	.option("--times", "measure only how soon the job moves")
+	.option("--stops <hours>", "only count the stops on lossy Wi-Fi, in so many hours instead of ten minutes", Number)
+	.option("--loss <percent>", "count the stops only at this loss, without bursts", Number)
+	.option("--boards <count>", "count the stops only with so many boards", Number)
+	.option("--elections", "measure an election without leases and with sixteen, also over the spare path")
 	.option("--released", "measure simulated boards of release 0.3.0 instead of today's code")
 	.option("--emulated", "measure on five emulated boards")
 	.option("--deaths", "count how often the job stops when another board dies")
 	.option("--hours <count>", "count the job's stops in so many hours with 5 % loss and erases of 400 ms", Number)
-	.option("--safety", "check that there never are two holders, under faults and beside members of 0.3.0")
+	.option("--safety", "check that there never are two holders, under faults and beside members of 0.3.0 and 0.4.0")
 	.parse()
 	.opts<{
 		seeds: number;
 		seed: number;
 		seconds?: number;
 		hours?: number;
+		stops?: number;
+		loss?: number;
+		boards?: number;
+		exact?: true;
+		times?: true;
+		elections?: true;
 		released?: true;
 		emulated?: true;
 		deaths?: true;
 		safety?: true;
 	}>();
+
+const LOSSES: readonly Loss[] = [...[5, 10, 20, 30].map((percent) => ({ percent })), { percent: 5, burstMs: 200 }];
 
 const release = options.released && WITH_FLOOR;
 
@@ -65,18 +82,42 @@ async function* deaths(terms: Terms) {
 		}
 }
 
+async function* stops(terms: Terms) {
+	const { loss: percent, seed, stops: hours = 1 / 6 } = options;
+	for (const boards of options.boards ? [options.boards] : [3, 5])
+		for (const loss of percent === undefined ? LOSSES : [{ percent }]) {
+			const counted = await lossyHours({ boards, release, seed, terms }, loss, hours);
+			const site = `${boards} boards, ${loss.percent} % loss${loss.burstMs ? ` in bursts of ${loss.burstMs} ms` : ""}`;
+			yield `${site}: ${counted.stops} stops and ${counted.terms} changes of leader in ${Math.round(60 * hours)} minutes`;
+		}
+}
+
+async function elections(): Promise<void> {
+	for (const hasRouter of [true, false])
+		for (const leasesEach of [0, 4]) {
+			const all = await eachSeed((seed) => electionMs(seed, leasesEach, hasRouter));
+			console.log(`${hasRouter ? "router" : "spare path"}, ${4 * leasesEach} leases: ${medianAndWorst(all)}`);
+		}
+}
+
 async function* measure(terms: Terms) {
 	const { hours, seed, seeds } = options;
 	if (options.emulated) yield `5 emulated boards: ${medianAndWorst(await emulatedTakeovers(terms, seeds))}`;
 	else if (hours) {
 		const { elections, stops } = await badHours({ boards: 3, release, seed, terms }, hours);
 		yield `3 boards: ${stops} stops and ${elections} elections in ${hours} hours`;
-	} else yield* (options.deaths ? deaths : times)(terms);
+	} else if (options.deaths) yield* deaths(terms);
+	else {
+		if (options.stops === undefined) yield* times(terms);
+		if (!options.times) yield* stops(terms);
+	}
 }
 
 if (options.safety) await sweep();
+else if (options.elections) await elections();
 else
 	for (const terms of LEASES) {
 		if ((release && terms.exact) || (options.seconds ?? terms.seconds) !== terms.seconds) continue;
+		if (options.exact && !terms.exact) continue;
 		for await (const line of measure(terms)) console.log(`${nameOf(terms).padEnd(12)}${line}`);
 	}

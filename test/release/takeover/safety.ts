@@ -1,6 +1,7 @@
 /**
- * Never two holders. One seed has a job for each lease. Its boards begin with release 0.3.0, and suffer faults twice:
- * while only some are updated, and after all are updated and the level is raised. Each clock errs as much as it may.
+ * Never two holders. One seed has a job for each lease. Its boards begin with release 0.4.0, or in every third seed with
+ * 0.3.0 and below level 4. They suffer faults twice: while only some are updated, and after all are updated and the level
+ * is raised. Each clock errs as much as it may, and answers come late and twice.
  */
 import assert from "node:assert/strict";
 import { Configuration, DRIFT_PER_MILLE } from "../../../core/configuration";
@@ -9,7 +10,8 @@ import { NO_CALL } from "../../../core/raft/data/proposals";
 import { Random } from "../../../sim/random";
 import type { Kit } from "../behaviour/site";
 import { MixedBoards } from "../mixed-boards";
-import { LEASES, leads, memberOf, nameOf, WITH_FLOOR } from "./site";
+import type { Release } from "../released";
+import { LEASES, leads, memberOf, nameOf, WITH_BACKOFF, WITH_FLOOR } from "./site";
 
 const FIRST_PIN = 5;
 /** The longest block that the guarantee of `onStop` allows. Outputs must survive any. */
@@ -19,18 +21,20 @@ class Trial {
 	starts = 0;
 	readonly #random: Random;
 	readonly #ids: readonly number[];
+	readonly #release: Release;
 	#boards!: MixedBoards;
 	/** The board whose program is blocked for so long that only its outputs count. */
 	#hanging = 0;
 
 	constructor(seed: number) {
 		this.#random = new Random(seed);
+		this.#release = seed % 3 === 0 ? WITH_FLOOR : WITH_BACKOFF;
 		this.#ids = seed % 4 === 0 ? [1, 2, 3, 4, 5] : [1, 2, 3];
 	}
 
 	async run(seed: number): Promise<void> {
 		const random = this.#random;
-		const boards = await MixedBoards.start(WITH_FLOOR, this.#ids.length, (kit, id) => this.#main(kit, id), {
+		const boards = await MixedBoards.start(this.#release, this.#ids.length, (kit, id) => this.#main(kit, id), {
 			seed,
 			wire: ({ chip }) => (chip.clockRate = 1 + (random.chance(500) ? DRIFT_PER_MILLE : -DRIFT_PER_MILLE) / 1000),
 		});
@@ -53,15 +57,18 @@ class Trial {
 	/** Three boards compete for each job, because profile A has too few leases for five. */
 	#main({ cluster }: Kit, id: number): void {
 		const isUpdated = this.#boards.isUpdated(id);
+		const isOfLevel4 = isUpdated || this.#release !== WITH_FLOOR;
 		for (const [at, terms] of LEASES.entries()) {
 			if ((id + at) % this.#ids.length >= 3) continue;
-			const { exact: _, ...released } = terms;
+			const { exact, seconds = 0 } = terms;
+			// A board of a release competes with the most similar lease that it has.
+			const released = { seconds: Math.max(seconds, 3), ...(isOfLevel4 && exact && { exact }) };
 			const job = cluster.lead(`${at}`, {
 				...(isUpdated ? terms : released),
 				onStart: () => this.starts++,
 				onStop() {},
 			});
-			if (isUpdated) job.output(FIRST_PIN + at).write(1);
+			if (isOfLevel4) job.output(FIRST_PIN + at).write(1);
 		}
 	}
 
@@ -85,7 +92,7 @@ class Trial {
 		if (!member) return false;
 		const next = new Configuration(member.raft.limits.members);
 		next.copyFrom(member.raft.configuration);
-		if (next.level === SHORT_LEASES_LEVEL) return true;
+		if (next.level >= SHORT_LEASES_LEVEL) return true;
 		next.level = SHORT_LEASES_LEVEL;
 		leader.inside(() => member.requests.changeConfiguration(next, next.index));
 		return false;
@@ -106,7 +113,8 @@ class Trial {
 		const [boards, random] = [this.#boards, this.#random];
 		const [holder = boards.board(1)] = this.#holders(random.below(LEASES.length));
 		const [earlyMs, lateMs] = [random.below(3000), random.between(1500, 5500)];
-		boards.lossPerMille = random.chance(300) ? 100 : 0;
+		boards.lossPerMille = random.chance(500) ? random.between(50, 300) : 0;
+		boards.duplicates = random.chance(500);
 		if (random.chance(300)) {
 			this.#hanging = holder.id;
 			holder.pause(earlyMs + lateMs);
@@ -121,6 +129,7 @@ class Trial {
 		else if (change === 1) leader?.powerOn();
 		await boards.advance(lateMs + 100);
 		boards.cutOff = boards.lossPerMille = this.#hanging = 0;
+		boards.duplicates = false;
 	}
 }
 

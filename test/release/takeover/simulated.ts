@@ -1,5 +1,6 @@
 /** How soon a job moves on simulated boards, and how often it stops without need. */
 import type { Board, Boards } from "../../../host/exports/testing";
+import { addressNumber } from "../../../platform/node/drivers/network";
 import { Random } from "../../../sim/random";
 import { startBoards } from "../behaviour/site";
 import type { Release } from "../released";
@@ -45,11 +46,9 @@ export async function takeoverMs(setup: Setup): Promise<number> {
 }
 
 /** Loses 5 % of the datagrams, and makes each erase take 400 ms. */
-function worsen({ all, network }: Boards, seed: number): void {
-	const random = new Random(seed);
-	const send = network.send.bind(network);
-	network.send = (datagram) => void (random.chance(50) || send(datagram));
-	for (const { chip } of all) chip.flash.eraseMs = 400;
+function worsen(boards: Boards, seed: number): void {
+	lose(boards, seed, { percent: 5 });
+	for (const { chip } of boards.all) chip.flash.eraseMs = 400;
 }
 
 /** @returns true if the job runs on when another board dies: the Raft leader, unless that is the holder */
@@ -74,4 +73,73 @@ export async function badHours(setup: Setup, hours: number): Promise<{ stops: nu
 		await boards.advance(10_000);
 	}
 	return { stops: boards.notes["stops"], elections: term() - firstTerm };
+}
+
+/** A share of the datagrams that is lost, each by itself or in bursts. */
+export interface Loss {
+	readonly percent: number;
+	/** The mean time for which a board's link loses everything. */
+	readonly burstMs?: number;
+}
+
+/** @returns a function that says whether a link is in a burst. The lengths of bursts and pauses are exponential */
+function bursts(random: Random, percent: number, burstMs: number): (nowMs: number) => boolean {
+	let [isBurst, untilMs] = [true, 0];
+	return (nowMs) => {
+		while (nowMs >= untilMs) {
+			isBurst = !isBurst;
+			const meanMs = isBurst ? burstMs : (burstMs * (100 - percent)) / percent;
+			untilMs -= meanMs * Math.log((random.next() + 1) / 2 ** 32);
+		}
+		return isBurst;
+	};
+}
+
+function lose({ all, network }: Boards, seed: number, { burstMs, percent }: Loss): void {
+	const random = new Random(seed);
+	const send = network.send.bind(network);
+	// A datagram crosses the links of two boards.
+	const links = new Map(
+		all.map(({ chip }) => [addressNumber(chip.address), bursts(random, percent / 2, burstMs ?? 0)]),
+	);
+	const isDown = (address: number) => links.get(address)?.(network.nowMs);
+	network.send = (datagram) => {
+		if (!(burstMs ? isDown(datagram.from) || isDown(datagram.to) : random.chance(10 * percent))) send(datagram);
+	};
+}
+
+/** Runs the job on lossy Wi-Fi, with a chip's usual flash times and one write a second. No board fails. */
+export async function lossyHours(setup: Setup, loss: Loss, hours: number): Promise<{ stops: number; terms: number }> {
+	const boards = await settled(setup);
+	const term = () => Math.max(...boards.all.map((board) => memberOf(board)?.raft.term ?? 0));
+	const firstTerm = term();
+	lose(boards, setup.seed, loss);
+	for (let write = 0; write < 3600 * hours; write++) {
+		boards.all[write % setup.boards].cluster.put("reading", String(write)).catch(() => {});
+		await boards.advance(1000);
+	}
+	return { stops: boards.notes["stops"], terms: term() - firstTerm };
+}
+
+/**
+ * Kills the Raft leader of five boards, of which each other one renews so many leases.
+ * @param hasRouter if false, the boards have only the spare path
+ * @returns the time until the next leader
+ */
+export async function electionMs(seed: number, leasesEach: number, hasRouter: boolean): Promise<number> {
+	const options = { boards: 5, seed, key: true, spareChannel: 6 };
+	const boards = await startBoards(undefined, ({ Cluster }) => new Cluster(), options);
+	await boards.advance(3 * SETTLE_MS);
+	boards.setWifi(hasRouter);
+	await boards.advance(2 * SETTLE_MS);
+	const leader = boards.all.find(leads) as Board;
+	// Jobs with one name cannot share a lease.
+	for (const board of boards.all.filter((one) => one !== leader))
+		for (let at = 0; at < leasesEach; at++) board.cluster.lead(`own${board.id}`, { seconds: 3, exact: true });
+	await boards.until(() => memberOf(leader)?.store.leases.count === 4 * leasesEach);
+	await boards.advance(2000 + new Random(seed).below(1000));
+	const startMs = boards.nowMs;
+	boards.all.find(leads)?.cutPower();
+	await boards.until(({ all }) => all.some(leads));
+	return boards.nowMs - startMs;
 }

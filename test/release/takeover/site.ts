@@ -6,6 +6,8 @@ import { RELEASES } from "../released";
 
 /** The last release without exact leases. */
 export const [WITH_FLOOR] = RELEASES.filter(({ version }) => version === "0.3.0");
+/** The last release whose shortest lease is 3 s, and whose renewals back off. */
+export const [WITH_BACKOFF] = RELEASES.filter(({ version }) => version === "0.4.0");
 
 export type Terms = Pick<LeadOptions, "seconds" | "exact">;
 
@@ -13,6 +15,7 @@ export const LEASES: readonly Terms[] = [
 	{ seconds: 5 },
 	{ seconds: 4, exact: true },
 	{ seconds: 3, exact: true },
+	{ seconds: 2, exact: true },
 	{ seconds: 3 },
 ];
 
