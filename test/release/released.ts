@@ -23,6 +23,16 @@ export const RELEASES: readonly Release[] = Array.from(
 );
 export const LAST_RELEASE = RELEASES[RELEASES.length - 1];
 
+export function releaseOf(version: string): Release {
+	const release = RELEASES.find((each) => each.version === version);
+	if (release === undefined) throw new Error(`${version} is no release; docs/compatibility.md lists them`);
+	return release;
+}
+
+export function isAtLeast(version: string, other: string): boolean {
+	return version.localeCompare(other, "en", { numeric: true }) >= 0;
+}
+
 function sumLine(file: string): string {
 	return `${createHash("sha256")
 		.update(readFileSync(join(FOLDER, file)))

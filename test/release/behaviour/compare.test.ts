@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { VERSION } from "../../../host/paths";
 import { IS_WHOLE, inHistory } from "../builds";
-import { LAST_RELEASE, RELEASES, type Release } from "../released";
+import { isAtLeast, LAST_RELEASE, RELEASES, type Release } from "../released";
 import { DIFFERENCES } from "./differences";
 import { type Notes, Site, type Story } from "./site";
 import { CALLS } from "./stories/calls";
@@ -25,7 +25,7 @@ async function observe(release: Release | undefined, story: Story | Script, seed
 }
 
 function storiesOf({ version }: Release): typeof STORIES {
-	return STORIES.filter(([, { since }]) => since.localeCompare(version, "en", { numeric: true }) <= 0);
+	return STORIES.filter(([, { since }]) => isAtLeast(version, since));
 }
 
 /** @param later undefined for today's code */

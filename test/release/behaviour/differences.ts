@@ -108,3 +108,18 @@ export const DIFFERENCES: Readonly<Record<string, readonly Difference[]>> = {
 		},
 	],
 };
+
+/** What size/size.test.ts may find when it compares today's code with a release before `since`. */
+interface DifferenceAtSize {
+	readonly since: string;
+	readonly why: string;
+	readonly finding: RegExp;
+}
+
+export const AT_SIZE: readonly DifferenceAtSize[] = [
+	{
+		since: "0.5.0",
+		why: "With a backlog in a nearly full store of profile F, push rejected with TOO_MANY_OPERATIONS.",
+		finding: /large, busy and nearly full store, 15 s: push: now (resolves undefined|rejects NO_SPACE)$/,
+	},
+];
