@@ -1,5 +1,6 @@
 /** Each call of `Cluster` and each recipe, in each situation that changes how a call ends. */
 import { Counter } from "../../../../examples/counter";
+import { isAtLeast } from "../../released";
 import { type Act, outcomeOf, PROGRAM, type Site, type Stories } from "../site";
 
 type Calls = Readonly<Record<string, Act>>;
@@ -42,6 +43,38 @@ export const OF_RECIPES: Calls = {
 	push: ({ cluster, Queue }) => new Queue(cluster, "jobs").push("one"),
 	take: async ({ cluster, Queue }) => (await new Queue(cluster, "jobs").take(BYTES)).value,
 	"update that deletes": ({ cluster, update }) => update(cluster, "deleted", () => undefined),
+};
+
+const SOON = { timeoutMs: 5000 };
+
+/** The calls and options that came with 0.4.0. */
+export const WITH_DEADLINES: Calls = {
+	ready: async ({ cluster }) => (await cluster.ready(SOON)) === cluster.id,
+	read: ({ cluster }) => cluster.read("old", SOON),
+	"put that expires": ({ cluster }) => cluster.put("reading", "21", { ttlSeconds: 3600, ...SOON }),
+	"ephemeral put without restore": ({ cluster }) =>
+		cluster.put("alive", "yes", { ephemeral: true, restore: false, ...SOON }),
+	add: ({ add, cluster }) => add(cluster, "count", 1, SOON),
+	"push that expires": ({ cluster, Queue }) => new Queue(cluster, "jobs").push("one", { ttlSeconds: 3600, ...SOON }),
+	take: async ({ cluster, Queue }) => {
+		const item = await new Queue(cluster, "jobs").take(SOON);
+		return [item.value, item.deliveries, await item.finish()];
+	},
+	"take that is cancelled": ({ cluster, Queue }) => new Queue(cluster, "jobs").take({ signal: { aborted: true } }),
+	work: ({ cluster, Queue }) => new Queue(cluster, "jobs").work(() => {}, { tries: 1, ...SOON }).close(),
+	retry: ({ cluster, Queue }) => new Queue(cluster, "jobs").retry(SOON),
+	"exact lead": ({ cluster }) => cluster.lead("job", { seconds: 3, exact: true, keepOnError: true }).close(),
+	"lower a share": ({ cluster, share }) => {
+		const own = share(cluster, "fuse", { total: 2, amount: 2 });
+		own.lower(1);
+		own.close();
+	},
+	pulseCounter: ({ cluster, pulseCounter }) => {
+		const counter = pulseCounter(cluster, "pulses");
+		counter.add(3);
+		return counter.flush(SOON);
+	},
+	timeOfDay: ({ cluster, timeOfDay }) => timeOfDay(cluster, { server: "" }).set(Date.UTC(2026, 0, 1), SOON),
 };
 
 export const AT_THE_LIMITS: Calls = {
@@ -93,7 +126,7 @@ function situations(name: string, since: string, calls: Calls): Stories {
 		site.board(1).powerOn();
 		await site.cutOff(1);
 	};
-	const client = { since: "0.3.0", boards: { clients: { program: PROGRAM } } };
+	const client = { since: isAtLeast(since, "0.3.0") ? since : "0.3.0", boards: { clients: { program: PROGRAM } } };
 	const good = {
 		[`${name} on a member`]: story(() => {}),
 		[`${name} on a client board`]: { ...story(() => {}, heal, 101), ...client },
@@ -115,6 +148,7 @@ function situations(name: string, since: string, calls: Calls): Stories {
 export const CALLS: Stories = {
 	...situations("calls", "0.2.0", OF_CLUSTER),
 	...situations("recipes", "0.3.0", OF_RECIPES),
+	...situations("deadlines", "0.4.0", WITH_DEADLINES),
 	...situations("limits", "0.3.0", AT_THE_LIMITS),
 
 	"a state machine": {

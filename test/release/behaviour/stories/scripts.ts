@@ -7,7 +7,7 @@ import { rootOf } from "../../builds";
 import { until } from "../../mixed-cluster";
 import type { Release } from "../../released";
 import { fill, type Kit, type Notes, outcomeOf } from "../site";
-import { AT_THE_LIMITS, OF_CLUSTER, OF_RECIPES, PAIRS } from "./calls";
+import { AT_THE_LIMITS, OF_CLUSTER, OF_RECIPES, PAIRS, WITH_DEADLINES } from "./calls";
 
 export type Script = ReturnType<typeof script>;
 type RemoteKit = Omit<Kit, "cluster"> & { readonly cluster: RemoteCluster; readonly client: typeof Client };
@@ -50,7 +50,7 @@ const OVER_TIME: Calls = {
 	"close during a put": ({ cluster }) => Promise.all([cluster.put("last", "word"), cluster.close()]),
 };
 
-function script(calls: Calls, begin: Calls[string] = () => {}) {
+function script(calls: Calls, begin: Calls[string] = () => {}, since = "0.3.0") {
 	const observe = async (release: Release | undefined): Promise<Notes> => {
 		const load = (name: string) => import(join(rootOf(release), `host/exports/${name}.ts`));
 		const [client, recipes] = [await load("client"), await load("application-recipes")];
@@ -62,7 +62,7 @@ function script(calls: Calls, begin: Calls[string] = () => {}) {
 			await other.transaction({ put: PAIRS });
 			await begin(own, other);
 			for (const [label, call] of Object.entries(calls))
-				if (!OF_MEMBERS.test(label)) notes.set(label, await outcomeOf(() => call(own, other)));
+				if (since !== "0.3.0" || !OF_MEMBERS.test(label)) notes.set(label, await outcomeOf(() => call(own, other)));
 			await cluster.close();
 			const pairs = (await other.list("")).filter(([key]) => !key.startsWith("filler"));
 			return notes.set("keys", pairs.join(" "));
@@ -71,7 +71,7 @@ function script(calls: Calls, begin: Calls[string] = () => {}) {
 			members.stop();
 		}
 	};
-	return { since: "0.3.0", observe };
+	return { since, observe };
 }
 
 /** `list` returns a promise here. */
@@ -81,6 +81,7 @@ export const SCRIPTS = {
 	"calls in a script": script(ALL),
 	"calls in a script with a full store": script(ALL, (_, other) => fill(other)),
 	"calls in a script after close": script(ALL, ({ cluster }) => cluster.close()),
+	"deadlines in a script": script(WITH_DEADLINES, undefined, "0.4.0"),
 	"limits in a script": script(AT_THE_LIMITS),
 	"a script over time": script(OVER_TIME),
 };
