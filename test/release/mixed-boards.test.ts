@@ -1,12 +1,14 @@
 /** During a rolling update, boards of the last release and of today's code share a job, a budget, a queue and a counter. */
 import assert from "node:assert/strict";
+import { LEADER } from "../../core/raft/data/role";
+import type { Item } from "../../host/exports/application-recipes";
 import type { Kit } from "./behaviour/site";
 import { inHistory } from "./builds";
 import { MixedBoards } from "./mixed-boards";
-import { LAST_RELEASE, RELEASES } from "./released";
+import { LAST_RELEASE, releaseOf } from "./released";
 
 const IDS = [1, 2, 3, 4, 5];
-const [WITHOUT_TIME] = RELEASES.filter(({ version }) => version === "0.3.0");
+const WITHOUT_TIME = releaseOf("0.3.0");
 const TOTAL = 32;
 const TASKS = ["add", "finish", "fuse", "pump", "push"];
 
@@ -33,9 +35,12 @@ class Program {
 	constructor(kit: Kit, id: number, ledger: Ledger, fail: (error: unknown) => void) {
 		this.#kit = kit;
 		this.#ledger = ledger;
-		Promise.all([this.#takeTurns("pump", 1), this.#takeTurns("fuse", 8 + 2 * id), this.#produce(), this.#work()]).catch(
-			fail,
-		);
+		Promise.all([
+			this.#takeTurns("pump", 1),
+			this.#takeTurns("fuse", 8 + 2 * id),
+			this.#produce(),
+			this.#work(id),
+		]).catch(fail);
 	}
 
 	/** Holds the job or its share for a while, again and again, so that each board hands over to others. */
@@ -70,17 +75,20 @@ class Program {
 		this.isProducing = false;
 	}
 
-	async #work(): Promise<void> {
-		const { cluster, delay, Queue } = this.#kit;
-		for (const queue = new Queue(cluster, "work"); ; ) {
-			const item = await queue.take();
-			this.item = item.value;
-			for (let step = 0; step < 12 && item.isHeld; step++) await delay(100);
-			this.item = undefined;
-			if (!(await item.finish({ add: { finished: Number(item.value) } }))) continue;
-			this.#ledger.finished.push(item.value);
-			this.done.add("finish");
-		}
+	/** Boards with an odd id have a worker, and the others take the items themselves. */
+	async #work(id: number): Promise<void> {
+		const queue = new this.#kit.Queue(this.#kit.cluster, "work");
+		if (id % 2 === 1) queue.work((item) => this.#handle(item), { tries: 1000 });
+		else for (;;) await this.#handle(await queue.take());
+	}
+
+	async #handle(item: Item): Promise<void> {
+		this.item = item.value;
+		for (let step = 0; step < 12 && item.isHeld; step++) await this.#kit.delay(100);
+		this.item = undefined;
+		if (!(await item.finish({ add: { finished: Number(item.value) } }))) return;
+		this.#ledger.finished.push(item.value);
+		this.done.add("finish");
 	}
 }
 
@@ -147,6 +155,58 @@ async function roll(): Promise<void> {
 	);
 }
 
+/** Only one board of each build has power, so each write needs both. */
+async function countWithoutRouter(): Promise<void> {
+	const counts = [0, 0, 0];
+	const count = async ({ add, cluster, delay }: Kit, id: number) => {
+		for (; ; await delay(500)) counts[id - 1] = await add(cluster, "sum");
+	};
+	const boards = await MixedBoards.start(LAST_RELEASE, 3, count, { key: true, spareChannel: 6 });
+	await boards.advance(10_000);
+	boards.swap(1);
+	await boards.advance(15_000);
+	boards.board(3).cutPower();
+	boards.setWifi(false);
+	await boards.advance(15_000);
+	const wanted = Math.max(...counts) + 20;
+	await boards.until(() => Math.min(counts[0], counts[1]) > wanted);
+}
+
+/** Each leader goes on from the checkpoints that a leader of the other build has written. */
+async function expire(): Promise<void> {
+	const ttlSeconds = 20;
+	const putMs = new Map<string, number>();
+	const agesMs = new Map<string, number>();
+	let [isWriting, nowMs] = [true, 0];
+	const boards = await MixedBoards.start(LAST_RELEASE, 3, async ({ cluster, delay }, id) => {
+		cluster.watch("value/", (key, value) => {
+			if (value === undefined && !agesMs.has(key)) agesMs.set(key, nowMs - putMs.get(key)!);
+		});
+		for (await delay(5000); isWriting; await delay(4000)) {
+			const key = `value/${id}/${nowMs}`;
+			putMs.set(key, nowMs);
+			await cluster.put(key, "on", { ttlSeconds }).catch(() => {});
+		}
+	});
+	boards.rule = () => (nowMs = boards.nowMs);
+	await boards.advance(3000);
+	boards.swap(1);
+	await boards.advance(10_000);
+	const termOf = (id: number) =>
+		boards.board(id).member?.raft.role === LEADER ? boards.board(id).member!.raft.term : 0;
+	const leaders = new Set<boolean>();
+	for (let round = 0; round < 12; round++) {
+		[boards.cutOff] = [1, 2, 3].sort((one, other) => termOf(other) - termOf(one));
+		leaders.add(boards.isUpdated(boards.cutOff));
+		await boards.advance(6000);
+	}
+	[boards.cutOff, isWriting] = [0, false];
+	await boards.advance(10_000);
+	await boards.until(() => [...boards.board(2).cluster.list("value/")].length === 0);
+	assert.equal(leaders.size, 2, "both builds have led");
+	assert.ok(agesMs.size > 20 && Math.min(...agesMs.values()) >= 1000 * ttlSeconds, `${[...agesMs]}`);
+}
+
 /** An updated board asks a leader of 0.3.0, which does not know the request. */
 async function askTime(): Promise<void> {
 	const boards = await MixedBoards.start(WITHOUT_TIME, 3, ({ cluster, timeOfDay }) => timeOfDay?.(cluster));
@@ -162,7 +222,11 @@ async function askTime(): Promise<void> {
 }
 
 describe(`boards of ${LAST_RELEASE.version} and of today's code`, () =>
-	inHistory([LAST_RELEASE], () => it("share a job, a budget, a queue and a counter through a rolling update", roll)));
+	inHistory([LAST_RELEASE], () => {
+		it("share a job, a budget, a queue and a counter through a rolling update", roll);
+		it("reach each other on the spare path", countWithoutRouter);
+		it("end values after their time and never earlier, while they take turns as the leader", expire);
+	}));
 
 describe(`boards of ${WITHOUT_TIME.version} and of today's code`, () =>
 	inHistory([WITHOUT_TIME], () => it("keep their leader when one of them asks for the time of day", askTime)));

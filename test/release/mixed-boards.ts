@@ -1,6 +1,7 @@
 /**
  * Simulated boards of a release and of today's code in one network. Each build simulates all boards, and of two twins
- * only one has power. That needs three internal parts of `balsa/testing`: the network's `send`, a flash and its settings.
+ * only one has power. That needs internal parts of `balsa/testing`: the network's `send` and its antennas, a flash and
+ * its settings.
  */
 import type { Board, Boards, BoardsOptions } from "../../host/exports/testing";
 import { addressNumber } from "../../platform/node/drivers/network";
@@ -27,7 +28,12 @@ export class MixedBoards {
 	): Promise<MixedBoards> {
 		const start = (build?: Release) =>
 			startBoards(build, (imports, id) => main(kitOf(imports), id), { boards, ...options });
-		return new MixedBoards(await start(release), await start());
+		const [old, today] = [await start(release), await start()];
+		if (options.spareChannel) {
+			const antennas = [...old.network.antennas, ...today.network.antennas];
+			for (const { network } of [old, today]) network.antennas.splice(0, Infinity, ...antennas);
+		}
+		return new MixedBoards(old, today);
 	}
 
 	private constructor(old: Boards, today: Boards) {
@@ -49,6 +55,10 @@ export class MixedBoards {
 	/** So many of a thousand datagrams are lost, and as many are delayed. */
 	set lossPerMille(perMille: number) {
 		for (const { network } of this.#builds) network.lossPerMille = perMille;
+	}
+
+	setWifi(isOn: boolean): void {
+		for (const boards of this.#builds) boards.setWifi(isOn);
 	}
 
 	isUpdated(id: number): boolean {
