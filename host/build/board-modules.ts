@@ -68,7 +68,7 @@ function providing(exported: Exported, hardware: string, mainFile: string): Plug
 				const isOwn = [".js", ".ts"].some((suffix) => existsSync(join(folder, path + suffix)));
 				return Object.hasOwn(SIMULATED, path) && !isOwn ? simulated(SIMULATED[path]) : undefined;
 			});
-			builder.onLoad({ filter: /hardware.modules.chip\.ts$/ }, () => ({
+			builder.onLoad({ filter: /simulated.modules.chip\.ts$/ }, () => ({
 				contents: `export default ${JSON.stringify(chip ? CHIP_MODELS[chip] : ANY_CHIP)};`,
 			}));
 			builder.onLoad({ filter: /./, namespace: "devices" }, () => ({

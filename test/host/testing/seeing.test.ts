@@ -134,6 +134,7 @@ describe("a test", () => {
 			`new device.io.I2C({ data: ${pin}, clock: ${pin + 1}, address: ${port.length + 1}, hz: 1000, ${port} })`;
 		const on = (chip: string, code: string) =>
 			tried(`${PUMP} ${code}`, { faults: 0 }, { balsa: { target: `esp32/esp32${chip}` } });
+		await assert.rejects(on("c6", `${bus(6)}; ${bus(8)}`), /can't create bus: the chip has only 1/);
 		await assert.rejects(on("s3", `${bus(6)}; ${bus(8)}; ${bus(10)}`), /only 2/);
 		await assert.rejects(on("s3", `${bus(6)}; ${bus(8, "port: 0")}`), /port 0 is in use/);
 		await on("s3", `${bus(6)}; ${bus(8)}`);
