@@ -17,7 +17,7 @@ import { outputDrive, outputOpen } from "../../platform/moddable/natives";
 import { Board } from "../board/board";
 import { firstBoot } from "../board/first-boot";
 import { parseIdentity } from "../board/identity";
-import { checkJournalVersion, journalOwner, WIPING } from "../board/journal-owner";
+import { checkJournalVersion, followReturn, journalOwner, WIPING } from "../board/journal-owner";
 import { NEW_BOARD } from "../board/settings";
 import { messageOf } from "../board/text";
 import { memberSupervisor, timeSocketOf } from "./chip";
@@ -68,6 +68,7 @@ export class ApplicationBoard extends Board implements Host {
 	/** @returns the id in the journal, or the id that this boot will give a new board by the values of its build, or 0 */
 	private storedId(): number {
 		try {
+			followReturn(this.settings, this.flash, this.limits, this.mac);
 			const owner = journalOwner(this.flash);
 			if (owner !== null) return owner.id;
 			const { cluster, members, node } = firstBoot(config);

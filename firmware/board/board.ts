@@ -7,9 +7,10 @@ import Timer from "timer";
 import { NOBODY } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
 import { readSecrets, type Secrets } from "../../core/journal/secret";
-import { isOfAnotherVersion, STARTING, UNFORMATTED } from "../../core/journal/status";
-import { type Limits, PROFILE_M } from "../../core/limits";
+import { isOfAnotherVersion, READY, STARTING, statusName, UNFORMATTED } from "../../core/journal/status";
+import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../core/limits";
 import type { Flash, Network, Trace } from "../../core/ports";
+import { Bystander } from "../../core/replica/bystander";
 import type { Member } from "../../core/replica/member";
 import type { NodePorts } from "../../core/replica/node-ports";
 import { Replica } from "../../core/replica/replica";
@@ -41,7 +42,7 @@ import { firstBoot } from "./first-boot";
 import { checkNew, formatJoiner, formatMember } from "./format";
 import { expectsDatagrams, heardLine, hearsNobody, progressOf } from "./heard";
 import { drawCluster, formatCluster, formatMac, parseAddress, parseMac } from "./identity";
-import { journalOwner, statusWords } from "./journal-owner";
+import { followReturn, journalOwner, refusalStatus, statusWords } from "./journal-owner";
 import { keysLine, parseKey, writeKey } from "./key";
 import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, Panel } from "./panel";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery";
@@ -183,13 +184,40 @@ export class Board implements Actions {
 	}
 
 	private startNode(): void {
-		continueRecovery(this.settings, this.flash, this.limits, this.mac);
-		const admission = this.settings.adoption ?? this.settings.admit(this.journalOf(), this.mac);
-		if (admission !== ADMITTED && admission !== NEW_BOARD) throw new Error(admissionName(admission));
+		try {
+			this.admit();
+		} catch (error) {
+			this.answerStatus(refusalStatus(this.settings, this.flash));
+			throw error;
+		}
 		this.network = this.openNetwork(() => this.turn());
 		this.node = this.makeNode(devicePorts(this.network, this.flash, this.trace));
 		this.state = "starting";
 		this.turnTimer = Timer.set(() => this.turn(), 0, 1);
+	}
+
+	/** @throws Error unless this board may run the node in its flash */
+	private admit(): void {
+		const { flash, limits, mac, settings } = this;
+		continueRecovery(settings, flash, limits, mac);
+		followReturn(settings, flash, limits, mac);
+		const admission = settings.adoption ?? settings.admit(this.journalOf(), mac);
+		if (admission !== ADMITTED && admission !== NEW_BOARD) throw new Error(admissionName(admission));
+	}
+
+	/** Tells `balsa status` why no node runs. It writes nothing. */
+	private answerStatus(status: number): void {
+		if (status === READY) return;
+		const inbox = new Uint8Array(DATAGRAM_BYTES);
+		const answer = () => bystander.drain(inbox) || Timer.set(answer);
+		this.network = new DeviceNetwork(this.settings.port, answer);
+		const bystander: Bystander = new Bystander(
+			devicePorts(this.network, this.flash, this.trace),
+			this.limits,
+			status,
+			null,
+		);
+		this.print(`node answers its status only: ${statusName(status)}`);
 	}
 
 	private openNetwork(onReadable: () => void): DeviceNetwork {

@@ -1,9 +1,19 @@
 /** Finds which node a journal belongs to, without opening it: opening would write the next boot epoch. */
-import type { Identity } from "../../core/journal/identity";
+import { completeFormat, Remains } from "../../core/journal/boot/remains";
 import { Medium } from "../../core/journal/medium/medium";
-import { isOfAnotherVersion, READY, statusName, UNFORMATTED, UNKNOWN_FORMAT } from "../../core/journal/status";
-import { SUPERBLOCK_BYTES, Superblock } from "../../core/journal/superblock";
+import {
+	FOREIGN_IDENTITY,
+	isOfAnotherVersion,
+	READY,
+	SUPERBLOCK_DAMAGED,
+	statusName,
+	UNFORMATTED,
+	UNKNOWN_FORMAT,
+} from "../../core/journal/status";
+import { RETURNED, SUPERBLOCK_BYTES, Superblock } from "../../core/journal/superblock";
+import type { Limits } from "../../core/limits";
 import type { Flash } from "../../core/ports";
+import type { Settings } from "./settings";
 
 /** Follows the better way out in an error. */
 export const WIPING =
@@ -24,11 +34,36 @@ export function checkJournalVersion(flash: Flash, superblock = new Superblock())
 }
 
 /** @returns null when the flash is blank; throws an Error with the name of the journal's status when it is damaged */
-export function journalOwner(flash: Flash): Identity | null {
+export function journalOwner(flash: Flash): Superblock | null {
 	const superblock = new Superblock();
 	const status = checkJournalVersion(flash, superblock);
 	if (status === UNFORMATTED) return null;
-	if (status !== READY)
-		throw new Error(`${statusName(status)}; if this board had another firmware, flash that again. ${WIPING}`);
-	return superblock;
+	if (status === READY) return superblock;
+	// The power was cut while the node formatted its journal to return. It goes on by itself.
+	const remains = new Remains(new Medium(flash, SUPERBLOCK_BYTES));
+	if (remains.load() && remains.hasAsked) return remains.superblock;
+	throw new Error(`${statusName(status)}; if this board had another firmware, flash that again. ${WIPING}`);
+}
+
+/**
+ * A node that has forgotten a promise formats its journal, and returns in its next incarnation. This lets the bond follow,
+ * and completes such a format after a power cut. It throws as `journalOwner` does.
+ */
+export function followReturn(settings: Settings, flash: Flash, limits: Limits, mac: string): void {
+	if (!settings.isKnown || settings.adoption !== null) return;
+	if (checkJournalVersion(flash) === SUPERBLOCK_DAMAGED) completeFormat(flash, limits);
+	const owner = journalOwner(flash);
+	if (owner !== null && (owner.flags & RETURNED) !== 0 && settings.isSuccessor(owner, mac)) settings.bind(owner, mac);
+}
+
+/**
+ * @returns the status with which a board that refuses to start its node answers `balsa status`; READY for none. A copied
+ * journal gets none, because a person at the console must decide about it
+ */
+export function refusalStatus(settings: Settings, flash: Flash): number {
+	if (settings.adoption !== null) return READY;
+	const superblock = new Superblock();
+	const status = superblock.load(new Medium(flash, SUPERBLOCK_BYTES));
+	const { boundId } = settings;
+	return status === READY && boundId > 0 && boundId !== superblock.id ? FOREIGN_IDENTITY : status;
 }

@@ -222,6 +222,17 @@ export class Settings {
 		return bond === bondOf(journal) ? ADMITTED : OTHER_IDENTITY;
 	}
 
+	/** @returns the id of the node that is bound to this board; NaN if there is none */
+	get boundId(): number {
+		return Number.parseInt(this.store.read(IDENTITY).split("/")[1], 10);
+	}
+
+	/** @returns true if the bond has this board, and an earlier incarnation of this node */
+	isSuccessor(identity: Identity, mac: string): boolean {
+		const isSameNode = this.store.read(IDENTITY).split(".")[0] === bondOf(identity).split(".")[0];
+		return isSameNode && this.isLaterIncarnation(identity) && this.store.read(MAC) === mac;
+	}
+
 	/**
 	 * Compares an identity with the bond. A member that lost its journal has forgotten its votes and acknowledgements, so
 	 * it may only return in a later incarnation (pitfall 67).

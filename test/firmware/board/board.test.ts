@@ -83,6 +83,50 @@ describe("the firmware of an ESP32", () => {
 		chip.flash.bytes.fill(0, 2 * 4096, 6 * 4096);
 		assert.match(bench.type(chip, "restart", 60_000), /answers its status only/);
 		assert.match(bench.type(chip, "show"), /node {7}running: 1\.2/);
+		assert.match(bench.type(chip, "restart", 5000), /node running: 1\.2, boot 2/);
+	});
+
+	it("lets a node return by itself, although the power is cut while it writes its superblocks", () => {
+		const bench = new Bench(3).form();
+		const [chip] = bench.chips;
+		const { flash } = chip;
+		const [erase, program] = [flash.erase.bind(flash), flash.program.bind(flash)];
+		let left = Infinity;
+		const count = (offset: number) => {
+			if ((offset === 0 || offset === 4096) && left-- === 0) chip.writesLeft = 0;
+			return offset;
+		};
+		flash.erase = (offset) => erase(count(offset));
+		flash.program = (offset, ...rest) => program(count(offset), ...rest);
+		// Each of the two copies is erased and programmed.
+		for (let cut = 0; cut < 4; cut++) {
+			flash.bytes.fill(0, 2 * 4096, 6 * 4096);
+			left = cut;
+			chip.boot();
+			bench.air.advance(40_000);
+			assert.equal(chip.isOn, false, `cut ${cut}`);
+			chip.boot();
+			bench.air.advance(40_000);
+			assert.match(bench.type(chip, "show"), new RegExp(`node {7}running: 1\\.${cut + 2}`), `cut ${cut}`);
+		}
+	});
+
+	it("says why its node does not start if its journal is lost, is unreadable, or is another member's", () => {
+		const bench = new Bench(2).form();
+		const [chip, other] = bench.chips;
+		const { bytes } = chip.flash;
+		const own = bytes.slice();
+		const answer = () => /answers its status only: (\w+)/.exec(bench.type(chip, "restart"))?.[1];
+		bytes.fill(0xff);
+		assert.equal(answer(), "UNFORMATTED");
+		bytes.fill(0x5a);
+		assert.match(answer() ?? "", /SUPERBLOCK_DAMAGED|UNKNOWN_FORMAT/);
+		bytes.set(other.flash.bytes);
+		assert.equal(answer(), "FOREIGN_IDENTITY");
+		assert.deepEqual(bytes.subarray(0, 6 * 4096), other.flash.bytes.subarray(0, 6 * 4096));
+		bytes.set(own);
+		chip.nvs.set("mac", other.mac);
+		assert.equal(answer(), undefined, "a clone waits for a person at its console");
 	});
 
 	it("shows on its LED whether it is blank, leads, follows or has no quorum", () => {
