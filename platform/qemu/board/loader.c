@@ -16,11 +16,14 @@ extern const uint32_t preloadBytes;
 uint64_t restartMicroseconds;
 
 /* Runs in RAM and calls nothing, because it overwrites the code. The first two words of code are stack and entry. */
-static __attribute__((section(".ramcode"), long_call, noinline, noreturn)) void start(const Image* image)
+static __attribute__((section(".ramcode"), long_call, noinline, noreturn)) void start(const Parts* parts)
 {
+	const Image* image = parts->image;
 	const uint32_t *vectors = (const uint32_t*)image->content, *from = vectors;
-	for (uint32_t at = 0; at < image->codeBytes; at += 4) REGISTER(codeStart + at) = *from++;
-	for (uint32_t at = 0; at < image->preloadBytes; at += 4) REGISTER(preloadStart + at) = *from++;
+	for (uint32_t at = 0; at < image->codeBytes + image->preloadBytes; at += 4) {
+		if (at == parts->firstBytes) from = (const uint32_t*)parts->rest;
+		REGISTER(at < image->codeBytes ? codeStart + at : preloadStart + (at - image->codeBytes)) = *from++;
+	}
 	__asm volatile("dsb; isb; msr msp, %0; bx %1" ::"r"(vectors[0]), "r"(vectors[1]) : "memory");
 	__builtin_unreachable();
 }
@@ -31,7 +34,8 @@ void loaderBoot(void)
 	uint32_t slot = slotsChoose();
 	if (slot == FACTORY) return;
 	LIGHTS = slot;
-	start(slotsImage(slot));
+	const Parts parts = slotsImage(slot);
+	start(&parts);
 }
 
 uint32_t loaderRunningSlot(void) { return LIGHTS; }

@@ -15,6 +15,13 @@ typedef struct {
 } Image;
 #define IMAGE_MAGIC 0x61736c62u
 
+/* An image in the flash. Behind `firstBytes` of its content, it goes on at `rest`. */
+typedef struct {
+	const Image* image;
+	uint32_t firstBytes;
+	const uint8_t* rest;
+} Parts;
+
 /* Starts the image of a slot, if one is due. Returns if the running image is the right one. */
 void loaderBoot(void);
 uint32_t loaderRunningSlot(void);
@@ -23,8 +30,8 @@ extern uint64_t restartMicroseconds;
 
 /* For the factory image: returns the slot to boot, or FACTORY. It notes in flash that a trial begins. */
 uint32_t slotsChoose(void);
-const Image* slotsImage(uint32_t slot);
-uint32_t slotsChecksum(const uint8_t* code, uint32_t codeBytes, const uint8_t* preload, uint32_t preloadBytes);
+Parts slotsImage(uint32_t slot);
+uint32_t slotsChecksum(const uint8_t* first, uint32_t firstBytes, const uint8_t* rest, uint32_t restBytes);
 
 /* The whole flash chip, also outside Balsa's partition. A program returns NULL, or why it did nothing. */
 const void* chipAt(uint32_t at);

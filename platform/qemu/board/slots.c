@@ -9,7 +9,9 @@
 #include "../../native/crc32c.h"
 
 /* The loader of an earlier release starts an update, so these must stay as they were released. */
-enum { SLOTS_AT = 8 << 20, SLOT_BYTES = 2 << 20, IMAGE_BYTES_MAX = SLOT_BYTES - FLASH_SECTOR_BYTES };
+enum { SLOTS_AT = 8 << 20, SLOT_BYTES = 2 << 20, FIRST_BYTES = SLOT_BYTES - FLASH_SECTOR_BYTES };
+/* A longer image goes on behind both slots. Such a loader cannot start it. */
+enum { RESTS_AT = SLOTS_AT + 2 * SLOT_BYTES, REST_BYTES = 1 << 20, IMAGE_BYTES_MAX = FIRST_BYTES + REST_BYTES };
 /* As PRELOAD in link.ld. */
 enum { PRELOAD_BYTES_MAX = 1 << 20 };
 
@@ -37,20 +39,39 @@ static bool note(uint32_t slot, uint32_t word, uint32_t value)
 	return chipProgram(recordAt(slot) + 4 * word, (const uint8_t*)&value, 4) == NULL;
 }
 
-const Image* slotsImage(uint32_t slot) { return chipAt(recordAt(slot) + FLASH_SECTOR_BYTES); }
-
-uint32_t slotsChecksum(const uint8_t* code, uint32_t codeBytes, const uint8_t* preload, uint32_t preloadBytes)
+/* Returns where the flash has a byte of a slot's image. */
+static uint32_t placeOf(uint32_t slot, uint32_t offset)
 {
-	return ~crcUpdate(crcUpdate(UINT32_MAX, code, codeBytes), preload, preloadBytes);
+	if (offset < FIRST_BYTES) return recordAt(slot) + FLASH_SECTOR_BYTES + offset;
+	return RESTS_AT + (slot - 1) * REST_BYTES + offset - FIRST_BYTES;
+}
+
+/* Returns how many bytes of a range of an image lie together in the flash. */
+static uint32_t together(uint32_t offset, uint32_t length)
+{
+	return offset < FIRST_BYTES && length > FIRST_BYTES - offset ? FIRST_BYTES - offset : length;
+}
+
+Parts slotsImage(uint32_t slot)
+{
+	const uint8_t* first = chipAt(placeOf(slot, 0));
+	return (Parts){ (const Image*)first, FIRST_BYTES - sizeof(Image), chipAt(placeOf(slot, FIRST_BYTES)) };
+}
+
+uint32_t slotsChecksum(const uint8_t* first, uint32_t firstBytes, const uint8_t* rest, uint32_t restBytes)
+{
+	return ~crcUpdate(crcUpdate(UINT32_MAX, first, firstBytes), rest, restBytes);
 }
 
 static bool isWhole(uint32_t slot, uint32_t checksum)
 {
-	const Image* image = slotsImage(slot);
+	const Parts parts = slotsImage(slot);
+	const Image* image = parts.image;
 	uint32_t codeBytes = image->codeBytes, preloadBytes = image->preloadBytes;
 	if (image->magic != IMAGE_MAGIC || preloadBytes > PRELOAD_BYTES_MAX) return false;
 	if (codeBytes > IMAGE_BYTES_MAX - sizeof(Image) - preloadBytes) return false;
-	return slotsChecksum(image->content, codeBytes, image->content + codeBytes, preloadBytes) == checksum;
+	uint32_t bytes = codeBytes + preloadBytes, firstBytes = together(sizeof(Image), bytes);
+	return slotsChecksum(image->content, firstBytes, parts.rest, bytes - firstBytes) == checksum;
 }
 
 /* Returns why an installed image must not boot, or NULL. */
@@ -92,7 +113,8 @@ bool slotsBegin(void)
 
 bool slotsWrite(uint32_t offset, const uint8_t* source, uint32_t length)
 {
-	uint32_t at = recordAt(otherSlot()) + FLASH_SECTOR_BYTES + offset;
+	uint32_t at = placeOf(otherSlot(), offset), first = together(offset, length);
+	if (first < length) return slotsWrite(offset, source, first) && slotsWrite(offset + first, source + first, length - first);
 	uint32_t sector = (at + FLASH_SECTOR_BYTES - 1) / FLASH_SECTOR_BYTES * FLASH_SECTOR_BYTES;
 	for (; sector < at + length; sector += FLASH_SECTOR_BYTES) chipErase(sector);
 	return chipProgram(at, source, length) == NULL;

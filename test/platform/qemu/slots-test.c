@@ -10,6 +10,8 @@ enum { CODE_BYTES = 4200, IMAGE_BYTES = sizeof(Image) + CODE_BYTES, CHUNK_BYTES 
 enum { USED_BYTES = 3 * FLASH_SECTOR_BYTES };
 
 static _Alignas(4) uint8_t chip[2][USED_BYTES];
+/* For a long image, the whole flash. The cuts copy only the few sectors above. */
+static uint8_t* wholeChip;
 static uint32_t running, factoryImage = 7;
 /* Bytes that change until the power fails; negative for never. */
 static long bytesLeft = -1;
@@ -19,7 +21,11 @@ void boardPrint(const char* text) { (void)text; }
 uint32_t flashBytes(void) { return 1 << 20; }
 uint32_t loaderRunningSlot(void) { return running; }
 uint32_t slotsRunningImage(void) { return factoryImage; }
-const void* chipAt(uint32_t at) { return &chip[(at - SLOTS_AT) / SLOT_BYTES][(at - SLOTS_AT) % SLOT_BYTES]; }
+const void* chipAt(uint32_t at)
+{
+	if (wholeChip) return wholeChip + at;
+	return at >= RESTS_AT ? NULL : &chip[(at - SLOTS_AT) / SLOT_BYTES][(at - SLOTS_AT) % SLOT_BYTES];
+}
 
 /* In the last byte before a cut, only some bits change. */
 static void change(uint8_t* cell, uint8_t value)
@@ -49,7 +55,7 @@ static int boot(void)
 {
 	running = slotsChoose();
 	if (running == FACTORY) return 0;
-	const uint8_t* code = slotsImage(running)->content;
+	const uint8_t* code = slotsImage(running).image->content;
 	assert(memcmp(code, code + 1, CODE_BYTES - 1) == 0);
 	return code[0];
 }
@@ -64,6 +70,25 @@ static bool install(int edition, bool isDamaged)
 	slotsBegin();
 	for (uint32_t at = 0; at < IMAGE_BYTES; at += CHUNK_BYTES) slotsWrite(at, bytes + at, CHUNK_BYTES);
 	return slotsInstall(image);
+}
+
+/* Installs and boots the longest image. Returns true if its slot has every byte, and the other slot is still whole. */
+static bool updateLongest(int edition)
+{
+	static uint8_t bytes[IMAGE_BYTES_MAX];
+	const uint32_t old = running, contentBytes = sizeof bytes - sizeof(Image);
+	if (!wholeChip) wholeChip = calloc(16, 1 << 20);
+	for (size_t at = 0; at < sizeof bytes; at++) bytes[at] = (uint8_t)(at % 251 + (size_t)edition);
+	memcpy(bytes, &(Image){ IMAGE_MAGIC, contentBytes, 0 }, sizeof(Image));
+	slotsBegin();
+	for (uint32_t at = 0; at < sizeof bytes; at += 1000)
+		slotsWrite(at, bytes + at, sizeof bytes - at < 1000 ? sizeof bytes - at : 1000);
+	assert(slotsInstall(slotsChecksum(bytes + sizeof(Image), contentBytes, NULL, 0)));
+	running = slotsChoose();
+	assert(running != old && slotsConfirm());
+	const Parts parts = slotsImage(running);
+	return !memcmp(parts.image, bytes, FIRST_BYTES) && !memcmp(parts.rest, bytes + FIRST_BYTES, REST_BYTES) &&
+		(old == FACTORY || objectionTo(old) == NULL);
 }
 
 /* Cuts the update at each byte in turn, until it gets through. Returns the number of cuts. */
@@ -100,6 +125,7 @@ int main(void)
 		if (!strcmp(word, "boot")) factoryImage = (uint32_t)number, printf("%d\n", boot());
 		else if (!strcmp(word, "cuts")) printf("%ld\n", updateWithCuts(number));
 		else if (!strcmp(word, "update")) assert(install(number, false) && boot() == number && slotsConfirm());
+		else if (!strcmp(word, "longest")) puts(updateLongest(number) ? "whole" : "wrong");
 		else if (!strcmp(word, "rot")) chip[running - 1][FLASH_SECTOR_BYTES + number] ^= 0x80;
 		else puts(install(number, !strcmp(word, "damaged")) ? "installed" : "refused");
 	}

@@ -16,6 +16,9 @@ describeXs("the two slots of the emulated board", () => {
 		assert.equal(play("cuts 1", "boot 1", "update 2", "cuts 3", "boot 1"), `${bytes} 1 ${bytes} 3`);
 	});
 
+	it("take an image that is longer than a slot", () =>
+		assert.equal(play("longest 1", "longest 2", "longest 3"), "whole whole whole"));
+
 	it("try an image once", () => assert.equal(play("update 1", "install 2", "boot 1", "boot 1"), "installed 2 1"));
 
 	it("refuse a damaged image", () => assert.equal(play("update 1", "damaged 2", "boot 1"), "refused 1"));
