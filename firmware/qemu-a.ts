@@ -1,8 +1,9 @@
-/** The firmware of an emulated board of profile A whose cluster starts without its application. */
+/** The first module of an emulated board of profile A whose cluster starts without its program. */
 import { PROFILE_A } from "../core/limits";
 import { Replica } from "../core/replica/replica";
-import { runNode } from "./qemu-node";
+import { Board } from "./board/board";
+import { bootMember } from "./emulated/boot";
 
 export default function main(): void {
-	runNode(Replica, PROFILE_A);
+	bootMember(() => new Board(Replica, PROFILE_A).start());
 }

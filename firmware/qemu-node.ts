@@ -1,6 +1,6 @@
 /** One node over the drivers of the emulated board. */
 import { Medium } from "../core/journal/medium/medium";
-import { isOfAnotherVersion, STARTING, statusName, UNKNOWN_FORMAT } from "../core/journal/status";
+import { isOfAnotherVersion, statusName, UNKNOWN_FORMAT } from "../core/journal/status";
 import { SUPERBLOCK_BYTES, Superblock } from "../core/journal/superblock";
 import { PROFILE_M } from "../core/limits";
 import type { NodePorts } from "../core/replica/node-ports";
@@ -8,7 +8,7 @@ import { Replica } from "../core/replica/replica";
 import type { StateMachine } from "../core/state-machine";
 import { NATIVE_CIPHER } from "../platform/native/cipher";
 import { NATIVE_FIRMWARE } from "../platform/native/firmware";
-import { address, counter, print, setTurn, TRANSLATED_FUNCTIONS } from "../platform/qemu/board";
+import { address, counter, print, TRANSLATED_FUNCTIONS } from "../platform/qemu/board";
 import { BoardClock } from "../platform/qemu/clock";
 import { BoardEntropy } from "../platform/qemu/entropy";
 import { BoardFlash } from "../platform/qemu/flash";
@@ -29,7 +29,7 @@ function advice(status: number): string {
 }
 
 /** Says on the console what the start of a node has found. */
-export function announce({ journalStatus, member }: Replica, trace: ConsoleTrace): void {
+function announce({ journalStatus, member }: Replica, trace: ConsoleTrace): void {
 	if (member === null)
 		return print(`journal: ${statusName(journalStatus)}; this board answers its status only${advice(journalStatus)}`);
 	trace.ids = member.raft.slots.ids;
@@ -37,12 +37,7 @@ export function announce({ journalStatus, member }: Replica, trace: ConsoleTrace
 	print(`node ${id}.${incarnation}, boot ${bootEpoch}, term ${term}, log to ${lastIndex}`);
 }
 
-/** @returns the id of this board's node, which is the last byte of its address */
-export function boardId(): number {
-	return address() % 0x100;
-}
-
-export function portsOf(trace: ConsoleTrace, startsInSlices: boolean): NodePorts {
+function portsOf(trace: ConsoleTrace): NodePorts {
 	print(`firmware: ${counter(TRANSLATED_FUNCTIONS)} functions run as compact code`);
 	return {
 		network: new BoardNetwork(PORT),
@@ -53,8 +48,8 @@ export function portsOf(trace: ConsoleTrace, startsInSlices: boolean): NodePorts
 		gauges: new BoardGauges(),
 		cipher: NATIVE_CIPHER,
 		firmware: NATIVE_FIRMWARE,
-		id: boardId(),
-		startsInSlices,
+		// The last byte of the address.
+		id: address() % 0x100,
 	};
 }
 
@@ -65,23 +60,7 @@ export function portsOf(trace: ConsoleTrace, startsInSlices: boolean): NodePorts
  */
 export function bootNode(machine: StateMachine | null, kind = Replica, limits = PROFILE_M): Replica {
 	const trace = new ConsoleTrace(print);
-	const replica = new kind(portsOf(trace, false), limits, machine);
+	const replica = new kind(portsOf(trace), limits, machine);
 	announce(replica, trace);
 	return replica;
-}
-
-/** Lets the board run a node with the store, which starts in slices. @param afterTurn is called after each of its turns */
-export function runNode(kind = Replica, limits = PROFILE_M, afterTurn?: (replica: Replica) => void): void {
-	const trace = new ConsoleTrace(print);
-	const replica = new kind(portsOf(trace, true), limits);
-	let isAnnounced = false;
-	setTurn(() => {
-		const idleMs = replica.turn();
-		if (!isAnnounced && replica.journalStatus !== STARTING) {
-			isAnnounced = true;
-			announce(replica, trace);
-		}
-		afterTurn?.(replica);
-		return idleMs;
-	});
 }

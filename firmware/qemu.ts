@@ -1,6 +1,7 @@
-/** The firmware of the emulated board: a node with the key-value store. */
-import { runNode } from "./qemu-node";
+/** The first module of an emulated board of profile M without a program. */
+import { bootMember } from "./emulated/boot";
+import chipMain from "./main";
 
 export default function main(): void {
-	runNode();
+	bootMember(chipMain);
 }

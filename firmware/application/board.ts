@@ -20,7 +20,7 @@ import { parseIdentity } from "../board/identity";
 import { checkJournalVersion, followReturn, journalOwner, WIPING } from "../board/journal-owner";
 import { NEW_BOARD } from "../board/settings";
 import { messageOf } from "../board/text";
-import { memberSupervisor, timeSocketOf } from "./chip";
+import { marked, memberSupervisor, timeSocketOf } from "./chip";
 import { firmwareBeside } from "./firmware";
 import type { Supervisor } from "./supervisor";
 
@@ -107,6 +107,10 @@ export class ApplicationBoard extends Board implements Host {
 	protected override turn(): void {
 		super.turn();
 		Timer.schedule(this.timer, this.runtime.turn(), REPEAT_MS);
+	}
+
+	print(text: string): void {
+		this.log(marked(text));
 	}
 
 	wake(): void {

@@ -1,4 +1,5 @@
 /** Prepares an ESP32 for the user's program, which may fail or wait for good before it makes its `Cluster`. */
+import config from "mc/config";
 import Timer from "timer";
 import type { TimeSocket } from "../../core/application/host";
 import { callbackCount, resetReason, startIpStack, timeReceive, timeSend } from "../../platform/moddable/natives";
@@ -14,11 +15,17 @@ interface Globals extends AbortHook {
 	balsaSupervisor?: Supervisor;
 }
 
+/** @returns a text of the program or about it, with the build's `programMark` before each line */
+export function marked(text: string): string {
+	const mark = config["programMark"];
+	return mark === undefined ? text : mark + text.split("\n").join(`\r\n${mark}`);
+}
+
 export const CHIP: Platform = Object.freeze({
 	timers: Timer,
 	firmware: NATIVE_FIRMWARE,
 	callbackCount,
-	print: printLine,
+	print: (line: string) => printLine(marked(line)),
 	restart: restartNow,
 });
 

@@ -23,15 +23,14 @@ export class MemberCluster extends Cluster {
 
 	/** @param kind the class that runs these limits */
 	constructor(kind: typeof Replica, limits: Limits, options: ClusterOptions = {}) {
-		const globals = globalThis as Globals;
-		if (globals.balsa !== undefined) throw new Error("a board has only one Cluster; pass the first one around");
 		const supervisor = memberSupervisor();
+		supervisor.expectFirst();
 		checkClusterOptions(options);
 		const taken = Object.keys(options.commands ?? {}).find(isReserved);
 		if (taken !== undefined) throw new TypeError(`the console has a command ${taken} already; choose another name`);
 		const board = new ApplicationBoard(kind, limits, options);
 		super(board.runtime, options.machine === undefined);
-		globals.balsa = this;
+		(globalThis as Globals).balsa = this;
 		supervisor.attach(board.runtime, options);
 		board.start();
 	}

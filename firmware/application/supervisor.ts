@@ -111,6 +111,11 @@ export class Supervisor extends Crashes {
 		);
 	}
 
+	/** Call it before a `Cluster` is made. @throws Error if the program has one already */
+	expectFirst(): void {
+		if (this.runtime !== null) throw new Error("a board has only one Cluster; pass the first one around");
+	}
+
 	/** Call it when the `Cluster` is made. */
 	attach(runtime: Runtime, { machine, radio }: ClusterOptions): void {
 		this.runtime = runtime;

@@ -91,7 +91,7 @@ export class Board implements Actions {
 	private readonly task = new Task();
 	private readonly serial = new Serial(this, this.task);
 	private readonly discovery = new Discovery(this);
-	private readonly trace = new ConsoleTrace((line) => this.print(line));
+	private readonly trace = new ConsoleTrace((line) => this.log(line));
 	private panel: Panel | null = null;
 	/** The address that the last step saw. */
 	private lastAddress = "";
@@ -132,17 +132,17 @@ export class Board implements Actions {
 	}
 
 	start(): void {
-		this.print(`balsa on ${this.mac}, started by ${this.crashes.reason}; try help`);
+		this.log(`balsa on ${this.mac}, started by ${this.crashes.reason}; try help`);
 		try {
 			this.panel = new Panel(config);
 		} catch (error) {
-			this.print(`no LED and no button: ${messageOf(error)}`);
+			this.log(`no LED and no button: ${messageOf(error)}`);
 		}
 		Timer.set(() => this.step(), STEP_MS, STEP_MS);
 		const { count, pauseMs } = this.crashes;
 		if (pauseMs > 0) {
 			this.state = `pauses for ${pauseMs / 1000} s after ${count} crashes in a row; \`restart\` tries at once`;
-			this.print(`node ${this.state}`);
+			this.log(`node ${this.state}`);
 		}
 		this.startAfter(pauseMs);
 	}
@@ -162,7 +162,7 @@ export class Board implements Actions {
 			this.settings.checkVersion();
 			yield* between(0, 1, this.applyFirstBoot());
 			// Without enough memory ESP-IDF restarts the board and says nothing.
-			this.print(`the radio starts; if the board restarts now, this was too little: ${freeLine()}`);
+			this.log(`the radio starts; if the board restarts now, this was too little: ${freeLine()}`);
 			consoleFlush();
 			// Start the radio first: the node needs its IP stack, and the hardware's random bits need its noise.
 			this.startRadio();
@@ -170,13 +170,13 @@ export class Board implements Actions {
 		} catch (error) {
 			// Do not restart: the flash would have the same error again.
 			this.state = `stopped: ${messageOf(error)}`;
-			this.print(`the node does not start: ${messageOf(error)}`);
+			this.log(`the node does not start: ${messageOf(error)}`);
 		}
 	}
 
 	protected startRadio(): void {
 		this.station = new Station(this.settings.ssid, this.settings.password, this.settings.fixedAddress);
-		if (!this.station.isAwake) this.print("the radio sleeps between beacons, so datagrams may be late");
+		if (!this.station.isAwake) this.log("the radio sleeps between beacons, so datagrams may be late");
 	}
 
 	protected makeNode(ports: NodePorts): Replica {
@@ -217,7 +217,7 @@ export class Board implements Actions {
 			status,
 			null,
 		);
-		this.print(`node answers its status only: ${statusName(status)}`);
+		this.log(`node answers its status only: ${statusName(status)}`);
 	}
 
 	private openNetwork(onReadable: () => void): DeviceNetwork {
@@ -255,7 +255,8 @@ export class Board implements Actions {
 		if (journalStatus === STARTING) this.state = "starting";
 		else if (member === null) this.state = `answers its status only: ${statusWords(journalStatus)}`;
 		else this.state = `running: ${member.journal.id}.${member.journal.incarnation}, boot ${member.journal.bootEpoch}`;
-		this.print(`node ${this.state}`);
+		const found = member === null ? "" : `, term ${member.journal.term}, log to ${member.journal.lastIndex}`;
+		this.log(`node ${this.state}${found}`);
 	}
 
 	/** Runs one turn of the replica, when datagrams wait or when the time has come that it asked for. */
@@ -273,7 +274,7 @@ export class Board implements Actions {
 		const nowMs = milliseconds();
 		this.serial.step(nowMs);
 		if (this.panel?.wasHeld(nowMs) && this.settings.isKnown) {
-			this.print("the button was held: the board forgets its network, and keeps its journal");
+			this.log("the button was held: the board forgets its network, and keeps its journal");
 			this.setNetwork("", "");
 			this.setFixedAddress("");
 			this.restart();
@@ -294,10 +295,10 @@ export class Board implements Actions {
 		this.listenMs = nowMs + SILENCE_MS;
 		if (this.station === null) return;
 		if (hearsNobody(member, SILENCE_MS)) {
-			this.print(`no member was heard for ${SILENCE_MS / 1000} s, so the board joins the network again`);
+			this.log(`no member was heard for ${SILENCE_MS / 1000} s, so the board joins the network again`);
 			this.station.rejoin();
 		} else if (this.spare?.hasUdpSince(nowMs - SILENCE_MS) === false && expectsDatagrams(member)) {
-			this.print(`only the spare path has worked for ${SILENCE_MS / 1000} s, so the board joins the network again`);
+			this.log(`only the spare path has worked for ${SILENCE_MS / 1000} s, so the board joins the network again`);
 			this.station.reassociate();
 		}
 	}
@@ -306,11 +307,11 @@ export class Board implements Actions {
 		this.lastAddress = address;
 		this.listenMs = milliseconds() + SILENCE_MS;
 		if (this.spare !== null) this.spare.peers.address = address === "" ? 0 : parseAddress(address);
-		if (address === "") return this.print("left the network");
-		if (!multicastJoin()) this.print("mDNS does not work: lwIP refuses its socket or its group");
+		if (address === "") return this.log("left the network");
+		if (!multicastJoin()) this.log("mDNS does not work: lwIP refuses its socket or its group");
 		this.discovery.announce();
 		// The syslog server has missed all earlier lines.
-		this.print(`joined the network as ${address}; started by ${this.crashes.reason}; node ${this.state}`);
+		this.log(`joined the network as ${address}; started by ${this.crashes.reason}; node ${this.state}`);
 	}
 
 	get flash(): DeviceFlash {
@@ -331,9 +332,9 @@ export class Board implements Actions {
 			if (cluster === "" || members === "") return;
 			if (this.settings.admit(this.journalOf(), this.mac) !== NEW_BOARD) return;
 			if (cluster === "new") throw new Error("each board would draw another id: give `cluster` 16 hexadecimal digits");
-			this.print(yield* between(0, 1, this.format(cluster, node, members, key === "" ? [] : [parseKey(key)])));
+			this.log(yield* between(0, 1, this.format(cluster, node, members, key === "" ? [] : [parseKey(key)])));
 		} catch (error) {
-			this.print(`first boot: ${messageOf(error)}`);
+			this.log(`first boot: ${messageOf(error)}`);
 		}
 	}
 
@@ -375,7 +376,7 @@ export class Board implements Actions {
 
 	setSyslog(server: string): void {
 		this.settings.setSyslog(server);
-		this.print(`syslog ${server || "off"}`);
+		this.log(`syslog ${server || "off"}`);
 	}
 
 	setSpareChannel(channel: number): void {
@@ -456,7 +457,7 @@ export class Board implements Actions {
 		try {
 			yield* between(0, 1, recoverByForce(this.settings, this.flash, this.limits, identity, this.mac));
 		} catch (error) {
-			this.print(`the recovery failed: ${messageOf(error)}`);
+			this.log(`the recovery failed: ${messageOf(error)}`);
 		}
 		this.restart();
 	}
@@ -471,7 +472,7 @@ export class Board implements Actions {
 	}
 
 	/** Prints an event, and sends it to the syslog server. Answers of the console do not come here. */
-	print(line: string): void {
+	protected log(line: string): void {
 		this.serial.print(line);
 		const server = this.lastAddress === "" ? "" : this.settings.syslog;
 		if (server !== "") sendSyslog(server, this.mac, line);
@@ -480,7 +481,7 @@ export class Board implements Actions {
 	private onAbort(reason: string, thrown: unknown): void {
 		// If the next line finds no memory, XS calls the hook again.
 		(globalThis as AbortHook).abort = restartNow;
-		printAbort(this, reason, thrown);
+		printAbort({ print: (line) => this.log(line) }, reason, thrown);
 		restartNow();
 	}
 }

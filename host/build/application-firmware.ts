@@ -1,25 +1,21 @@
 /** Builds the firmware of an emulated board with a user's program. */
 import { writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { QEMU } from "../paths";
+import { QEMU, ROOT } from "../paths";
 import type { LocalProfile } from "./board-options";
 import { type BuildOptions, buildBoard } from "./emulated/build";
+import { onDevice } from "./emulated/device";
 import { keptImage } from "./emulated/kept-image";
 import { bundleProgram } from "./emulated/program";
 import { defaultCreation } from "./moddable/manifest";
-import { targetIn } from "./project";
+import { clusterLevelIn, targetIn } from "./project";
 import type { NativeModule } from "./toolchain/bundle";
 import { inFolder } from "./toolchain/bytecode";
 import type { Report } from "./toolchain/engine";
 import { applicationMemory } from "./toolchain/memory";
 
 const FOLDER = join(QEMU, "application");
-const NATIVES: NativeModule = {
-	name: "natives",
-	javascript: join(FOLDER, "natives.js"),
-	sources: [join(FOLDER, "natives.c"), join(FOLDER, "outputs.c")],
-	replaces: [join(FOLDER, "natives")],
-};
+const MAIN: NativeModule = { name: "main", javascript: join(FOLDER, "main.js"), sources: [], replaces: ["main"] };
 
 interface ApplicationOptions {
 	/** The main file of the program. */
@@ -39,20 +35,24 @@ export async function buildApplication(path: string, options: ApplicationOptions
 	const { isInterpreted, profile, program } = options;
 	const { code, origin } = await bundleProgram(program);
 	const build: BuildOptions = {
-		entry: `firmware/emulated/${profile === "client" ? profile : `profile-${profile.toLowerCase()}`}.ts`,
+		entry: `firmware/emulated/${profile === "client" ? profile : "member"}.ts`,
 		name: basename(path, ".elf"),
 		folder: dirname(path),
 		memory: applicationMemory(defaultCreation(profile, targetIn(dirname(program))?.target)),
 		isInterpreted,
 	};
+	const device = {
+		balsa: join(ROOT, `firmware/application/profile-${profile.toLowerCase()}.js`),
+		clusterLevel: profile === "client" ? undefined : clusterLevelIn(dirname(program)),
+	};
 	// A new comment changes no code, but the lines that a stack names.
 	const lines = code.split("\n").map((_, at) => origin(at + 1));
-	await keptImage(path, { build, code, lines }, () =>
+	await keptImage(path, { build, code, device, lines }, () =>
 		inFolder(async (folder) => {
 			const javascript = join(folder, "program.js");
 			writeFileSync(javascript, code);
 			const own = { name: "program", javascript, origin, sources: [], replaces: [join(FOLDER, "program")] };
-			return `bytecode ${(await buildBoard({ ...build, modules: [NATIVES, own], report })).bytecodeBytes}`;
+			return `bytecode ${(await buildBoard({ ...build, ...onDevice(device, [MAIN, own]), report })).bytecodeBytes}`;
 		}),
 	);
 }

@@ -1,18 +1,18 @@
 /** Builds the firmware of the emulated board: `npm run build`. */
+import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { ROOT } from "../paths";
 import { isProgram, npmCommand } from "../terminal/npm-command";
-import { boardProfileOption, INTERPRETER_HELP, type LocalProfile } from "./board-options";
+import { type BoardProfile, boardProfileOption, INTERPRETER_HELP, type LocalProfile } from "./board-options";
 import { buildBoard } from "./emulated/build";
+import { onDevice } from "./emulated/device";
 import { keptImage } from "./emulated/kept-image";
+import { readManifest } from "./moddable/manifest";
 import { OUTPUTS } from "./toolchain/engine";
-import { BOARD_MEMORY, KEYED_MEMORY, TREE_MEMORY } from "./toolchain/memory";
-
-/** The profiles that an emulated board has the memory for. */
-export type BoardProfile = "M" | "F";
+import { type EngineMemory, storeMemory } from "./toolchain/memory";
 
 export interface FirmwareOptions {
-	/** The cluster has a secret key. */
+	/** The cluster has a secret key. That only gives the file another name. */
 	readonly hasKey?: boolean;
 	/** The image has no compact code, like that of a plain `mcconfig`. */
 	readonly isInterpreted?: boolean | undefined;
@@ -20,25 +20,30 @@ export interface FirmwareOptions {
 	readonly profile?: LocalProfile | undefined;
 	/** Of the ELF file, without its suffix. */
 	readonly name?: string;
+	/** The first module, for a check that watches the firmware from inside. */
+	readonly entry?: string;
+}
+
+/** A chip has no firmware of profile A without a program, so that one gets the pools of profile M. */
+export function storeMemoryOf(profile: LocalProfile): EngineMemory {
+	return storeMemory(readManifest(join(ROOT, profile === "F" ? "manifest-profile-f.json" : "manifest.json")).creation);
 }
 
 /** @returns the path of the ELF file, which is built only if something has changed */
 export async function buildFirmware(report: (line: string) => void, options: FirmwareOptions): Promise<string> {
 	const { hasKey = false, isInterpreted = false, profile = "M" } = options;
 	const usual = {
-		A: { entry: "firmware/qemu-a.ts", name: "balsa-a", memory: KEYED_MEMORY },
-		F: { entry: "firmware/qemu-lsm.ts", name: "balsa-lsm", memory: TREE_MEMORY },
-		M: {
-			entry: "firmware/qemu.ts",
-			name: hasKey ? "balsa-keyed" : "balsa",
-			memory: hasKey ? KEYED_MEMORY : BOARD_MEMORY,
-		},
+		A: { entry: "firmware/qemu-a.ts", name: "balsa-a" },
+		F: { entry: "firmware/qemu-lsm.ts", name: "balsa-lsm" },
+		M: { entry: "firmware/qemu.ts", name: hasKey ? "balsa-keyed" : "balsa" },
 	}[profile];
-	const build = { ...usual, name: options.name ?? usual.name, isInterpreted };
+	const { entry = usual.entry, name = usual.name } = options;
+	const build = { entry, name, memory: storeMemoryOf(profile), isInterpreted };
 	const path = join(OUTPUTS.board, `${build.name}.elf`);
-	const line = await keptImage(path, build, async () => {
+	const line = await keptImage(path, { ...build, source: readFileSync(join(ROOT, entry), "utf8") }, async () => {
 		const { bytecodeBytes, flashBytes, preloadBytes, ramBytes, natives } = await buildBoard({
 			...build,
+			...onDevice(),
 			report,
 		});
 		return `flash ${flashBytes} bytes, of which bytecode ${bytecodeBytes}; read-only heap ${preloadBytes}; RAM ${ramBytes}; ${natives?.translated.length ?? 0} functions as compact code`;

@@ -4,18 +4,23 @@ import { basename, dirname, join } from "node:path";
 import type { BuildOptions, Plugin } from "esbuild";
 import * as recipes from "../../core/application/recipes/all";
 import { ANY_CHIP, CHIP_MODELS } from "../../platform/simulated/chips";
+import { provided } from "../../platform/simulated/provided";
 import { ROOT } from "../paths";
 import { targetIn } from "./project";
 
 /** By name of a module that the host provides: the names of its exports. */
 export type Exported = Readonly<Record<string, readonly string[]>>;
 
-const PROVIDED: Exported = Object.freeze({
-	balsa: ["default", "ClusterError"],
-	"balsa/recipes": Object.keys(recipes),
-	"mc/config": ["default"],
-	timer: ["default"],
+const { "./wiring": _, ...NAMESPACES } = provided({
+	Cluster: null,
+	ClusterError: null,
+	recipes,
+	timers: null,
+	wiring: null,
 });
+const PROVIDED: Exported = Object.fromEntries(
+	Object.entries(NAMESPACES).map(([name, namespace]) => [name, Object.keys(namespace)]),
+);
 
 /** By name in the SDK: the file in platform/simulated/modules that is bundled with the program in its place. */
 export const SIMULATED: Readonly<Record<string, string>> = Object.freeze({

@@ -4,6 +4,8 @@ import { Option } from "commander";
 /** The profiles of a local cluster. */
 export const LOCAL_PROFILES = Object.freeze(["M", "F", "A"] as const);
 export type LocalProfile = (typeof LOCAL_PROFILES)[number];
+/** The profiles of a firmware without a program. */
+export type BoardProfile = "M" | "F";
 
 export const INTERPRETER_HELP = "run the plain engine, without compact code: slower, but with whole stack traces";
 

@@ -1,4 +1,4 @@
-/** What a board with an application prints besides its node's events (firmware/emulated/program.ts). */
+/** What a board with an application prints besides its node's events (firmware/emulated, firmware/board/abort.ts). */
 
 const START = "firmware: starts the application";
 const STOP = "firmware: stops the application";
@@ -6,6 +6,13 @@ const OWN = /^application:(?: (.*))?$/s;
 const FRAME = /^application: +at /;
 const PIN = /^pin (\d+) is ([01](?:\.\d+)?)$/;
 const REST = /^pin (\d+) rests at ([01])$/;
+/** The exception and its stack follow in the next lines. */
+const CRASH = /^(application: )?stopped: unhandled exception$/;
+
+/** @returns true for a line that a board prints at each boot, on the way to the state of its node */
+export function isOfStart(line: string): boolean {
+	return /^(balsa on \w+, started by|the radio starts;|node starting$|joined the network as )/.test(line);
+}
 
 /** By pin: the level of each output that the program has opened, or its duty cycle from 0 to 1. */
 export type PinLevels = Readonly<Record<number, number>>;
@@ -26,6 +33,8 @@ export class ApplicationOutput {
 	/** By pin: its level while nothing drives it. A load that is active low has a pull-up resistor. */
 	readonly #restLevels: Record<string, number> = {};
 	readonly #say: (line: string) => void;
+	/** What the next line tells of a crash. */
+	#awaited: "exception" | "frame" | undefined;
 
 	/** @param say gets the console's lines; of a pin it gets each change, also those that a reset makes */
 	constructor(say: (line: string) => void) {
@@ -39,6 +48,7 @@ export class ApplicationOutput {
 	}
 
 	hear(line: string): void {
+		if (this.#tellsCrash(line)) return;
 		const rest = REST.exec(line);
 		if (rest !== null) this.#restLevels[rest[1]] = Number(rest[2]);
 		const pin = rest ?? PIN.exec(line);
@@ -48,6 +58,19 @@ export class ApplicationOutput {
 		// The exception says more than the last frame of its stack.
 		if (!FRAME.test(line)) this.lastLine = applicationText(line) ?? this.lastLine;
 		this.#say(line);
+	}
+
+	/** Passes a crash on in the engine's own words, so that all crashes look alike. @returns false for any other line */
+	#tellsCrash(line: string): boolean {
+		const text = (applicationText(line) ?? line).trim();
+		const awaited = this.#awaited;
+		this.#awaited = undefined;
+		if (CRASH.test(line)) this.#awaited = "exception";
+		else if (awaited === "exception" || (awaited === "frame" && text.startsWith("at "))) {
+			this.#awaited = "frame";
+			this.#say(awaited === "frame" ? text : `uncaught exception: ${text}`);
+		}
+		return this.#awaited !== undefined;
 	}
 
 	/** A board that restarts, sleeps or has no power drives no pin. */

@@ -23,6 +23,7 @@ import type { Machine } from "./machines/machine";
 import { needsBoards, nodeProcess } from "./machines/node-process";
 import { Member } from "./member";
 import { type ControlRequest, carryOut } from "./requests";
+import { removeSettings, type Texts, writeSettings } from "./settings-file";
 import { CLUSTER_FOLDER, type ClusterState, lockFolder, readState, removeState, writeState } from "./state";
 import { CLIENT_BOARD, dotted, MEMBERS_MAX } from "./switch/addresses";
 import { checkSocketPath } from "./switch/board-port";
@@ -262,14 +263,15 @@ export class Cluster {
 
 	/**
 	 * Boots a board that is only a client. It lasts until the cluster ends.
-	 * @param settings the content of its flash
 	 * @throws Refusal BOARD_THERE, NO_BOOT
 	 */
-	async addClient(firmware: string, settings: Uint8Array): Promise<void> {
+	async addClient(firmware: string, settings: Texts): Promise<void> {
 		this.#expectFree(CLIENT_BOARD);
 		await this.ethernet.add(CLIENT_BOARD);
 		this.#client = this.#boardWith(CLIENT_BOARD, 1, firmware);
-		writeFlash(this.#client.record.flash, settings);
+		const { flash } = this.#client.record;
+		writeFlash(flash, new Uint8Array());
+		writeSettings(flash, settings);
 		await this.#client.switchOn();
 	}
 
@@ -303,6 +305,7 @@ export class Cluster {
 		this.#members.delete(id);
 		this.ethernet.remove(id);
 		rmSync(member.record.flash, { force: true });
+		removeSettings(member.record.flash);
 		this.#changed();
 	}
 
@@ -314,6 +317,7 @@ export class Cluster {
 		const { flash, id, incarnation } = record;
 		const isWitness = boardsOf(this.#identity).some((board) => board.id === id && board.isWitness === true);
 		const cluster = this.#identity;
+		removeSettings(flash);
 		writeFlash(flash, this.#options.format({ id, incarnation, cluster, isJoining: true, isWitness }));
 	}
 
@@ -378,6 +382,7 @@ export class Cluster {
 			// A board that has joined has made promises: if its flash is lost, it must not be created again.
 			if (isJoining && !existsSync(flash))
 				throw new Refusal("NO_FLASH", `${flash} of member ${id}.${incarnation} is missing`);
+			if (!existsSync(flash)) removeSettings(flash);
 			ensureFlash(flash, () =>
 				this.#options.format({ id, incarnation, cluster: this.#identity, isJoining: false, isWitness: false }),
 			);

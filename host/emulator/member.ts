@@ -1,6 +1,6 @@
 /** One member of the local cluster: a board that is on, off, paused or frozen, or a process of the host in its place. */
 import { Refusal } from "../../platform/node/refusal";
-import { ApplicationOutput } from "./application-lines";
+import { ApplicationOutput, isOfStart } from "./application-lines";
 import { BoardProcess } from "./board-process";
 import { BoundedLog } from "./bounded-log";
 import { checkFlash } from "./flash-file";
@@ -44,7 +44,7 @@ export class Member {
 		this.output = new ApplicationOutput((text) => events.say(record.id, text, true));
 		this.#board = new BoardProcess(machine, new BoundedLog(record.log, LOG_BYTES_MAX), {
 			line: (text) => {
-				if (!NOT_BOOTED.test(text)) this.#booted?.();
+				if (!NOT_BOOTED.test(text) && !isOfStart(text)) this.#booted?.();
 				this.output.hear(text);
 			},
 			died: (reason) => this.#died(reason),
@@ -57,7 +57,7 @@ export class Member {
 
 	/**
 	 * Boots the board from its flash, and waits for the first line of its program.
-	 * @throws Refusal ALREADY_RUNNING, HOST_MEMBER, NO_FLASH, BAD_FLASH, LOCKED, NO_BOOT
+	 * @throws Refusal ALREADY_RUNNING, HOST_MEMBER, NO_FLASH, BAD_FLASH, BAD_SETTINGS, LOCKED, NO_BOOT
 	 */
 	async switchOn(): Promise<void> {
 		const { id, log } = this.record;

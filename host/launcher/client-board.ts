@@ -3,12 +3,13 @@ import { randomBytes } from "node:crypto";
 import { DONE } from "../../core/reasons";
 import { MAY_READ, MAY_WRITE, SALT_BYTES } from "../../core/replica/kv/users";
 import { keyOfUser } from "../../core/secure/keys";
-import { enrolmentText } from "../../firmware/application/client/enrolment";
+import { CONTACTS, ENROLMENT, enrolmentText } from "../../firmware/application/client/enrolment";
 import { BalsaClient } from "../../platform/node/client/client";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { clusterIdText } from "../../platform/node/drivers/cluster-id";
 import { readSecretFile } from "../../platform/node/files/secret-file";
 import { encode, freeId, keyOf, usersOf } from "../admin/user-records";
+import type { Texts } from "../emulator/settings-file";
 import type { ClusterState } from "../emulator/state";
 import { MEMBER_PORT } from "../emulator/switch/addresses";
 import { failureOf } from "../terminal/exit";
@@ -17,8 +18,8 @@ import { failureOf } from "../terminal/exit";
 const NAME = "emulated-client";
 const TIMEOUT_MS = 30_000;
 
-/** @returns the content of the board's flash, as firmware/emulated/client.ts reads it */
-export async function enrolClient(state: ClusterState, secretFile: string): Promise<Uint8Array> {
+/** @returns the board's settings */
+export async function enrolClient(state: ClusterState, secretFile: string): Promise<Texts> {
 	const { clusterHigh, clusterLow, members } = state;
 	const [secret, salt] = [readSecretFile(secretFile), randomBytes(SALT_BYTES)];
 	const client = await BalsaClient.open({ clusterHigh, clusterLow, members, key: secret, timeoutMs: TIMEOUT_MS });
@@ -33,7 +34,8 @@ export async function enrolClient(state: ClusterState, secretFile: string): Prom
 		if (reason !== DONE) throw failureOf(reason, "the cluster has not stored the key of the client board");
 		const key = `${secret.id} ${Buffer.from(keyOfUser(NODE_CIPHER, state, secret, id, salt)).toString("hex")}`;
 		const contacts = members.map((member) => `${member.id}=${member.virtualAddress}:${MEMBER_PORT}`);
-		return Buffer.from(`${enrolmentText(clusterIdText(state), id, key, "")}\n${contacts.join()}\n`);
+		const enrolment = enrolmentText(clusterIdText(state), id, key, "");
+		return { ssid: "balsa", [ENROLMENT]: enrolment, [CONTACTS]: contacts.join() };
 	} finally {
 		client.destroy();
 	}

@@ -5,6 +5,7 @@ import type { Runtime } from "../../core/application/runtime";
 import type { Member } from "../../core/replica/member";
 import type { Supervisor } from "../../firmware/application/supervisor";
 import { SimulatedOutputs } from "../../platform/simulated/outputs";
+import { provided } from "../../platform/simulated/provided";
 import { type Connections, type I2CDevice, type SerialDevice, Wiring } from "../../platform/simulated/wiring";
 import type { Random } from "../../sim/random";
 import { TICK_MS } from "./esp32/air";
@@ -456,11 +457,14 @@ export class Board implements Connections {
 			},
 		};
 		return {
-			balsa: { default: observed(library["default"] as never, observer), ClusterError: library["ClusterError"] },
-			"balsa/recipes": observedRecipes(library as never, observer),
-			"mc/config": { default: config },
-			timer: { default: flash.guarded(this.#monitor.timers, "a timer") },
-			"./wiring": { default: flash.guarded(this.#wiring, "pins, buses or the clock") },
+			...provided({
+				Cluster: observed(library["default"] as never, observer),
+				ClusterError: library["ClusterError"],
+				recipes: observedRecipes(library as never, observer),
+				config,
+				timers: flash.guarded(this.#monitor.timers, "a timer"),
+				wiring: flash.guarded(this.#wiring, "pins, buses or the clock"),
+			}),
 			...Object.fromEntries(standIns),
 		};
 	}

@@ -12,7 +12,7 @@ import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import { SECRET_BYTES } from "../../core/journal/secret";
 import { type Limits, PROFILE_S } from "../../core/limits";
 import { LsmReplica } from "../../core/replica/lsm/replica";
-import type { BoardProfile } from "../../host/build/board-firmware";
+import type { BoardProfile } from "../../host/build/board-options";
 import { boardProfileOption } from "../../host/build/board-options";
 import { buildBoard } from "../../host/build/emulated/build";
 import { EmulatedBoard } from "../../host/build/emulated/emulator";

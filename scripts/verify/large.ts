@@ -5,6 +5,7 @@
 import { PROFILE_F } from "../../core/limits";
 import { DONE, reasonName } from "../../core/reasons";
 import { METRIC_LONGEST_TURN } from "../../core/wire/records";
+import { buildFirmware, buildProgress } from "../../host/build/board-firmware";
 import { expect, waitFor } from "../../host/emulator/expect";
 import { ERASE_MS_MAX } from "../../host/emulator/flash-file";
 import { MEMBERS } from "../../host/emulator/local-cluster";
@@ -27,7 +28,7 @@ const WRITERS = 16;
 const STRIDE = 5003;
 /** Keys that fit profile M, for the comparison. */
 const FEW_KEYS = 200;
-/** These texts come from firmware/qemu-lsm.ts. */
+/** This text comes from firmware/large.firmware.ts. */
 const MERGE_BEGINS = "tree: a merge below level 1 begins";
 
 /** With its value and both heads, a key takes 39 bytes: 10,000 of them are 381 KiB. */
@@ -141,7 +142,12 @@ const command = npmCommand(
 	.option("--keys <n>", "number of keys", integer(2500, PROFILE_F.keys), PROFILE_F.keys)
 	.option("--commits <n>", "number of writes that are timed", integer(100, 100_000), 1000);
 await runProgram<LargeOptions>(command, async (options, say) => {
-	const f = await withBoards("large", (boards) => large(boards, options, say), false, "F");
+	const image = await buildFirmware(buildProgress, {
+		entry: "scripts/verify/firmware/large.firmware.ts",
+		name: "large",
+		profile: "F",
+	});
+	const f = await withBoards("large", (boards) => large(boards, options, say), false, "F", image);
 	const m = await withBoards("large", async (boards) => ({
 		latency: await timeCommits(boards, FEW_KEYS, options.commits),
 		longestTurnMs: await longestTurnMs(boards),

@@ -5,8 +5,7 @@
 import { randomInt } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildBoard } from "../../host/build/emulated/build";
-import { KEYED_MEMORY } from "../../host/build/toolchain/memory";
+import { buildFirmware, buildProgress } from "../../host/build/board-firmware";
 import { main } from "../../host/cli/main";
 import { expect, pause } from "../../host/emulator/expect";
 import { MEMBERS } from "../../host/emulator/local-cluster";
@@ -25,7 +24,7 @@ interface Options {
 	readonly eraseMs: number;
 }
 
-/** As in updates.firmware.ts. */
+/** As in firmware/updates.firmware.ts. */
 const BLANK_EDITION = "edition ................";
 const FLAWS = ["crashes", "hangs", "is deaf"];
 const ROUNDS_PER_FLAW = 4;
@@ -46,10 +45,9 @@ export class Updates {
 	}
 
 	static async build(boards: Boards): Promise<Updates> {
-		const { path } = await buildBoard({
-			entry: "scripts/verify/updates.firmware.ts",
+		const path = await buildFirmware(buildProgress, {
+			entry: "scripts/verify/firmware/updates.firmware.ts",
 			name: "editions",
-			memory: KEYED_MEMORY,
 		});
 		return new Updates(boards, readFileSync(path));
 	}

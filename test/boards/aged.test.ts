@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
 import { DONE, reasonName } from "../../core/reasons";
-import { type BoardProfile, buildFirmware, buildProgress } from "../../host/build/board-firmware";
+import { buildFirmware, buildProgress } from "../../host/build/board-firmware";
+import type { BoardProfile } from "../../host/build/board-options";
 import { MEMBERS } from "../../host/emulator/local-cluster";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { PARTITION_BYTES } from "../../platform/node/drivers/flash";

@@ -26,7 +26,8 @@ describe("five boards of de8e51d", () => {
 	it("name `balsa migrate` on their consoles when they get today's firmware", async () => {
 		const lines: string[] = [];
 		cluster = await startLocalCluster(await firmware(), { folder: old, say: (_, text) => lines.push(text) });
-		const advising = () => lines.filter((line) => /^journal: UNKNOWN_FORMAT; .*`balsa migrate`/.test(line));
+		const advising = () =>
+			lines.filter((line) => /^the node does not start: UNKNOWN_FORMAT: .*`balsa migrate`/.test(line));
 		await waitFor(
 			"five lines",
 			60_000,

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { createSocket } from "node:dgram";
 import { join } from "node:path";
 import { PROFILE_M } from "../../core/limits";
-import { BOARD_MEMORY, SLOT_BYTES } from "../../host/build/toolchain/memory";
+import { storeMemoryOf } from "../../host/build/board-firmware";
+import { SLOT_BYTES } from "../../host/build/toolchain/memory";
 import { pause, waitFor } from "../../host/emulator/expect";
 import { execute } from "../../host/emulator/machine-protocol";
 import type { Gateway } from "../../host/gateway/gateway";
@@ -17,7 +18,8 @@ import { ALERTS, startPrometheus } from "./prometheus";
 const LIMIT_MS = 120_000;
 /** Five equal boards cannot change these metrics in some minutes. test/host/gateway/rare-metrics.test.ts does. */
 const ELSEWHERE = ["flash_life_seconds", "messages_not_believed_total", "quiet", "refusal_reason", "single_copy"];
-const HEAP_BYTES = BOARD_MEMORY.slots * SLOT_BYTES + BOARD_MEMORY.chunkBytes;
+const MEMORY = storeMemoryOf("M");
+const HEAP_BYTES = MEMORY.slots * SLOT_BYTES + MEMORY.chunkBytes;
 
 describe("monitoring of five boards", () => {
 	let boards: Boards;

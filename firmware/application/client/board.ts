@@ -1,4 +1,5 @@
 /** The whole firmware of an ESP32 that is only a client. It has no journal, so it can ask the leader as soon as it has an address. */
+import config from "mc/config";
 import Timer from "timer";
 import type { TimeSocket } from "../../../core/application/host";
 import { RESET_PIN, RESET_POWER_ON, RESET_SOFTWARE, RESET_USB } from "../../../core/text/resets";
@@ -21,7 +22,7 @@ import { DnsReader, HEADER_BYTES } from "../../board/dns";
 import { formatCluster, formatMac } from "../../board/identity";
 import { Settings } from "../../board/settings";
 import { messageOf } from "../../board/text";
-import { CHIP, supervisorOfBoot, timeSocketOf } from "../chip";
+import { CHIP, marked, supervisorOfBoot, timeSocketOf } from "../chip";
 import { type Adoptee, ClientConsole } from "./console";
 import { CONTACTS, contactsText, ENROLMENT, type Enrolment, parseContacts, parseEnrolment } from "./enrolment";
 import { ClientHost } from "./host";
@@ -79,7 +80,7 @@ export class ClientBoard extends ClientHost implements Adoptee {
 	/** The index of the leader when the contacts were saved last. */
 	private savedLeader = 0;
 	/** The board does not sleep before this time. */
-	private awakeMs = mayHaveVisitor(this.supervisor) ? WELCOME_MS : 0;
+	private awakeMs = mayHaveVisitor(this.supervisor) ? Number(config["welcomeMs"] ?? WELCOME_MS) : 0;
 
 	get address(): string {
 		return this.station?.joinedAddress ?? "";
@@ -108,7 +109,7 @@ export class ClientBoard extends ClientHost implements Adoptee {
 	}
 
 	print(line: string): void {
-		this.terminal.print(line);
+		this.terminal.print(marked(line));
 	}
 
 	wake(): void {

@@ -15,13 +15,12 @@ export class ClientCluster extends Cluster {
 	}
 
 	constructor(options: ClusterOptions = {}) {
-		const globals = globalThis as Globals;
-		if (globals.balsa !== undefined) throw new Error("a board has only one Cluster; pass the first one around");
 		const supervisor = clientSupervisor();
+		supervisor.expectFirst();
 		checkClientOptions(options);
 		const board = supervisor.owning(() => new ClientBoard());
 		super(board.runtime, true);
-		globals.balsa = this;
+		(globalThis as Globals).balsa = this;
 		supervisor.attach(board.runtime, options);
 		supervisor.owning(() => board.start());
 	}

@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { BUILD, ROOT } from "../../paths";
-import type { BoardProfile } from "../board-firmware";
+import type { BoardProfile } from "../board-options";
 import { configure } from "./build";
 import { chipOf } from "./chips";
 

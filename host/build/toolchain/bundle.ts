@@ -14,7 +14,7 @@ export interface NativeModule {
 	javascript: string;
 	/** Its C files, in addition to the board's own. */
 	sources: readonly string[];
-	/** Imports of these paths, without suffix, refer to this module. */
+	/** Imports of these names, or of these paths without suffix, refer to this module. */
 	replaces: readonly string[];
 	/** If its source is a bundle itself: where its lines come from. */
 	origin?: Bundle["origin"];
@@ -51,8 +51,8 @@ export function nativeModules(modules: readonly NativeModule[], used = new Set<s
 	return {
 		name: "native-modules",
 		setup(builder) {
-			builder.onResolve({ filter: /^\.{1,2}\// }, ({ path, resolveDir }) => {
-				const target = resolve(resolveDir, path).replace(/\.(d\.)?[jt]s$/, "");
+			builder.onResolve({ filter: /./ }, ({ path, resolveDir }) => {
+				const target = path.startsWith(".") ? resolve(resolveDir, path).replace(/\.(d\.)?[jt]s$/, "") : path;
 				const found = modules.find(({ replaces }) => replaces.includes(target));
 				if (found === undefined || !existsSync(found.javascript)) return undefined;
 				used.add(found.name);

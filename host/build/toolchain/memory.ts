@@ -51,13 +51,24 @@ export interface Creation {
  * A chip has the SDK's classes in flash. An emulated board has its simulated ones in RAM, and each name at their top level
  * takes a slot of the stack while the program starts.
  */
-const SIMULATED_HARDWARE = { slots: 2_048, chunkBytes: 12_288, stackSlots: 256 };
+const SIMULATED_HARDWARE = { slots: 2_560, chunkBytes: 16_384, stackSlots: 320 };
+
+/** The event loop of a chip is in C. */
+const STAND_INS = { slots: 64, chunkBytes: 512, stackSlots: 32 };
+
+function memoryOf({ chunk, heap, stack }: Creation, room: typeof STAND_INS): EngineMemory {
+	const [slots, chunkBytes] = [heap.initial + room.slots, chunk.initial + room.chunkBytes];
+	return { ...KEYED_MEMORY, slots, chunkBytes, stackSlots: stack + room.stackSlots, isLarge: true };
+}
+
+/** @returns the memory that a firmware without a program has on an ESP32, and room for what stands in for the SDK */
+export function storeMemory(creation: Creation): EngineMemory {
+	return memoryOf(creation, STAND_INS);
+}
 
 /** @returns the memory that an application has on an ESP32, and room for the simulated hardware */
-export function applicationMemory({ chunk, heap, stack }: Creation): EngineMemory {
-	const slots = heap.initial + SIMULATED_HARDWARE.slots;
-	const chunkBytes = chunk.initial + SIMULATED_HARDWARE.chunkBytes;
-	return { ...KEYED_MEMORY, slots, chunkBytes, stackSlots: stack + SIMULATED_HARDWARE.stackSlots, isLarge: true };
+export function applicationMemory(creation: Creation): EngineMemory {
+	return memoryOf(creation, SIMULATED_HARDWARE);
 }
 
 /** For tests and benchmarks that run several nodes at once: an emulated board has room for them, an ESP32 does not. */

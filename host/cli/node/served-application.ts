@@ -10,6 +10,7 @@ import { NodeHost } from "../../../platform/node/member/application";
 import type { BalsaMember, MemberOptions } from "../../../platform/node/member/member";
 import { Refusal } from "../../../platform/node/refusal";
 import { SimulatedOutputs } from "../../../platform/simulated/outputs";
+import { provided } from "../../../platform/simulated/provided";
 import { Timers } from "../../../platform/simulated/timers";
 import { Wiring } from "../../../platform/simulated/wiring";
 import type { Output } from "../../terminal/output";
@@ -55,15 +56,10 @@ class Application {
 			this.#supervisor.onRejection(error);
 		});
 		return new Promise((resolve, reject) => {
-			const provided = {
-				balsa: { default: this.#clusterClass(resolve), ClusterError },
-				"balsa/recipes": recipes,
-				"mc/config": { default: {} },
-				"./wiring": { default: this.#wiring },
-				timer: { default: this.#timers },
-			};
+			const Own = this.#clusterClass(resolve);
+			const modules = provided({ Cluster: Own, ClusterError, recipes, timers: this.#timers, wiring: this.#wiring });
 			const trace = (...texts: unknown[]) => this.#output.out(program.locate(texts.join("")));
-			const ended = program.run(provided, { __proto__: null, trace, globalThis: Object.create(globalThis) });
+			const ended = program.run(modules, { __proto__: null, trace, globalThis: Object.create(globalThis) });
 			const refusal = new Refusal("NO_CLUSTER", "the program must call `new Cluster()` before its default export ends");
 			const onEnd = (error: unknown) => {
 				locate(error);
@@ -71,7 +67,7 @@ class Application {
 				reject(error);
 			};
 			ended.then(({ result }) => Promise.resolve(result).then(() => onEnd(refusal), onEnd), onEnd);
-			this.#supervisor.start(() => ended, provided.balsa.default);
+			this.#supervisor.start(() => ended, Own);
 		});
 	}
 
@@ -93,7 +89,7 @@ class Application {
 
 	#clusterClass(made: (host: NodeHost) => void): new () => Cluster {
 		const makeHost = ({ machine }: ClusterOptions) => {
-			if (this.#host !== null) throw new Error("a member has only one Cluster; pass the first one around");
+			this.#supervisor.expectFirst();
 			const failed = (error: unknown) => this.#fail(error);
 			this.#host = new NodeHost(
 				{ ...this.#options, failed, ...(machine && { machine }) },

@@ -6,6 +6,7 @@ import { Refusal } from "../../../platform/node/refusal";
 import { spawnTied } from "../../system/tied";
 import { writeSeed, writeTime } from "../flash-file";
 import { execute } from "../machine-protocol";
+import { ensureSettings, SETTINGS_FILE_BYTES, settingsPath } from "../settings-file";
 import { macText } from "../switch/addresses";
 import { type Machine, memberOptions } from "./machine";
 
@@ -32,6 +33,7 @@ export function emulator(id: number, files: BoardFiles): Machine {
 			// QEMU inherits the open file, so the lock lasts exactly as long as QEMU runs.
 			const lock = openLocked(files.flash, constants.O_RDWR);
 			try {
+				ensureSettings(files.flash);
 				writeSeed(files.flash);
 				writeTime(files.flash);
 				return keepingTime(spawnTied(EMULATOR, optionsOf(id, files), memberOptions(lock)), files.flash);
@@ -59,6 +61,8 @@ function optionsOf(id: number, { firmware, flash, machine, network }: BoardFiles
 	return [
 		...["-M", "mps2-an500,memory-backend=psram", "-kernel", firmware],
 		...["-object", `memory-backend-file,id=psram,size=16M,share=on,mem-path=${optionValue(flash)}`],
+		...["-drive", `if=none,id=settings,format=raw,file.driver=file,file.filename=${optionValue(settingsPath(flash))}`],
+		...["-device", `at24c-eeprom,bus=i2c,address=0x50,rom-size=${SETTINGS_FILE_BYTES},drive=settings`],
 		...["-netdev", `stream,id=switch,server=off,addr.type=unix,addr.path=${optionValue(network)}`],
 		...["-net", `nic,netdev=switch,macaddr=${macText(id)}`],
 		...["-qmp", `unix:${optionValue(machine)},server=on,wait=off`],

@@ -1,7 +1,7 @@
 /** Boards whose program stops them at each boot, so that they never elect a leader. */
 import { Refusal } from "../../../platform/node/refusal";
 
-/** What the engine prints before it restarts the board, and the stack below it (platform/qemu/engine). */
+/** What a board prints before it restarts, and the stack below it (host/emulator/application-lines.ts). */
 const CRASH = /^(uncaught exception|engine: )/;
 const FRAME = /^at /;
 

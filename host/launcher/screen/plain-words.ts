@@ -1,4 +1,5 @@
 /** The boards' console lines, shortened for people who do not know Raft. */
+import { isOfStart } from "../../emulator/application-lines";
 
 /** Events (core/text/event-text.ts) that other events explain better, or that matter only to experts. */
 const UNTOLD: readonly RegExp[] = [
@@ -10,7 +11,8 @@ const UNTOLD: readonly RegExp[] = [
 ];
 
 /** Of a board, and of `balsa serve`. */
-const BOOT_LINE = /^(?:node \d+\.\d+,|member \d+\.\d+ listens at port \d+:) boot (\d+), term (\d+), log to (\d+)$/;
+const BOOT_LINE =
+	/^(?:node (?:running: )?\d+\.\d+,|member \d+\.\d+ listens at port \d+:) boot (\d+), term (\d+), log to (\d+)$/;
 
 /**
  * @param line of a board's console
@@ -27,6 +29,6 @@ export function inPlainWords(line: string): string | undefined {
 	}
 	// A line of a stack ends with its file.
 	if (line.startsWith("at ")) return line;
-	if (UNTOLD.some((event) => event.test(line))) return undefined;
+	if (isOfStart(line) || UNTOLD.some((event) => event.test(line))) return undefined;
 	return line.replace(/ \([^()]*\)$/, "").replace(/\bnode (?=\d+\b)/g, "board ");
 }

@@ -1,8 +1,8 @@
 /** Boards that cannot use the content of their flash: they answer only status requests, and never vote. */
 import { Refusal } from "../../../platform/node/refusal";
 
-/** The console line of such a board (firmware/qemu.ts). */
-const LINE = /^journal: ([A-Z_]+); /;
+/** The console line of such a board (firmware/board/board.ts, and firmware/qemu-node.ts). */
+const LINE = /^(?:node answers its status only|journal): ([A-Z_]+)\b/;
 
 export class UnusableFlash {
 	readonly #reasons = new Map<number, string>();

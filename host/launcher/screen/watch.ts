@@ -35,6 +35,7 @@ export class Watch {
 	readonly #answers = new Map<number, StatusAnswer>();
 	readonly #lastTold = new Map<number, string>();
 	readonly #states = new Map<number, MemberState>();
+	readonly #offline = new Set<number>();
 	#cluster: Cluster | undefined;
 	#client: BalsaClient | undefined;
 
@@ -42,6 +43,10 @@ export class Watch {
 	hear(id: number, text: string, console: boolean): void {
 		const own = console ? applicationText(text) : undefined;
 		if (own !== undefined) return this.#add(`board ${id}: ${own}`);
+		if (text === "left the network") this.#offline.add(id);
+		// Each boot joins the network, so only a return is worth a line.
+		if (text.startsWith("joined the network") && this.#offline.delete(id))
+			return this.#tell(id, `${id} joined the network`);
 		const words = console ? inPlainWords(text) : `: ${text}`;
 		if (words !== undefined) this.#tell(id, `${id}${console ? " " : ""}${words}`);
 	}

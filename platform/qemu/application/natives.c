@@ -51,16 +51,3 @@ void application_hostSeconds(txMachine* the)
 {
 	fxUnsigned(the, mxResult, CONTROL->seconds);
 }
-
-/* The end of RAM is in no section, so it outlives a restart. */
-#define RETAINED ((char*)0x203ff000)
-#define RETAINED_BYTES 2048u
-
-void application_retained(txMachine* the) { fxString(the, mxResult, RETAINED); }
-
-void application_retain(txMachine* the)
-{
-	const char* text = fxToString(the, mxArgv(0));
-	if (c_strlen(text) >= RETAINED_BYTES) mxRangeError("the text is too long");
-	c_strcpy(RETAINED, text);
-}

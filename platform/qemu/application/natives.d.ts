@@ -1,4 +1,4 @@
-/** The natives that only a firmware with an application has. */
+/** The natives that a program needs: its promises, its pins and the time. */
 
 /**
  * Runs the jobs of promises until none is left. After a turn the engine would do that itself, but it would restart the board
@@ -26,9 +26,3 @@ export function outputLevel(pin: number): number;
 
 /** Collects both pools, so that their counters show what is alive. */
 export function collectGarbage(): void;
-
-/** @returns the text of the last `retain`, also after a restart; "" after a power cut */
-export function retained(): string;
-
-/** @throws RangeError for a text of 2 KiB or more */
-export function retain(text: string): void;

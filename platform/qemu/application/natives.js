@@ -8,5 +8,3 @@ export function hostSeconds() @ "application_hostSeconds";
 export function outputOpen(pin, offLevel) @ "application_outputOpen";
 export function outputDrive(pin, untilMs) @ "application_outputDrive";
 export function outputLevel(pin) @ "application_outputLevel";
-export function retained() @ "application_retained";
-export function retain(text) @ "application_retain";

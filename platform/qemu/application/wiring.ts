@@ -1,4 +1,5 @@
 /** The wiring of the emulated board. An output is a line on the console, and the host gives the inputs and the time. */
+import { SimulatedTimeServer } from "../../simulated/time-server";
 import { Timers } from "../../simulated/timers";
 import { Wiring } from "../../simulated/wiring";
 import { milliseconds, print } from "../board";
@@ -12,13 +13,19 @@ function delay(delayMs: number): void {
 	for (const endMs = milliseconds() + delayMs; milliseconds() < endMs; );
 }
 
-export class BoardWiring extends Wiring {
-	/** @param say prints a line of the application */
-	constructor(say: (line: string) => void) {
+/** Prints lines that the launcher shows as the program's own (host/emulator/application-lines.ts). */
+export function say(text: string): void {
+	for (const line of text.split("\n")) print(`application: ${line}`);
+}
+
+class BoardWiring extends Wiring {
+	readonly timeServer = new SimulatedTimeServer(this.platform);
+
+	constructor() {
 		const bootMs = 1000 * hostSeconds() - milliseconds();
 		const told = new Set<string>();
 		super({
-			timers: new Timers({ milliseconds: () => milliseconds(), delay }),
+			timers: new Timers({ milliseconds, delay }),
 			ticks: () => Math.floor(milliseconds()),
 			dateMs: () => bootMs + milliseconds(),
 			onOutput: (pin, level, isNew) => isNew && print(`pin ${pin} is ${Math.ceil(level * 1000) / 1000}`),
@@ -49,10 +56,21 @@ export class BoardWiring extends Wiring {
 		outputOpen(pin, offLevel);
 	}
 
-	/** Looks for edges of the inputs. @returns milliseconds until it must look again */
-	poll(): number {
-		if (this.listeners.size === 0) return Infinity;
-		this.notify();
-		return POLL_MS;
+	/** Looks for edges of the inputs, and calls the timers that are due. */
+	poll(): void {
+		if (this.listeners.size > 0) this.notify();
+		this.platform.timers.fire();
 	}
+
+	/** Milliseconds until the next `poll` at the latest. */
+	get idleMs(): number {
+		return Math.min(this.platform.timers.idleMs, this.listeners.size > 0 ? POLL_MS : Infinity);
+	}
+}
+
+/** What a module makes at its top level is frozen into flash, so each boot makes its wiring. */
+export let wiring: BoardWiring;
+
+export function connectWiring(): void {
+	wiring = new BoardWiring();
 }

@@ -29,6 +29,9 @@ unsigned boardStackPeak(void);
 unsigned boardHeapUsed(void);
 /* Why the board started, a number of core/text/resets.ts. */
 unsigned boardResetReason(void);
+enum { RESET_DEEP_SLEEP = 8 };
+/* Stands still for this time, and then restarts with that reason. */
+__attribute__((noreturn)) void boardSleep(uint64_t microseconds);
 
 /* Flash with the rules of NOR. Each function returns NULL, or a text that says why it did nothing. */
 enum { FLASH_SECTOR_BYTES = 4096, FLASH_PAGE_BYTES = 256 };

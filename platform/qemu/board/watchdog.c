@@ -35,6 +35,14 @@ void watchdogInitialize(void)
 
 void boardStopWatchdog(void) { REGISTER(WATCHDOG + CONTROL) = 0; }
 
+void boardSleep(uint64_t microseconds)
+{
+	boardStopWatchdog();
+	clockStallUntil(boardMicroseconds() + microseconds);
+	REGISTER(NEXT_RESET) = RESET_DEEP_SLEEP;
+	boardRestart();
+}
+
 void watchdogFeed(void)
 {
 	expiries = 0;

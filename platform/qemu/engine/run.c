@@ -60,9 +60,11 @@ void engineRunMain(xsMachine* machine, int call)
 
 void engineSetTurn(xsMachine* the, xsSlot* function)
 {
-	if (!hasTurn) xsRemember(turn);
-	hasTurn = 1;
+	/* The slot links the engine's list of remembered slots, so it must not be in that list while it is overwritten. */
+	xsForget(turn);
 	turn = *function;
+	xsRemember(turn);
+	hasTurn = 1;
 }
 
 int engineHasTurn(void) { return hasTurn; }

@@ -5,7 +5,8 @@ import { Configuration } from "../../../core/configuration";
 import { PROFILE_F, PROFILE_M } from "../../../core/limits";
 import { LEADER } from "../../../core/raft/data/role";
 import { roleName } from "../../../core/wire/status";
-import { type BoardProfile, buildFirmware, buildProgress } from "../../../host/build/board-firmware";
+import { buildFirmware, buildProgress } from "../../../host/build/board-firmware";
+import type { BoardProfile } from "../../../host/build/board-options";
 import type { Cluster } from "../../../host/emulator/cluster";
 import { keyOf } from "../../../host/emulator/cluster-key";
 import { expect, waitFor } from "../../../host/emulator/expect";
@@ -172,8 +173,9 @@ export async function withBoards<Result>(
 	work: (boards: Boards) => Promise<Result>,
 	hasKey = false,
 	profile: "M" | "F" = "M",
+	image?: string,
 ): Promise<Result> {
-	const boards = await Boards.start(name, hasKey, profile);
+	const boards = await Boards.start(name, hasKey, profile, image);
 	try {
 		const result = await work(boards);
 		await boards.remove();

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
-import type { BoardProfile } from "../../../host/build/board-firmware";
+import type { BoardProfile } from "../../../host/build/board-options";
 import { buildBoard } from "../../../host/build/emulated/build";
 import { EmulatedBoard } from "../../../host/build/emulated/emulator";
 import { KEYED_MEMORY } from "../../../host/build/toolchain/memory";

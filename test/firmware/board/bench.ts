@@ -1,6 +1,6 @@
 /** Simulated ESP32 boards whose time the test drives, and whose consoles it types at. */
 
-import type { BoardProfile } from "../../../host/build/board-firmware";
+import type { BoardProfile } from "../../../host/build/board-options";
 import { Air, type Datagram } from "../../../host/testing/esp32/air";
 import { Chip } from "../../../host/testing/esp32/chip";
 import { addressNumber } from "../../../platform/node/drivers/network";

@@ -1,0 +1,75 @@
+/** Builds a chip's firmware for the emulated board: platform/qemu/device takes the place of ESP-IDF and of the SDK. */
+import { join, resolve } from "node:path";
+import type { Plugin } from "esbuild";
+import { QEMU, ROOT } from "../../paths";
+import type { NativeModule } from "../toolchain/bundle";
+import type { BuildOptions } from "./build";
+
+const DEVICE = join(QEMU, "device");
+
+function nativeModule(name: string, path: string, sources: readonly string[]): NativeModule {
+	const inFolder = (file: string) => resolve(QEMU, path, "..", file);
+	return { name, javascript: join(QEMU, `${path}.js`), sources: sources.map(inFolder), replaces: [join(QEMU, path)] };
+}
+
+const NATIVES: readonly NativeModule[] = [
+	nativeModule("natives", "application/natives", ["natives.c", "outputs.c"]),
+	nativeModule("drivers", "device/drivers", ["drivers.c", "settings.c", "timer.c"]),
+];
+
+/** By the name that the firmware imports, or by its path: the file in platform/qemu/device. */
+const STAND_INS: ReadonlyMap<string, string> = new Map([
+	["embedded:network/interface/wifi", "wifi"],
+	["embedded:storage/key-value", "key-value"],
+	["timer", "timer"],
+	...["gauges", "natives", "sleep/natives"].map((name) => [join(ROOT, "platform/moddable", name), "natives"] as const),
+]);
+
+/** The values of the build that every emulated board has. */
+const CONFIG = {
+	// The launcher shows the lines of a program apart from those of its node.
+	programMark: "application: ",
+	// A client need not stay awake for a visitor, because the host writes its settings.
+	welcomeMs: "0",
+};
+
+interface DeviceOptions {
+	/** The file of the module "balsa", for a firmware with a program. */
+	readonly balsa?: string;
+	readonly clusterLevel?: number | undefined;
+}
+
+function standIns({ balsa, clusterLevel }: DeviceOptions): Plugin {
+	const config = { ...CONFIG, clusterLevel: clusterLevel?.toString() };
+	// The board has no LED and no button, so the firmware opens no pin.
+	const constants = new Map<string, object>([
+		["mc/config", config],
+		["pins/digital", {}],
+	]);
+	const namespace = "device";
+	return {
+		name: namespace,
+		setup({ onLoad, onResolve }) {
+			onResolve({ filter: /./ }, ({ importer, path, resolveDir }) => {
+				const standIn = STAND_INS.get(path.startsWith(".") ? resolve(resolveDir, path) : path);
+				if (standIn !== undefined) return { path: join(DEVICE, `${standIn}.ts`) };
+				if (constants.has(path)) return { namespace, path };
+				if (path === "balsa" && balsa !== undefined) return { path: balsa };
+				// A manifest names Balsa's modules by their paths.
+				const isByPath = importer !== "" && /^(core|firmware)\//.test(path);
+				return isByPath ? { path: join(ROOT, `${path}.ts`) } : undefined;
+			});
+			onLoad({ filter: /./, namespace }, ({ path }) => ({
+				contents: `export default ${JSON.stringify(constants.get(path))};`,
+			}));
+		},
+	};
+}
+
+/** @param others further modules of the image */
+export function onDevice(
+	options: DeviceOptions = {},
+	others: readonly NativeModule[] = [],
+): Pick<BuildOptions, "modules" | "plugins"> {
+	return { modules: [...NATIVES, ...others], plugins: [standIns(options)] };
+}

@@ -1,0 +1,22 @@
+/** The modules that a program gets from its host, on every board that is not a chip. All others are bundled with it. */
+
+interface Provisions {
+	/** The default export of "balsa". */
+	readonly Cluster: unknown;
+	readonly ClusterError: unknown;
+	readonly recipes: object;
+	readonly config?: unknown;
+	readonly timers: unknown;
+	readonly wiring: unknown;
+}
+
+/** @returns the namespaces by name. Only the files in modules/ can import "./wiring" */
+export function provided({ Cluster, ClusterError, config = {}, recipes, timers, wiring }: Provisions) {
+	return {
+		balsa: { default: Cluster, ClusterError },
+		"balsa/recipes": recipes as Record<string, unknown>,
+		"mc/config": { default: config },
+		timer: { default: timers },
+		"./wiring": { default: wiring },
+	};
+}
