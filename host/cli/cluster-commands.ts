@@ -1,6 +1,6 @@
 /** The commands node and net, for the boards and cables of the local cluster. */
 import { resolve } from "node:path";
-import { type Command, InvalidArgumentError } from "commander";
+import { Argument, type Command, InvalidArgumentError } from "commander";
 import { control } from "../connect/control";
 import { MILLIVOLTS_MAX, PINS } from "../emulator/flash-file";
 import type { ControlRequest } from "../emulator/requests";
@@ -126,7 +126,7 @@ const WHOLE_NET_ACTIONS = [
 	["stop-recording", "Close the file of the recording."],
 	[
 		"heal",
-		"Reconnect all links, and end all loss, duplication, reordering and delay. Exchanged addresses stay exchanged.",
+		"Reconnect all links, switch the router on, and end all loss, duplication, reordering and delay. Exchanged addresses stay exchanged.",
 	],
 ] as const;
 
@@ -183,6 +183,14 @@ export function addNetCommands(balsa: Command, output: Output): void {
 		.description("Exchange the addresses of two boards, as a router may do; a second time restores them.")
 		.addHelpText("after", example("net swap 1 2"))
 		.action((id: number, other: number) => run(output, { command: "net", action: "swap", id, other }));
+	net
+		.command("router")
+		.addArgument(new Argument("<power>", "the router's power").choices(["off", "on"]))
+		.description(
+			"Switch the boards' Wi-Fi router off or on. Without it, only the spare path connects them (docs/radio.md).",
+		)
+		.addHelpText("after", example("net router off", "net router on"))
+		.action((power: string) => run(output, { command: "net", action: "router", on: power === "on" }));
 	net
 		.command("record")
 		.argument("<file>", "file for the frames, for Wireshark (pcap)")

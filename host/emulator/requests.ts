@@ -30,6 +30,7 @@ export type ControlRequest =
 	| { command: "net"; action: "delay"; milliseconds: number; jitter?: number; from?: number; to?: number }
 	| { command: "net"; action: "mtu"; id: number; bytes: number }
 	| { command: "net"; action: "swap"; id: number; other: number }
+	| { command: "net"; action: "router"; on: boolean }
 	| { command: "net"; action: "record"; path: string }
 	| { command: "net"; action: "heal" | "stop-recording" }
 	| { command: "tap"; after: number }
@@ -79,6 +80,7 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = Object.freeze({
 	"net delay": ["milliseconds", "jitter?", "from?", "to?"],
 	"net mtu": ["id", "bytes"],
 	"net swap": ["id", "other"],
+	"net router": ["on"],
 	"net record": ["path"],
 	"net stop-recording": [],
 	"net heal": [],
@@ -100,6 +102,7 @@ const CHECKS: Readonly<Record<string, (value: unknown) => boolean>> = Object.fre
 	millivolts: (value) => isInteger(value, 0, MILLIVOLTS_MAX),
 	after: (value) => isInteger(value, 0, Number.MAX_SAFE_INTEGER),
 	percent: (value) => typeof value === "number" && value >= 0 && value <= 100,
+	on: (value) => typeof value === "boolean",
 	oneWay: (value) => typeof value === "boolean",
 	witness: (value) => typeof value === "boolean",
 	path: (value) => typeof value === "string" && value.length > 0,
@@ -252,6 +255,11 @@ function carryOutNet(cluster: Controlled, request: ControlRequest & { command: "
 			return `packets of more than ${request.bytes} bytes are lost on their way to member ${request.id} and from it`;
 		case "swap":
 			return swapAddresses(cluster, request.id, request.other);
+		case "router":
+			ethernet.setRouter(request.on);
+			return request.on
+				? "the router is on"
+				: "the router is off: only the spare path connects boards, and no command reaches them";
 		case "record":
 			try {
 				ethernet.record(request.path);

@@ -15,6 +15,8 @@ function nativeModule(name: string, path: string, sources: readonly string[]): N
 const NATIVES: readonly NativeModule[] = [
 	nativeModule("natives", "application/natives", ["natives.c", "outputs.c"]),
 	nativeModule("drivers", "device/drivers", ["drivers.c", "settings.c", "timer.c"]),
+	nativeModule("serial", "device/serial", ["serial.c"]),
+	nativeModule("radio", "device/radio", ["station.c", "../../moddable/radio.c", "../../moddable/multicast.c"]),
 ];
 
 /** By the name that the firmware imports, or by its path: the file in platform/qemu/device. */

@@ -1,6 +1,6 @@
 /** Lists what is compiled for the board, for the host and for the bytecode compiler, and with which options. */
 import { join } from "node:path";
-import { BUILD, LWIP, MBEDTLS, NATIVE, QEMU, XS } from "../../paths";
+import { BUILD, LWIP, MBEDTLS, NATIVE, QEMU, ROOT, XS } from "../../paths";
 import type { EngineMemory } from "./memory";
 import { compileObjects, type Source } from "./objects";
 import type { Processor } from "./processors";
@@ -31,12 +31,14 @@ const MBEDTLS_HEADERS = [
 ];
 /** The bounds checks stay on: without them, a stack overflow in JavaScript overwrites memory. */
 const ENGINE_DEFINES = ["-DmxRun=1", "-DmxBoundsCheck=1", "-DmxHostFunctionPrimitive=1", "-DmxUseDefaultCStackLimit=0"];
+/** The emulated board runs some of the C of a chip. */
+const CHIP = join(ROOT, "platform/moddable");
 const STRICT = ["-std=gnu11", "-Wall", "-Wextra", "-Werror"];
 
 export type Report = (line: string) => void;
 
 export const ownSources = (paths: readonly string[], flags: readonly string[]): Source[] =>
-	paths.map((path) => ({ path, flags: [...STRICT, ...flags], includes: [XS, QEMU, NATIVE] }));
+	paths.map((path) => ({ path, flags: [...STRICT, ...flags], includes: [XS, QEMU, NATIVE, CHIP] }));
 
 /**
  * xsBigInt.c passes an `unsigned long *` for an `unsigned *`, which have the same size on the board. GCC 14 takes that
@@ -111,7 +113,7 @@ export function boardObjects(
 		sources: [
 			...engineSources(flags),
 			...ownSources(engineOwn, flags),
-			...ownSources(natives, [...flags, ...MBEDTLS_HEADERS]),
+			...ownSources(natives, [...flags, ...MBEDTLS_HEADERS, ...library.flags]),
 			...cryptoSources(natives, flags),
 			...ownSources(drivers, [...flags, "-O2", `-DBALSA_PRELOAD_MODULES=${preload ? 1 : 0}`, ...library.flags]),
 			...vendorSources(library.sources, [...flags, "-O2", ...library.flags], [LWIP, join(QEMU, "board/lwip")]),

@@ -22,7 +22,7 @@ export interface Processor {
 	readonly link: readonly string[];
 	/** Our own C files: start-up and drivers. */
 	readonly drivers: readonly string[];
-	/** C files by other authors that the drivers need, and their headers. */
+	/** C files by other authors that the drivers and natives need, and their headers. */
 	readonly library: { readonly sources: readonly string[]; readonly flags: readonly string[] };
 	readonly emulator: string;
 	/** @returns the emulator's arguments for the machine and its image */
@@ -48,7 +48,7 @@ export const CORTEX_M: Processor = {
 			...filesIn(join(LWIP, "src/core"), "def inet_chksum init ip mem memp netif pbuf timeouts udp"),
 			...filesIn(join(LWIP, "src"), "core/ipv4/etharp core/ipv4/icmp core/ipv4/ip4 core/ipv4/ip4_addr netif/ethernet"),
 		],
-		flags: [`-I${join(QEMU, "board/lwip")}`, "-isystem", join(LWIP, "src/include")],
+		flags: [`-I${join(QEMU, "board/lwip")}`, `-I${join(QEMU, "esp-idf")}`, "-isystem", join(LWIP, "src/include")],
 	},
 	emulator: "qemu-system-arm",
 	machine: ({ elf, flash, id = 1, network }) => [

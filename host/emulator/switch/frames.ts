@@ -1,7 +1,7 @@
 /** Ethernet II frames with ARP (RFC 826) and UDP (RFC 768) in IPv4 (RFC 791), as far as the switch needs them. */
 
 /** Shorter frames are padded (IEEE 802.3 §4.2.3.3). */
-const FRAME_BYTES_MIN = 60;
+export const FRAME_BYTES_MIN = 60;
 /** The largest payload of an unfragmented datagram: 1,500 bytes minus the IPv4 and the UDP header. */
 export const PAYLOAD_BYTES_MAX = 1472;
 
@@ -170,7 +170,7 @@ function checksum(frame: Buffer, start: number, end: number, sum: number): numbe
 	return 0xffff - sum;
 }
 
-function writeMac(frame: Buffer, offset: number, endpoint: number): void {
+export function writeMac(frame: Buffer, offset: number, endpoint: number): void {
 	frame.set(MAC_PREFIX, offset);
 	frame[offset + MAC_PREFIX.length] = endpoint;
 }

@@ -71,8 +71,9 @@ export class Link {
 	/**
 	 * @param deliver called once for each copy that arrives, when it arrives
 	 * @param packetBytes size of its IPv4 packet, 0 for a frame without one
+	 * @returns false if a fault has lost the frame
 	 */
-	send(deliver: () => void, packetBytes = 0): void {
+	send(deliver: () => void, packetBytes = 0): boolean {
 		const { faults, counters } = this;
 		counters.sent += 1;
 		// The random numbers are drawn in the same order for every outcome, so one fault does not change the sequence
@@ -82,25 +83,26 @@ export class Link {
 		const isLate = this.#happens(faults.reorderPercent);
 		if (faults.cut) {
 			counters.cut += 1;
-			return;
+			return false;
 		}
 		if (faults.mtuBytes > 0 && packetBytes > faults.mtuBytes) {
 			counters.long += 1;
-			return;
+			return false;
 		}
 		if (isLost) {
 			counters.lost += 1;
-			return;
+			return false;
 		}
 		if (isDoubled) counters.duplicated += 1;
 		if (isLate && this.#held === undefined) {
 			this.#hold(deliver);
 			if (isDoubled) this.#pass(deliver);
-			return;
+			return true;
 		}
 		this.#pass(deliver);
 		if (isDoubled) this.#pass(deliver);
 		this.#release();
+		return true;
 	}
 
 	/** @returns at least 0, less than 1 */

@@ -9,6 +9,9 @@
  * A datagram to port p2 goes to member 2, whether that is a board or runs on the host. Member 2 answers from p2.
  * Each link between two members has its own faults, separately for each direction.
  *
+ * The switch also plays the boards' Wi-Fi router. While that is off, only the frames of ESP-NOW pass (radio.ts). Only boards
+ * get mDNS and ESP-NOW, and the switch sends to no address but 127.0.0.1.
+ *
  * A board's own address is its id. On the network it can have another address, as after a router has assigned new ones:
  * the switch then changes the address in the board's frames. Ports of the host always stay with the same board.
  */
@@ -31,6 +34,7 @@ import {
 } from "./frames";
 import { type Faults, Link, type LinkCounters, NO_FAULTS, type Time } from "./link";
 import { type Outside, OutsideTable } from "./outside";
+import { DEAF, isRadioFrame, parseRadioFrame, type RadioOutcome, radioReport } from "./radio";
 import { Recording } from "./recording";
 
 const LOOPBACK = "127.0.0.1";
@@ -76,11 +80,13 @@ interface Member {
 	attachedPort: number;
 	/** Its address on the network: its id, unless addresses were exchanged. */
 	address: number;
+	/** The channel on which its radio listens, or DEAF; undefined for a firmware without a radio. */
+	channel?: number;
 }
 
 export class Switch {
 	readonly counters: SwitchCounters = { unknown: 0, unfit: 0, long: 0 };
-	/** Called for each frame on each link, with the link's delay; null if the frame is lost. */
+	/** Called for each frame to one receiver, with the link's delay; null if the frame is lost. */
 	onFrame: ((frame: Buffer, flightMs: number | null) => void) | undefined;
 	readonly #members = new Map<number, Member>();
 	readonly #links = new Map<number, Link>();
@@ -88,6 +94,7 @@ export class Switch {
 	readonly #options: SwitchOptions;
 	#recording: Recording | undefined;
 	#isOpen = true;
+	#hasRouter = true;
 
 	private constructor(options: SwitchOptions) {
 		this.#outside = new OutsideTable(options.outsideMax);
@@ -184,8 +191,15 @@ export class Switch {
 		if (count === 0) throw new Error(`there is no link from ${from} to ${to}`);
 	}
 
-	/** Ends all faults on all links. */
+	/** Switches the router on or off, and tells the boards' radios. */
+	setRouter(isOn: boolean): void {
+		this.#hasRouter = isOn;
+		for (const member of this.#members.values()) if (member.channel !== undefined) this.#report(member, "none");
+	}
+
+	/** Ends all faults on all links, and switches the router on. */
 	heal(): void {
+		this.setRouter(true);
 		this.setFaults(undefined, undefined, NO_FAULTS);
 	}
 
@@ -237,6 +251,7 @@ export class Switch {
 		const board = await BoardPort.open(path, (frame) => {
 			const member = this.#members.get(id);
 			if (member?.attachedPort !== 0) return;
+			if (isRadioFrame(frame)) return this.#radiate(member, frame);
 			if (member.address !== id) renameSender(frame, member.address);
 			this.#route(id, frame);
 		});
@@ -264,8 +279,28 @@ export class Switch {
 		else this.#route(member?.id ?? source, udpFrame(source, sourcePort, address, MEMBER_PORT, payload));
 	}
 
+	/** Carries a frame of ESP-NOW to the boards on its channel. It has the faults of their links, but needs no router. */
+	#radiate(sender: Member, frame: Buffer): void {
+		const { channel, hasPayload } = parseRadioFrame(frame);
+		sender.channel = channel;
+		if (!hasPayload) return this.#report(sender, "none");
+		this.#recording?.add(frame, performance.timeOrigin + performance.now());
+		let isHeard = false;
+		for (const member of this.#members.values()) {
+			const listens = member !== sender && member.board.isConnected && member.channel === channel && channel !== DEAF;
+			if (!listens || !(isBroadcast(frame) || destinationOf(frame) === member.id)) continue;
+			if (this.#link(sender.id, member.id).send(() => member.board.send(sender.id, frame))) isHeard = true;
+		}
+		this.#report(sender, isHeard || isBroadcast(frame) ? "acknowledged" : "lost");
+	}
+
+	#report({ board, id }: Member, outcome: RadioOutcome): void {
+		board.send(id, radioReport(id, outcome, this.#hasRouter));
+	}
+
 	#route(from: number, frame: Buffer): void {
 		this.#recording?.add(frame, performance.timeOrigin + performance.now());
+		if (!this.#hasRouter) return;
 		if (!isBroadcast(frame)) {
 			const to = this.#endpointAt(destinationOf(frame));
 			if (to === undefined || to === from) this.counters.unknown += 1;
@@ -280,12 +315,10 @@ export class Switch {
 
 	#transmit(from: number, to: number, frame: Buffer): void {
 		const link = this.#link(from, to);
-		const { counters } = link;
-		const lost = counters.cut + counters.lost + counters.long;
-		link.send(() => {
+		const arrives = link.send(() => {
 			if (this.#isOpen && this.#links.has(linkKeyOf(from, to))) this.#deliver(from, to, frame);
 		}, packetBytes(frame));
-		this.onFrame?.(frame, counters.cut + counters.lost + counters.long > lost ? null : link.faults.delayMs);
+		if (!isBroadcast(frame)) this.onFrame?.(frame, arrives ? link.faults.delayMs : null);
 	}
 
 	#deliver(from: number, to: number, frame: Buffer): void {

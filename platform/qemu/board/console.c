@@ -3,23 +3,23 @@
 
 #include "board.h"
 
-enum { DATA = 0x00, STATE = 0x04, CONTROL = 0x08, DIVISOR = 0x10 };
-
 void consoleInitialize(void)
 {
-	REGISTER(UART0 + DIVISOR) = 16; /* the smallest valid value */
-	REGISTER(UART0 + CONTROL) = 1;
+	REGISTER(UART0 + UART_DIVISOR) = 16; /* the smallest valid value */
+	REGISTER(UART0 + UART_CONTROL) = 1;
 }
 
-static void put(unsigned c)
+void consolePut(unsigned byte)
 {
-	while (REGISTER(UART0 + STATE) & 1)
+	while (REGISTER(UART0 + UART_STATE) & UART_SENDS)
 		;
-	REGISTER(UART0 + DATA) = c & 0xff;
+	REGISTER(UART0 + UART_DATA) = byte & 0xff;
 }
+
+void boardPrint(const char* text) { consoleEncode(text, consolePut); }
 
 /* A pair of surrogates, three bytes each in CESU-8, becomes four bytes of UTF-8 (Unicode TR 26). */
-void boardPrint(const char* text)
+void consoleEncode(const char* text, void (*put)(unsigned byte))
 {
 	const unsigned char* p = (const unsigned char*)text;
 	while (*p) {

@@ -1,5 +1,5 @@
 /*
- * The board's one UDP socket, with bounded queues of lwIP's buffers. The event loop fills them, and JavaScript empties
+ * The node's UDP socket, with bounded queues of lwIP's buffers. The event loop fills them, and JavaScript empties
  * them. The gate drops datagrams that the node would drop (platform/native/gate.h). Datagrams of unknown peers wait behind
  * those of members and clients.
  */
@@ -177,6 +177,8 @@ void datagramSend(uint32_t address, uint16_t port, const uint8_t* source, uint32
 {
 	ip_addr_t to;
 	struct pbuf* buffer = NULL;
+	/* As on a chip, a datagram counts as dropped only while the board has a network. */
+	if (!netif_is_up(&interface)) return;
 	ip4_addr_set_u32(ip_2_ip4(&to), lwip_htonl(address));
 	if (socket && port != 0 && length <= DATAGRAM_BYTES_MAX) buffer = pbuf_alloc(PBUF_TRANSPORT, (u16_t)length, PBUF_RAM);
 	if (!buffer) {

@@ -30,7 +30,7 @@ enum {
 	MAC_DATA = 0xa8,
 	AFC_CFG = 0xac,
 };
-enum { MAC_CONTROL = 1, MAC_ADDRESS_HIGH = 2, MAC_ADDRESS_LOW = 3 };
+enum { MAC_CONTROL = 1, MAC_ADDRESS_HIGH = 2, MAC_ADDRESS_LOW = 3, PASS_ALL_MULTICAST = 0x80000 };
 enum { FRAME_BYTES_MAX = 1518, FRAME_BYTES_MIN = 14, CHECKSUM_BYTES = 4, INTERRUPT_RX_STATUS = 8, TRIES = 100000 };
 /* Frames in memory, and the most that one interrupt takes. The rest wait for the event loop, or a flood would stop it. */
 enum { ARRIVED_MAX = 32, AT_ONCE = 8, ROUNDS = 4 };
@@ -112,6 +112,8 @@ err_t ethernetInitialize(struct netif* interface)
 	return ERR_OK;
 }
 
+void ethernetHearGroups(void) { macWrite(MAC_CONTROL, macRead(MAC_CONTROL) | PASS_ALL_MULTICAST); }
+
 static void takeFrame(void)
 {
 	uint32_t status = ETHERNET(RX_STATUS), bytes = status >> 16 & 0x3fff, words = (bytes + 3) / 4, i = 0;
@@ -138,8 +140,18 @@ void networkInterrupt(void)
 
 int ethernetHasFrames(void) { return put != handed || framesWait(); }
 
+__attribute__((weak)) int radioTakes(const uint8_t* bytes, uint32_t count)
+{
+	(void)bytes;
+	(void)count;
+	return 0;
+}
+
+__attribute__((weak)) int radioWaits(void) { return 0; }
+
 static void handOver(struct netif* interface, const void* bytes, uint32_t count)
 {
+	if (radioTakes(bytes, count)) return;
 	struct pbuf* buffer = pbuf_alloc(PBUF_RAW, (u16_t)(count + ETH_PAD_SIZE), PBUF_POOL);
 	if (!buffer) {
 		countDrop(&networkCounters.droppedReceiving);

@@ -9,5 +9,7 @@ err_t ethernetInitialize(struct netif* interface);
 void ethernetPoll(struct netif* interface);
 /* Returns true if a received frame was not handed over yet. Interrupts must be masked. */
 int ethernetHasFrames(void);
+/* From now on, the controller lets frames for all multicast groups in. */
+void ethernetHearGroups(void);
 
 #endif

@@ -58,7 +58,7 @@ int main(void)
 		watchdogFeed();
 		if (restartMicroseconds != 0 && boardMicroseconds() >= restartMicroseconds) boardRestart();
 		networkPoll();
-		if (engineHasTurn() && (datagramsWait() || boardMicroseconds() >= deadline)) {
+		if (engineHasTurn() && (datagramsWait() || radioWaits() || boardMicroseconds() >= deadline)) {
 			uint64_t wait = engineTurn();
 			deadline = boardMicroseconds() + wait;
 		}

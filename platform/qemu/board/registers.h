@@ -12,6 +12,7 @@
 #define TIMER1 0x40001000u
 #define DUAL_TIMER 0x40002000u
 #define UART0 0x40004000u
+#define UART1 0x40005000u
 #define WATCHDOG 0x40008000u
 #define FPGAIO 0x40028000u
 #define PSRAM 0x60000000u
@@ -34,11 +35,16 @@
 #define MPU_RBAR 0xe000ed9cu
 #define MPU_RASR 0xe000eda0u
 
+#define UART1_RECEIVE_INTERRUPT 2
 #define TIMER0_INTERRUPT 8
 #define TIMER1_INTERRUPT 9
 #define DUAL_TIMER_INTERRUPT 10
 #define LAN9118_INTERRUPT 13
 #define TICKS_PER_MICROSECOND 25u
+
+/* The registers of a UART (CMSDK), and the bits of its state. */
+enum { UART_DATA = 0x00, UART_STATE = 0x04, UART_CONTROL = 0x08, UART_INTERRUPTS = 0x0c, UART_DIVISOR = 0x10 };
+enum { UART_SENDS = 1, UART_HAS_BYTE = 2 };
 
 /* Masks interrupts. Returns the value to pass to interruptsRestore. */
 static inline uint32_t interruptsMask(void)
@@ -51,6 +57,10 @@ static inline void interruptsRestore(uint32_t before) { __asm volatile("msr prim
 
 /* Internal parts of the board, not for the engine. */
 void consoleInitialize(void);
+/* Gives `put` each byte of a text of the engine, as UTF-8. */
+void consoleEncode(const char* text, void (*put)(unsigned byte));
+/* Prints one byte on the console. */
+void consolePut(unsigned byte);
 void clockInitialize(void);
 /* Waits for an interrupt, at most so long; it may return earlier. Interrupts must be masked. */
 void clockSleep(uint64_t microseconds);
@@ -73,5 +83,10 @@ int networkPrepareSleep(void);
 /* Milliseconds until ARP's timers need networkPoll. */
 uint32_t networkSleepMilliseconds(void);
 void networkInterrupt(void);
+
+/* Only a firmware with a Wi-Fi station replaces these two. The first returns true if the frame was one for the radio. */
+int radioTakes(const uint8_t* frame, uint32_t bytes);
+/* True if the radio needs a turn of the script. */
+int radioWaits(void);
 
 #endif

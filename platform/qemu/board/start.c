@@ -42,6 +42,8 @@ static void unexpectedHandler(void)
 extern void watchdogInterrupt(void);
 /* Only a firmware with an application has this handler. */
 __attribute__((weak, alias("unexpectedHandler"))) void outputsInterrupt(void);
+/* Only a firmware with a serial line has this one. */
+__attribute__((weak, alias("unexpectedHandler"))) void serialInterrupt(void);
 void resetHandler(void);
 
 __attribute__((section(".vectors"), used)) void (*const vectors[16 + 32])(void) = {
@@ -52,7 +54,9 @@ __attribute__((section(".vectors"), used)) void (*const vectors[16 + 32])(void) 
 	[7 ... 10] = 0,
 	[11 ... 12] = unexpectedHandler,
 	[13] = 0,
-	[14 ... 16 + TIMER1_INTERRUPT - 1] = unexpectedHandler,
+	[14 ... 16 + UART1_RECEIVE_INTERRUPT - 1] = unexpectedHandler,
+	[16 + UART1_RECEIVE_INTERRUPT] = serialInterrupt,
+	[16 + UART1_RECEIVE_INTERRUPT + 1 ... 16 + TIMER1_INTERRUPT - 1] = unexpectedHandler,
 	[16 + TIMER1_INTERRUPT] = outputsInterrupt,
 	[16 + DUAL_TIMER_INTERRUPT] = clockInterrupt,
 	[16 + DUAL_TIMER_INTERRUPT + 1 ... 16 + LAN9118_INTERRUPT - 1] = unexpectedHandler,

@@ -35,8 +35,26 @@ export {
 export { BoardGauges as DeviceGauges } from "../gauges";
 export { sleepNoteRead, sleepNoteWrite } from "./drivers";
 export { datagramOpen } from "./loop";
-export * from "./radio";
-export * from "./serial";
+export {
+	espNowOpen,
+	espNowQueue,
+	espNowReceive,
+	espNowSend,
+	espNowSent,
+	multicastAddress,
+	multicastJoin,
+	multicastPort,
+	multicastReceive,
+	multicastSend,
+	radioAccessPoint,
+	radioChannel,
+	radioIsJoining,
+	radioJoin,
+	radioScan,
+	radioScanResult,
+	radioSetChannel,
+} from "./radio";
+export { consoleFlush, consoleOpen, consoleRead, consoleWrite, consoleWriteBytes } from "./serial";
 
 /** As in board/link.ld. */
 const STACK_BYTES = 16_384;
@@ -44,6 +62,16 @@ const STACK_BYTES = 16_384;
 export function macAddress(target: Uint8Array): void {
 	target.set([0x52, 0x54, 0, 0, 0, address() % 0x100]);
 }
+
+export function keepRadioAwake(): boolean {
+	return true;
+}
+
+/** lwIP runs from the boot on. */
+export function startIpStack(): void {}
+
+/** The switch's network has no name server, and the board's time server needs none. */
+export function setNameServer(): void {}
 
 export function chipName(): string {
 	return "qemu";

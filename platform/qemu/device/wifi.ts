@@ -1,10 +1,34 @@
-/** The SDK's module `embedded:network/interface/wifi`. The cable is always there. */
+/** The SDK's module `embedded:network/interface/wifi`. The switch's router takes any name and password. */
 import { address } from "../board";
+import { stationConnect, stationConnection, stationDisconnect, stationOpen, stationSetAddress } from "./radio";
+
+const CONNECTED = 500;
 
 export default class WiFi {
-	readonly connection = 500;
-	readonly address = `10.77.0.${address() % 0x100}`;
-	connect(): void {}
-	disconnect(): void {}
-	configure(): void {}
+	private own = `10.77.0.${address() % 0x100}`;
+
+	constructor(options: { onChanged: () => void }) {
+		stationOpen(options.onChanged);
+	}
+
+	get connection(): number {
+		return stationConnection();
+	}
+
+	get address(): string | undefined {
+		return stationConnection() === CONNECTED ? this.own : undefined;
+	}
+
+	connect(): void {
+		stationConnect();
+	}
+
+	disconnect(): void {
+		stationDisconnect();
+	}
+
+	configure({ static: fixed }: { static: { address: string; mask: string; gateway: string } }): void {
+		stationSetAddress(fixed.address, fixed.mask, fixed.gateway);
+		this.own = fixed.address;
+	}
 }

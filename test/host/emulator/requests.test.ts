@@ -31,6 +31,7 @@ describe("cluster: requests", () => {
 		accepts({ command: "net", action: "record", path: "/tmp/x.pcap" });
 		accepts({ command: "net", action: "mtu", id: 3, bytes: 600 });
 		accepts({ command: "net", action: "swap", id: 1, other: 2 });
+		accepts({ command: "net", action: "router", on: false });
 		accepts({ command: "net", action: "heal" });
 		accepts({ command: "status" });
 	});
@@ -47,6 +48,7 @@ describe("cluster: requests", () => {
 		refuses({ command: "net", action: "delay", milliseconds: 60_001 }, /wrong value for "milliseconds"/);
 		refuses({ command: "net", action: "cut", from: 1 }, /wrong value for "to"/);
 		refuses({ command: "net", action: "mtu", id: 3, bytes: 60 }, /wrong value for "bytes"/);
+		refuses({ command: "net", action: "router", on: "off" }, /wrong value for "on"/);
 		refuses({ command: "net", action: "swap", id: 3 }, /wrong value for "other"/);
 	});
 

@@ -10,8 +10,9 @@
 #include <stdint.h>
 #include <stdlib.h>
 
-typedef int esp_err_t;
-enum { ESP_OK, ESP_MAC_WIFI_STA, WIFI_PS_NONE, ESP_PARTITION_TYPE_DATA, ESP_PARTITION_SUBTYPE_ANY };
+#include "../../../platform/qemu/esp-idf/esp_now.h"
+
+enum { ESP_MAC_WIFI_STA = 1, WIFI_PS_NONE, ESP_PARTITION_TYPE_DATA, ESP_PARTITION_SUBTYPE_ANY };
 #define CONFIG_IDF_TARGET "esp32"
 #define MALLOC_CAP_8BIT 4u
 #define MALLOC_CAP_DMA 8u
@@ -33,49 +34,6 @@ size_t heap_caps_get_minimum_free_size(uint32_t capabilities);
 size_t heap_caps_get_largest_free_block(uint32_t capabilities);
 unsigned uxTaskGetStackHighWaterMark(void *task);
 unsigned uxQueueSpacesAvailable(void *queue);
-
-typedef const char *esp_event_base_t;
-typedef void (*esp_event_handler_t)(void *context, esp_event_base_t base, int32_t event, void *data);
-#define WIFI_EVENT "WIFI_EVENT"
-enum { ESP_EVENT_ANY_ID = -1, WIFI_EVENT_SCAN_DONE = 1, WIFI_EVENT_STA_CONNECTED = 4, WIFI_EVENT_STA_DISCONNECTED };
-esp_err_t esp_event_handler_register(esp_event_base_t base, int32_t event, esp_event_handler_t handler, void *context);
-
-enum { WIFI_IF_STA = 0, WIFI_SCAN_TYPE_ACTIVE = 0, WIFI_FAST_SCAN = 0 };
-typedef enum { WIFI_SECOND_CHAN_NONE } wifi_second_chan_t;
-typedef struct { uint8_t bssid[6], primary; } wifi_ap_record_t;
-typedef struct {
-	uint8_t *ssid, channel;
-	int scan_type;
-	struct { struct { uint32_t min, max; } active; uint32_t passive; } scan_time;
-} wifi_scan_config_t;
-typedef union {
-	struct { uint8_t ssid[32], password[64]; int scan_method; bool bssid_set; uint8_t bssid[6], channel; } sta;
-} wifi_config_t;
-esp_err_t esp_wifi_get_channel(uint8_t *primary, wifi_second_chan_t *second);
-esp_err_t esp_wifi_set_channel(uint8_t primary, wifi_second_chan_t second);
-esp_err_t esp_wifi_sta_get_ap_info(wifi_ap_record_t *record);
-esp_err_t esp_wifi_scan_start(const wifi_scan_config_t *config, bool blocks);
-esp_err_t esp_wifi_scan_get_ap_records(uint16_t *count, wifi_ap_record_t *records);
-esp_err_t esp_wifi_clear_ap_list(void);
-esp_err_t esp_wifi_set_config(int interface, wifi_config_t *config);
-esp_err_t esp_wifi_connect(void);
-
-#define ESP_NOW_MAX_DATA_LEN_V2 1470
-enum { ESP_ERR_ESPNOW_NO_MEM = 0x3067, ESP_ERR_ESPNOW_FULL, ESP_ERR_ESPNOW_NOT_FOUND };
-typedef enum { ESP_NOW_SEND_SUCCESS, ESP_NOW_SEND_FAIL } esp_now_send_status_t;
-typedef struct { uint8_t peer_addr[6], channel; int ifidx; } esp_now_peer_info_t;
-typedef struct { uint8_t *src_addr; } esp_now_recv_info_t;
-typedef struct esp_now_send_info esp_now_send_info_t;
-typedef void (*esp_now_recv_cb_t)(const esp_now_recv_info_t *info, const uint8_t *bytes, int length);
-typedef void (*esp_now_send_cb_t)(const esp_now_send_info_t *info, esp_now_send_status_t status);
-esp_err_t esp_now_init(void);
-esp_err_t esp_now_register_recv_cb(esp_now_recv_cb_t callback);
-esp_err_t esp_now_register_send_cb(esp_now_send_cb_t callback);
-esp_err_t esp_now_send(const uint8_t *mac, const uint8_t *bytes, size_t length);
-esp_err_t esp_now_add_peer(const esp_now_peer_info_t *peer);
-esp_err_t esp_now_del_peer(const uint8_t *mac);
-esp_err_t esp_now_fetch_peer(bool fromHead, esp_now_peer_info_t *peer);
-bool esp_now_is_peer_exist(const uint8_t *mac);
 
 enum { ESP_IPADDR_TYPE_V4, ESP_NETIF_DNS_MAIN = 0 };
 typedef struct esp_netif_obj esp_netif_t;

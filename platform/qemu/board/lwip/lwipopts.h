@@ -1,4 +1,4 @@
-/* lwIP without an operating system: IPv4, ARP, ICMP and UDP, with one socket. */
+/* lwIP without an operating system: IPv4, ARP, ICMP and UDP, with the node's socket and that of mDNS. */
 #ifndef BALSA_LWIPOPTS_H
 #define BALSA_LWIPOPTS_H
 
@@ -13,7 +13,9 @@
 #define LWIP_RAW 0
 #define LWIP_DHCP 0
 #define LWIP_DNS 0
+/* The switch sends each multicast to all boards, and lwIP without IGMP takes all that come. */
 #define LWIP_IGMP 0
+#define LWIP_MULTICAST_TX_OPTIONS 1
 #define LWIP_NETCONN 0
 #define LWIP_SOCKET 0
 #define LWIP_STATS 0
@@ -24,7 +26,7 @@
 #define IP_OPTIONS_ALLOWED 0
 #define PBUF_POOL_SIZE 44
 #define PBUF_POOL_BUFSIZE 1536
-#define MEMP_NUM_UDP_PCB 1
+#define MEMP_NUM_UDP_PCB 2
 /* Datagrams are never fragmented (core/ports.ts). */
 #define IP_REASSEMBLY 0
 #define IP_FRAG 0

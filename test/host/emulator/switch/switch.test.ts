@@ -15,6 +15,21 @@ function arpRequest(from: number, target: number): Buffer {
 	return Buffer.from(fields.join(""), "hex");
 }
 
+const EVERYBODY = 0xff;
+
+/** A frame of a board's radio, as platform/qemu/device/station.c makes it. */
+function radioFrame(from: number, channel: number, to = EVERYBODY, text = ""): Buffer {
+	const mac = (id: number) => (id === EVERYBODY ? Array(6).fill(0xff) : [0x52, 0x54, 0, 0, 0, id]);
+	return Buffer.from([...mac(to), ...mac(from), 0x88, 0xb5, 0, channel, 0, text.length, ...Buffer.from(text)]);
+}
+
+/** @returns the outcome in the switch's next report to this board, and the router's channel */
+async function report(board: FakeBoard): Promise<[string, number]> {
+	const frame = await board.frames.next();
+	assert.equal(frame.readUInt16BE(16), 0, "a report has no payload");
+	return [["none", "acknowledged", "lost"][frame[14]], frame[15]];
+}
+
 describe("switch: boards and processes of the host", () => {
 	let folder: string;
 	let ethernet: Switch;
@@ -61,6 +76,65 @@ describe("switch: boards and processes of the host", () => {
 		assert.equal(arpRequestTarget(await boards[2].frames.next()), 3);
 		assert.equal(arpRequestTarget(await boards[3].frames.next()), 3);
 		assert.deepEqual(boards[1].frames.items, []);
+	});
+
+	async function tune(...channels: number[]): Promise<void> {
+		for (const [at, channel] of channels.entries()) {
+			boards[at + 1].send(radioFrame(at + 1, channel));
+			assert.deepEqual(await report(boards[at + 1]), ["none", 6]);
+		}
+	}
+
+	it("carries ESP-NOW only to boards on the sender's channel, and acknowledges what arrives", async () => {
+		await open([1, 2, 3, 4]);
+		await tune(6, 6, 11, 0);
+		const send = async (to: number, channel = 6) => {
+			boards[1].send(radioFrame(1, channel, to, "hello"));
+			return (await report(boards[1]))[0];
+		};
+		assert.deepEqual([await send(3), await send(4), await send(4, 0), await send(9)], Array(4).fill("lost"));
+		// The addresses of the router mean nothing to a radio.
+		ethernet.swapAddresses(1, 2);
+		for (const to of [2, EVERYBODY]) {
+			assert.equal(await send(to), "acknowledged");
+			assert.deepEqual(await boards[2].frames.next(), radioFrame(1, 6, to, "hello"));
+		}
+		ethernet.setFaults(1, 2, { cut: true });
+		assert.equal(await send(2), "lost");
+		await tune(6, 6, 11, 0);
+	});
+
+	it("carries only ESP-NOW while the router is off, and tells the radios", async () => {
+		await open();
+		await tune(6, 6);
+		ethernet.setRouter(false);
+		for (const id of [1, 2]) assert.deepEqual(await report(boards[id]), ["none", 0]);
+		boards[1].say(2, "lost");
+		boards[1].send(arpRequest(1, 2));
+		boards[1].send(radioFrame(1, 6, 2, "spare"));
+		assert.deepEqual(await report(boards[1]), ["acknowledged", 0]);
+		assert.deepEqual(await boards[2].frames.next(), radioFrame(1, 6, 2, "spare"));
+		ethernet.heal();
+		for (const id of [1, 2]) assert.deepEqual(await report(boards[id]), ["none", 6]);
+		boards[1].say(3, "a board without a radio gets no report");
+		assert.match(await boards[3].text(), /no report/);
+	});
+
+	it("gives mDNS and ESP-NOW to no process of the host", async () => {
+		await open();
+		const [member, client] = [await host(), await host()];
+		await tune(6, 6);
+		ethernet.attach(3, member.port);
+		client.say(ethernet.loopbackPort(1), "hello");
+		const { source } = await boards[1].datagram();
+		const question = udpFrame(1, 5353, 251, 5353, Buffer.from("_balsa"));
+		question.write("01005e0000fb", "hex");
+		boards[1].send(question);
+		for (const to of [3, source, EVERYBODY]) boards[1].send(radioFrame(1, 6, to, "spare"));
+		boards[1].say(3, "marker");
+		boards[1].say(source, "marker", client.port);
+		assert.deepEqual(await boards[2].frames.next(), question);
+		for (const process of [member, client]) assert.equal((await process.inbox.next()).text, "marker");
 	});
 
 	it("adds a board, and drops the frames that are on their way to a removed one", async () => {

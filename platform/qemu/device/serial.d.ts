@@ -1,0 +1,1 @@
+export { consoleFlush, consoleOpen, consoleRead, consoleWrite, consoleWriteBytes } from "../../moddable/natives";

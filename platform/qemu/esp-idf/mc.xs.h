@@ -1,0 +1,1 @@
+/* The SDK generates this header with the names of properties. The C that runs here uses none. */
