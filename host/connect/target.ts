@@ -15,6 +15,7 @@ import {
 import type { Endpoint } from "../../platform/node/drivers/network";
 import type { ClientSecret } from "../../platform/node/files/secret-file";
 import { keyOf } from "../emulator/cluster-key";
+import { awaitsAdoption } from "../emulator/identity";
 import { currentFolder } from "../emulator/project";
 import { type ClusterState, isAlive, type MemberRecord, START, statePath } from "../emulator/state";
 import { readJson } from "../system/text-file";
@@ -41,8 +42,11 @@ const AWAIT_MS = 2000;
 /** Tests use another path. */
 const STATE_PATH_VARIABLE = "BALSA_STATE";
 
-function readState(): ClusterState | undefined {
-	const path = process.env[STATE_PATH_VARIABLE] ?? statePath(currentFolder());
+export function localStatePath(): string {
+	return process.env[STATE_PATH_VARIABLE] ?? statePath(currentFolder());
+}
+
+function readState(path = localStatePath()): ClusterState | undefined {
 	const state = readJson<ClusterState>(path, "a state file");
 	if (state === undefined) return undefined;
 	const members = Array.isArray(state?.members) ? state.members : [];
@@ -52,8 +56,8 @@ function readState(): ClusterState | undefined {
 }
 
 /** @returns the cluster of `npm start` or `balsa start` */
-export function localTarget(): Target {
-	const state = readState();
+export function localTarget(path = localStatePath()): Target {
+	const state = readState(path);
 	// A launcher that was killed with -9 leaves its state file behind, and another process may use the ports by now.
 	if (state === undefined || !isAlive(state.pid))
 		throw new Absent(
@@ -67,7 +71,7 @@ export function localTarget(): Target {
 		...keyOf(state),
 		control: state.control,
 		boards: state.members,
-		locate: (id) => readState()?.members.find((member) => member.id === id),
+		locate: (id) => readState(path)?.members.find((member) => member.id === id),
 	};
 }
 
@@ -116,7 +120,13 @@ export async function targetOf(options: TargetOptions, signal?: AbortSignal): Pr
 	const goesOn = within(options.searchMs, signal);
 	if (options.cluster === undefined) {
 		if (options.clusterId !== undefined) throw usage("--cluster-id needs --cluster");
-		return { ...localTarget(), ...keyOf(options) };
+		const local = localTarget();
+		if (awaitsAdoption(local))
+			throw new Absent(
+				EXIT_USAGE,
+				"the emulated boards are blank: make them a cluster with `balsa adopt`, as their screen says",
+			);
+		return { ...local, ...keyOf(options) };
 	}
 	if (options.cluster === "mdns") {
 		const { discover } = await import("./mdns");

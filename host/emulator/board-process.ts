@@ -3,6 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import { StringDecoder } from "node:string_decoder";
 import type { BoundedLog } from "./bounded-log";
 import type { Machine } from "./machines/machine";
+import { isOfTerminal } from "./terminal";
 
 const LINE_LENGTH_MAX = 500;
 /** QEMU prints such a line when it has no display, or when a board's alarm rings while it is set. Neither matters. */
@@ -82,7 +83,7 @@ export class BoardProcess {
 			rest = (lines.pop() ?? "").slice(0, LINE_LENGTH_MAX);
 			for (const line of lines) {
 				const text = line.trim().slice(0, LINE_LENGTH_MAX);
-				if (text === "" || NOISE.test(text)) continue;
+				if (text === "" || NOISE.test(text) || isOfTerminal(text)) continue;
 				this.lastLine = text;
 				this.#watcher.line(text);
 			}

@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { makeFolder } from "../../platform/node/files/durable-file";
 import { Refusal } from "../../platform/node/refusal";
+import { followBoard } from "./adoption";
 import { ControlServer } from "./control-server";
 import { ensureFlash, releaseInputs, writeEraseTime, writeFlash, writeInput, writeMillivolts } from "./flash-file";
 import {
@@ -16,6 +17,7 @@ import {
 	ensureIdentity,
 	nextIncarnation,
 	type Timeouts,
+	writeAdoption,
 	writeBoard,
 } from "./identity";
 import { checkTools, emulator } from "./machines/emulator";
@@ -29,6 +31,7 @@ import { CLIENT_BOARD, dotted, MEMBERS_MAX } from "./switch/addresses";
 import { checkSocketPath } from "./switch/board-port";
 import { Switch } from "./switch/switch";
 import { Tap } from "./tap";
+import { consolePath, consolesIn } from "./terminal";
 
 const FOLDER_PREFIX = "balsa-";
 
@@ -52,6 +55,8 @@ export interface ClusterOptions {
 	readonly timeouts?: Timeouts | undefined;
 	/** Of a new cluster. */
 	readonly level?: number | undefined;
+	/** The boards of a new cluster begin blank, for `balsa adopt`. */
+	readonly isBlank?: boolean;
 	/** Creates the flash content of a new member. */
 	readonly format: (member: NewMember) => Uint8Array;
 	/** Folder for flash images, logs and the state file; CLUSTER_FOLDER by default. */
@@ -75,6 +80,8 @@ const BOOT_MS = 60_000;
 const BOARDS_MAX = 8;
 /** What a board says when it has begun its next incarnation by itself (core/text/event-text.ts). */
 const RETURNS = /^returns as \d+\.(\d+)/;
+/** What a board says when its node has started (firmware/board/board.ts). */
+const RUNS = /^node running: \d+\.(\d+)/;
 
 export class Cluster {
 	readonly ethernet: Switch;
@@ -123,7 +130,7 @@ export class Cluster {
 		let sockets: string | undefined;
 		try {
 			removeLeftovers(folder);
-			const identity = ensureIdentity(folder, options.members, options.timeouts, options.level);
+			const identity = ensureIdentity(folder, options.members, options.timeouts, options.level, options.isBlank);
 			sockets = mkdtempSync(join(tmpdir(), FOLDER_PREFIX));
 			checkSocketPath(join(sockets, "99.machine"));
 			const members = boardsOf(identity).filter((board) => board.isGone !== true);
@@ -223,6 +230,7 @@ export class Cluster {
 		this.#control?.close();
 		this.ethernet.close();
 		removeState(this.folder);
+		rmSync(consolesIn(this.folder), { recursive: true, force: true });
 		rmSync(this.#sockets, { recursive: true, force: true });
 		this.#unlock();
 	}
@@ -355,6 +363,8 @@ export class Cluster {
 				const returns = RETURNS.exec(text);
 				// Otherwise the next renewal would begin the same incarnation again.
 				if (returns !== null) this.#beginIncarnation(member, Number(returns[1]));
+				const runs = this.#identity.beganBlank && RUNS.exec(text);
+				if (runs) this.#follow(member, Number(runs[1]));
 				this.tap.line(id, text);
 				say(id, text, isConsole);
 			},
@@ -365,7 +375,22 @@ export class Cluster {
 	#machineOf(id: number, flash: string, firmware: string | undefined): Machine {
 		if (firmware === undefined) return nodeProcess(id, flash, this.ethernet, () => [...this.#members.keys()]);
 		const machine = join(this.#sockets, `${id}.machine`);
-		return emulator(id, { firmware, flash, network: this.ethernet.boardPath(id), machine });
+		const network = this.ethernet.boardPath(id);
+		return emulator(id, { firmware, flash, network, machine, console: consolePath(this.folder, id) });
+	}
+
+	/** Learns what `balsa adopt` has made of a blank board. */
+	#follow(member: Member, incarnation: number): void {
+		const { flash, id } = member.record;
+		const { say, secretFile } = this.#options;
+		try {
+			const cluster = secretFile && followBoard(flash, id, this.#identity, secretFile);
+			if (!cluster) return say?.(id, `commands reach this board only if it is member ${id} and has a key`, false);
+			this.#identity = writeAdoption(this.folder, this.#identity, cluster);
+			this.#beginIncarnation(member, incarnation);
+		} catch (error) {
+			say?.(id, `its cluster could not be noted: ${(error as Error).message}`, false);
+		}
 	}
 
 	#beginIncarnation({ record }: Member, incarnation: number): void {
@@ -402,10 +427,11 @@ function bootable(firmware: string): string {
 	return path;
 }
 
-// A launcher that was killed with -9 could not remove its folder of sockets.
+// A launcher that was killed with -9 could not remove its folder of sockets, nor its links to consoles.
 function removeLeftovers(folder: string): void {
 	const sockets = readState(folder)?.folder;
 	if (sockets !== undefined && dirname(sockets) === resolve(tmpdir()) && basename(sockets).startsWith(FOLDER_PREFIX))
 		rmSync(sockets, { recursive: true, force: true });
+	rmSync(consolesIn(folder), { recursive: true, force: true });
 	removeState(folder);
 }

@@ -33,6 +33,14 @@ export interface ClusterIdentity extends ClusterId {
 	 * incarnation.
 	 */
 	readonly boards?: readonly BoardIncarnation[];
+	/** The boards of `members` began blank, for `balsa adopt`. Until then, the cluster's id is that of NO_CLUSTER. */
+	readonly beganBlank?: true;
+}
+
+const NO_CLUSTER: ClusterId = Object.freeze({ clusterHigh: 0, clusterLow: 0 });
+
+export function awaitsAdoption({ clusterHigh, clusterLow }: ClusterId): boolean {
+	return clusterHigh === NO_CLUSTER.clusterHigh && clusterLow === NO_CLUSTER.clusterLow;
 }
 
 const FIRST_INCARNATION = 1;
@@ -57,9 +65,29 @@ export function writeBoard(folder: string, identity: ClusterIdentity, board: Boa
 	return next;
 }
 
+/** Records the cluster that blank boards have become. @returns the changed identity */
+export function writeAdoption(folder: string, identity: ClusterIdentity, cluster: ClusterId): ClusterIdentity {
+	const next = { ...identity, ...cluster };
+	write(join(folder, "identity.json"), next);
+	return next;
+}
+
+/** @returns true if the folder's boards are still blank */
+export function awaitsAdoptionIn(folder: string): boolean {
+	const found = read(join(folder, "identity.json"));
+	return found !== undefined && awaitsAdoption(found);
+}
+
+/** @returns the ids of the folder's first boards, if those began blank */
+export function blankBoardsIn(folder: string): readonly number[] | undefined {
+	const found = read(join(folder, "identity.json"));
+	return found?.beganBlank && found.members;
+}
+
 /**
  * @param timeouts of a new cluster
  * @param level of a new cluster. Scripts rely on the default, so it stays when a build speaks a higher level
+ * @param isBlank the boards of a new cluster begin blank
  * @returns the folder's identity, or a new one, which is written to the folder
  * @throws Refusal if the folder belongs to a cluster with other members
  */
@@ -68,6 +96,7 @@ export function ensureIdentity(
 	members: readonly number[],
 	timeouts?: Timeouts,
 	level = OPENINGS_LEVEL,
+	isBlank = false,
 ): ClusterIdentity {
 	const path = join(folder, "identity.json");
 	const found = read(path);
@@ -79,7 +108,8 @@ export function ensureIdentity(
 			`${folder} holds a cluster of the members ${both}: start it with those members, or give another --folder for a new cluster`,
 		);
 	}
-	const identity = { ...randomClusterId(), members: [...members], level, ...(timeouts && { timeouts }) };
+	const origin = isBlank ? { ...NO_CLUSTER, beganBlank: true as const } : randomClusterId();
+	const identity = { ...origin, members: [...members], level, ...(timeouts && { timeouts }) };
 	write(path, identity);
 	return identity;
 }

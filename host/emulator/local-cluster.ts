@@ -7,7 +7,7 @@ import { FIRST_LEVEL } from "../../core/raft/data/levels";
 import { joiningConfiguration } from "../../core/replica/format";
 import { addressNumber } from "../../platform/node/drivers/network";
 import { readSecretFile } from "../../platform/node/files/secret-file";
-import { formattedImage } from "../../platform/node/member/image";
+import { formattedImage, ImageFlash } from "../../platform/node/member/image";
 import { Cluster, type ClusterOptions, type NewMember } from "./cluster";
 import { ensureKey } from "./cluster-key";
 import { CLUSTER_FOLDER } from "./state";
@@ -28,6 +28,7 @@ function partitionOf(member: NewMember, limits: Limits, secrets: Secrets, firstI
 	const bytes = limits.treeSectors === undefined ? undefined : PROFILE_F_PARTITION_BYTES;
 	const image = (first: Configuration) => formattedImage(identity, first, limits, bytes, 0, secrets);
 	if (member.isJoining) return image(joiningConfiguration(identity, member.isWitness));
+	if (member.cluster.beganBlank) return new ImageFlash(undefined, bytes).bytes;
 	const configuration = new Configuration(limits.members);
 	Object.assign(configuration, { level }, timeouts);
 	for (const id of [...members].sort((a, b) => a - b))

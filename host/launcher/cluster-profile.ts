@@ -6,6 +6,7 @@ import { profileOfFile } from "../../platform/node/member/profile";
 import { Refusal } from "../../platform/node/refusal";
 import type { LocalProfile } from "../build/board-options";
 import { FLASH_FILE_BYTES } from "../emulator/flash-file";
+import { awaitsAdoptionIn } from "../emulator/identity";
 import type { Project } from "../emulator/project";
 import { formatOf, OLD_FORMAT } from "../migration/old-member";
 
@@ -17,7 +18,7 @@ import { formatOf, OLD_FORMAT } from "../migration/old-member";
 export function profileIn(folder: string, wanted: LocalProfile | undefined, usual: LocalProfile = "M"): LocalProfile {
 	const flash = join(folder, "flash");
 	const files = existsSync(flash) ? readdirSync(flash).filter((name) => name.endsWith(".flash")) : [];
-	if (files.length === 0) return wanted ?? usual;
+	if (files.length === 0 || awaitsAdoptionIn(folder)) return wanted ?? usual;
 	const shown = relative(".", folder) || ".";
 	if (files.some((name) => formatOf(readLimited(join(flash, name), FLASH_FILE_BYTES, "a flash")) === OLD_FORMAT))
 		throw new Refusal(

@@ -10,7 +10,8 @@ import type { LocalProfile } from "../build/board-options";
 import { clusterLevelIn } from "../build/project";
 import type { Cluster } from "../emulator/cluster";
 import { ensureKey } from "../emulator/cluster-key";
-import { waitFor } from "../emulator/expect";
+import { pause, waitFor } from "../emulator/expect";
+import { awaitsAdoption, blankBoardsIn } from "../emulator/identity";
 import { MEMBERS, startLocalCluster } from "../emulator/local-cluster";
 import { checkTools } from "../emulator/machines/emulator";
 import { hasCluster, noteElsewhere, type Project, projectAround } from "../emulator/project";
@@ -23,7 +24,16 @@ import { enrolClient } from "./client-board";
 import { profileIn, profileOfProject } from "./cluster-profile";
 import { imagesOfBackup } from "./restore";
 import { Crashes } from "./screen/crashes";
-import { closingLine, leaderOf, screen, statusLine, summary, whatToType } from "./screen/screen";
+import {
+	closingLine,
+	consoleLine,
+	howToAdopt,
+	leaderOf,
+	screen,
+	statusLine,
+	summary,
+	whatToType,
+} from "./screen/screen";
 import { UnusableFlash } from "./screen/unusable-flash";
 import { timeOfDay, Watch } from "./screen/watch";
 import type { StartOptions } from "./start-options";
@@ -51,7 +61,7 @@ function say(line: string): void {
 	else print(line);
 }
 
-function showScreen(folder: string, hasApplication: boolean): void {
+function showScreen(folder: string, hasApplication: boolean, hasConsoles: boolean): void {
 	const size = { columns: stdout.columns, rows: stdout.rows, hasColors: stdout.hasColors() };
 	let isNew = true;
 	watch.onChange = () => (isNew = true);
@@ -61,12 +71,16 @@ function showScreen(folder: string, hasApplication: boolean): void {
 		if (!isNew) return;
 		isNew = false;
 		Object.assign(size, { columns: stdout.columns, rows: stdout.rows });
-		draw(screen({ members: watch.members, events: watch.events, folder, hasApplication }, size).join("\n"));
+		draw(
+			screen({ members: watch.members, events: watch.events, folder, hasApplication, hasConsoles }, size).join("\n"),
+		);
 	}, FRAME_MS);
 }
 
-function showLines(folder: string): void {
-	for (const line of [...whatToType(leaderOf(watch.members)?.id ?? MEMBERS[0]), closingLine(folder)]) print(line);
+function showLines(folder: string, hasConsoles: boolean): void {
+	for (const line of whatToType(leaderOf(watch.members)?.id ?? MEMBERS[0])) print(line);
+	if (hasConsoles) print(consoleLine(folder, watch.members[0].id));
+	print(closingLine(folder));
 	let lastMs = performance.now();
 	timer = setInterval(() => {
 		watch.look();
@@ -140,6 +154,24 @@ function beginProject({ folder }: Project): void {
 	if (isTerminal) goodbye += ` ${note}`;
 }
 
+/** @returns the ids of the boards, if they begin blank or once did @throws Refusal CLUSTER_THERE, NEEDS_BOARDS */
+function blankBoards(folder: string, { blank, processes }: StartOptions): readonly number[] | undefined {
+	const found = blankBoardsIn(folder);
+	if (processes && found !== undefined)
+		throw new Refusal("NEEDS_BOARDS", `${folder} holds boards for \`balsa adopt\`; leave out --processes`);
+	if (blank === undefined || blank === found?.length) return found;
+	if (!hasCluster(folder)) return Array.from({ length: blank }, (_, at) => at + 1);
+	throw new Refusal(
+		"CLUSTER_THERE",
+		`${folder} already holds a cluster; nothing was written. Give another --folder for the blank boards, or leave out --blank to start that cluster`,
+	);
+}
+
+async function awaitAdoption(running: Cluster, shownFolder: string): Promise<void> {
+	if (awaitsAdoption(running.identity)) say(howToAdopt(shownFolder).join("\n"));
+	while (awaitsAdoption(running.identity)) await pause(FRAME_MS);
+}
+
 async function start(options: StartOptions, typedIn: string): Promise<void> {
 	const { app, client, key, processes, restore } = options;
 	const around = projectAround(typedIn);
@@ -151,6 +183,8 @@ async function start(options: StartOptions, typedIn: string): Promise<void> {
 	if (!isTerminal) watch.onEvent = (line) => print(line);
 	const unusable = new UnusableFlash();
 	const crashes = new Crashes();
+	const blank = blankBoards(folder, options);
+	const members = blank ?? MEMBERS;
 	const usual = app === undefined ? "M" : "A";
 	const profile = project ? profileOfProject(project, options.profile) : profileIn(folder, options.profile, usual);
 	const level = app === undefined ? undefined : clusterLevelIn(dirname(app));
@@ -159,17 +193,19 @@ async function start(options: StartOptions, typedIn: string): Promise<void> {
 	const firmware = processes ? undefined : await build(options, folder, profile);
 	// The first run of `balsa` makes its bundle, which takes a second.
 	await must(process.execPath, [join(ROOT, "host/cli/balsa.mjs"), "--help"]);
-	say(processes ? "Starting five processes in the place of boards …" : "Booting five boards …");
+	say(processes ? "Starting five processes in the place of boards …" : `Booting ${blank ? "the" : "five"} boards …`);
 	cluster = await startLocalCluster(
 		firmware,
 		{
 			folder,
+			members,
+			isBlank: blank !== undefined,
 			firstImage,
 			hasKey: key,
 			level,
 			timeouts: TIMEOUTS[options.timeouts ?? (processes ? "hosts" : "boards")],
 			say: (id, text, console) => {
-				if (console) unusable.hear(id, text);
+				if (console && blank === undefined) unusable.hear(id, text);
 				if (console && app !== undefined) crashes.hear(id, text);
 				watch.hear(id, text, console);
 			},
@@ -177,24 +213,26 @@ async function start(options: StartOptions, typedIn: string): Promise<void> {
 		profileNamed(profile).limits,
 	);
 	if (around !== undefined && project === undefined) noteElsewhere(around, folder);
+	await awaitAdoption(cluster, shownFolder);
 	await watch.begin(cluster);
 	say("Waiting for a leader …");
 	await waitFor(
 		"a leader",
-		LEADER_MS,
+		// A person may be setting the boards up one by one.
+		blank === undefined ? LEADER_MS : Infinity,
 		() => {
-			unusable.check(MEMBERS.length, shownFolder);
-			crashes.check(MEMBERS.length);
+			unusable.check(members.length, shownFolder);
+			crashes.check(members.length);
 			return watch.members;
 		},
-		(members) => leaderOf(members) !== undefined,
-		(members) => `${summary(members)} ${watch.events.at(-1) ?? ""}`,
+		(views) => leaderOf(views) !== undefined,
+		(views) => `${summary(views)} ${watch.events.at(-1) ?? ""}`,
 	);
 	await bootClient?.(cluster);
-	if (isTerminal) showScreen(shownFolder, app !== undefined);
+	if (isTerminal) showScreen(shownFolder, app !== undefined, !processes);
 	else {
 		print(`Ready after ${((performance.now() - startMs) / 1000).toFixed(1)} s: ${summary(watch.members)}`);
-		showLines(shownFolder);
+		showLines(shownFolder, !processes);
 	}
 }
 

@@ -1,11 +1,14 @@
 /** The options of `npm start` and `balsa start`. */
 import { type Command, Option } from "commander";
+import { PROFILE_M } from "../../core/limits";
 import { type TimeoutsName, timeoutsOption } from "../admin/timeouts";
 import { INTERPRETER_HELP, LOCAL_PROFILES, type LocalProfile } from "../build/board-options";
 import { CLUSTER_FOLDER } from "../emulator/state";
+import { integer } from "../terminal/parse";
 
 export interface StartOptions {
 	readonly app?: string;
+	readonly blank?: number;
 	readonly client?: string;
 	readonly folder?: string;
 	readonly interpreter?: boolean;
@@ -29,6 +32,14 @@ export function addStartOptions(command: Command): Command {
 		)
 		.option("--no-key", "a new cluster gets no secret key: anyone in its network can change everything")
 		.option("--restore <file>", "a new cluster begins with the keys and the settings of this backup (docs/operate.md)")
+		.addOption(
+			new Option(
+				"--blank <count>",
+				"a new cluster begins as so many blank boards, to rehearse `balsa adopt` (docs/esp32.md)",
+			)
+				.argParser(integer(1, PROFILE_M.members))
+				.conflicts(["key", "processes", "restore", "timeouts"]),
+		)
 		.option("--interpreter", INTERPRETER_HELP)
 		.addOption(
 			new Option(

@@ -9,7 +9,9 @@ import type { Endpoint } from "../../../platform/node/drivers/network";
 import { readSecretFile } from "../../../platform/node/files/secret-file";
 import { ID_MAX } from "../../admin/user-records";
 import { addConnectionOptions, searchUntilTimeout } from "../../connect/connection";
-import { type Target, type TargetOptions, targetOf } from "../../connect/target";
+import { localTarget, type Target, type TargetOptions, targetOf } from "../../connect/target";
+import { awaitsAdoption } from "../../emulator/identity";
+import { statePath } from "../../emulator/state";
 import { usage } from "../../terminal/exit";
 import { example, quoted } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
@@ -18,6 +20,7 @@ import { rightsOf } from "../rights";
 import { adopt, type SetUp } from "./adopt/adopt";
 import type { BoardState } from "./adopt/board-line";
 import { adoptClient } from "./adopt/client";
+import { checkIds, type Rehearsal, rehearsalAt } from "./adopt/emulated";
 import { adoptNewcomer } from "./adopt/newcomer";
 
 interface AdoptOptions extends TargetOptions {
@@ -33,6 +36,8 @@ interface AdoptOptions extends TargetOptions {
 	secretFile: string;
 	timeout: number;
 	json?: boolean;
+	/** If the boards are emulated. */
+	rehearsal?: Rehearsal | undefined;
 }
 
 /** An attempt to join a network may take 30 s, and so may the format of a used flash. */
@@ -61,14 +66,23 @@ function memberOf({ address, id, mac, path, port }: BoardState): Adopted["member
 	return { id, address, port, mac, path };
 }
 
-async function makeCluster(ports: string[], { secretFile }: AdoptOptions, setUp: SetUp): Promise<Adopted> {
+async function makeCluster(ports: string[], { rehearsal, secretFile }: AdoptOptions, setUp: SetUp): Promise<Adopted> {
 	if (ports.length > PROFILE_M.members) throw usage(`a cluster of boards has at most ${PROFILE_M.members} members`);
 	if (new Set(ports).size < ports.length) throw usage("a port is named twice");
-	const boards = await adopt({ ...setUp, ports, secretFile });
+	const beforeFormat = () =>
+		rehearsal &&
+		checkIds(
+			rehearsal,
+			Array.from(ports, (_, at) => at + 1),
+		);
+	const boards = await adopt({ ...setUp, ports, secretFile, beforeFormat });
 	return { cluster: boards[0].cluster, secretFile: resolve(secretFile), members: boards.map(memberOf) };
 }
 
-function runningCluster({ cluster, clusterId, searchMs }: AdoptOptions): Promise<Target> {
+async function runningCluster({ cluster, clusterId, rehearsal, searchMs }: AdoptOptions): Promise<Target> {
+	if (rehearsal !== undefined && awaitsAdoption(rehearsal.state))
+		throw usage("the emulated boards have no cluster yet; adopt the first ones without this option");
+	if (rehearsal !== undefined) return localTarget(statePath(rehearsal.folder));
 	if (cluster === undefined)
 		throw usage("name the running cluster: `source cluster.env`, or --cluster and --cluster-id");
 	return targetOf({ cluster, searchMs, ...(clusterId && { clusterId }) });
@@ -97,6 +111,7 @@ async function addClient(ports: string[], name: string, options: AdoptOptions, s
 async function addBoard(ports: string[], member: MemberName, options: AdoptOptions, setUp: SetUp): Promise<Adopted> {
 	const { secretFile } = options;
 	if (ports.length > 1) throw usage("--add and --replace take one board at a time");
+	if (options.rehearsal !== undefined) checkIds(options.rehearsal, [member.id]);
 	const target = await runningCluster(options);
 	const secret = secretFile === SECRET_FILE && !existsSync(secretFile) ? undefined : readSecretFile(secretFile);
 	if (secret === undefined && (options.spareChannel ?? "off") !== "off")
@@ -108,14 +123,37 @@ async function addBoard(ports: string[], member: MemberName, options: AdoptOptio
 	return { cluster: board.cluster, secretFile: secret === undefined ? null : resolve(secretFile), members };
 }
 
-function printForShell({ cluster, members, secretFile }: Adopted, output: Output): void {
+function printForShell({ cluster, members, secretFile }: Adopted, output: Output, rehearsal?: Rehearsal): void {
 	for (const { id, mac, path } of members) if (mac) output.out(`# node ${id} is the board ${mac} at ${path}\n`);
+	if (rehearsal !== undefined) {
+		output.out("# The boards are emulated. Their state file has their addresses, the cluster's id and its key.\n");
+		output.out("unset BALSA_CLUSTER BALSA_CLUSTER_ID BALSA_SECRET_FILE\n");
+		return output.out(`export BALSA_STATE=${quoted(statePath(rehearsal.folder))}\n`);
+	}
 	output.out(`export BALSA_CLUSTER=${members.map(({ address, id, port }) => `${id}=${address}:${port}`).join()}\n`);
 	output.out(`export BALSA_CLUSTER_ID=${cluster}\n`);
 	if (secretFile !== null) output.out(`export BALSA_SECRET_FILE=${quoted(secretFile)}\n`);
 }
 
-async function run(ports: string[], options: AdoptOptions, output: Output): Promise<void> {
+/** Emulated boards that have a cluster need no option for its key. */
+function withRehearsal(options: AdoptOptions, rehearsal: Rehearsal | undefined): AdoptOptions {
+	if (rehearsal === undefined) return options;
+	const { state } = rehearsal;
+	const known = options.secretFile === SECRET_FILE && !awaitsAdoption(state) ? state.secretFile : undefined;
+	return { ...options, rehearsal, secretFile: known ?? options.secretFile };
+}
+
+/** @returns the members at the addresses at which this computer reaches them */
+function reachable({ members }: Adopted, rehearsal: Rehearsal | undefined): Adopted["members"] {
+	return members.map((member) => {
+		const { address, port } = rehearsal?.state.members.find(({ id }) => id === member.id) ?? member;
+		return { ...member, address, port };
+	});
+}
+
+async function run(ports: string[], given: AdoptOptions, output: Output): Promise<void> {
+	const rehearsal = rehearsalAt(ports);
+	const options = withRehearsal(given, rehearsal);
 	const { password = "", spareChannel, ssid, timeout } = options;
 	const network = ssid === undefined ? null : { ssid, password };
 	const setUp = { network, spareChannel, timeoutMs: timeout, retryMs: RETRY_MS, report: output.error };
@@ -125,8 +163,8 @@ async function run(ports: string[], options: AdoptOptions, output: Output): Prom
 	if (options.id !== undefined) throw usage("--id goes with --client; a member gets its id from --add or --replace");
 	const member = options.replace === undefined ? options.add : { id: options.replace };
 	const adopted = await (member ? addBoard(ports, member, options, setUp) : makeCluster(ports, options, setUp));
-	if (options.json) output.out(`${JSON.stringify(adopted)}\n`);
-	else printForShell(adopted, output);
+	if (options.json) output.out(`${JSON.stringify({ ...adopted, members: reachable(adopted, rehearsal) })}\n`);
+	else printForShell(adopted, output, rehearsal);
 }
 
 export function addAdoptCommand(balsa: Command, output: Output): void {

@@ -8,6 +8,7 @@ import { writeSeed, writeTime } from "../flash-file";
 import { execute } from "../machine-protocol";
 import { ensureSettings, SETTINGS_FILE_BYTES, settingsPath } from "../settings-file";
 import { macText } from "../switch/addresses";
+import { linkTerminal, terminalOptions } from "../terminal";
 import { type Machine, memberOptions } from "./machine";
 
 const EMULATOR = "qemu-system-arm";
@@ -18,6 +19,8 @@ interface BoardFiles {
 	/** Unix sockets of the switch and of QEMU's machine protocol. */
 	readonly network: string;
 	readonly machine: string;
+	/** The link to its serial console. */
+	readonly console: string;
 }
 
 /** @throws Refusal with the name of the missing tool */
@@ -36,7 +39,9 @@ export function emulator(id: number, files: BoardFiles): Machine {
 				ensureSettings(files.flash);
 				writeSeed(files.flash);
 				writeTime(files.flash);
-				return keepingTime(spawnTied(EMULATOR, optionsOf(id, files), memberOptions(lock)), files.flash);
+				const qemu = spawnTied(EMULATOR, optionsOf(id, files), memberOptions(lock));
+				linkTerminal(qemu, files.console);
+				return keepingTime(qemu, files.flash);
 			} finally {
 				closeSync(lock);
 			}
@@ -66,7 +71,7 @@ function optionsOf(id: number, { firmware, flash, machine, network }: BoardFiles
 		...["-netdev", `stream,id=switch,server=off,addr.type=unix,addr.path=${optionValue(network)}`],
 		...["-net", `nic,netdev=switch,macaddr=${macText(id)}`],
 		...["-qmp", `unix:${optionValue(machine)},server=on,wait=off`],
-		...["-display", "none", "-monitor", "none", "-serial", "stdio"],
+		...["-display", "none", "-monitor", "none", "-serial", "stdio", ...terminalOptions()],
 	];
 }
 

@@ -6,7 +6,9 @@ import type { Endpoint } from "../../../platform/node/drivers/network";
 import { STATUS_COLUMNS } from "../../admin/status-table";
 import type { PinLevels } from "../../emulator/application-lines";
 import type { MemberState } from "../../emulator/state";
+import { consolePath, consolesIn } from "../../emulator/terminal";
 import { IS_INSTALLED } from "../../paths";
+import { quoted } from "../../terminal/help";
 
 export interface MemberView extends Endpoint {
 	readonly state: MemberState;
@@ -22,6 +24,7 @@ export interface View {
 	/** The folder's path as people see it. */
 	readonly folder: string;
 	readonly hasApplication?: boolean;
+	readonly hasConsoles?: boolean;
 }
 
 export interface Size {
@@ -40,7 +43,8 @@ const APPLICATION_AT = 32;
 /** The command, as the user started it. */
 const BALSA = IS_INSTALLED ? (process.env["npm_command"] === undefined ? "balsa" : "npx balsa") : "./balsa";
 
-const LINES_BESIDE_EVENTS = 17;
+/** Those that are neither events nor hints. */
+const OTHER_LINES = 13;
 const EVENTS_MIN = 3;
 /** Select Graphic Rendition (ECMA-48 §8.3.117). */
 const BOLD = "\u001b[1m";
@@ -87,6 +91,23 @@ export function whatToType(leader: number): string[] {
 	];
 }
 
+function shellWord(path: string): string {
+	return /^[\w./-]+$/.test(path) ? path : quoted(path);
+}
+
+export function consoleLine(folder: string, id: number): string {
+	return `Each board has a serial console: screen ${shellWord(consolePath(folder, id))}`;
+}
+
+/** What to type while the boards are blank. */
+export function howToAdopt(folder: string): string[] {
+	return [
+		"The boards are blank. To make them a cluster, type in another terminal, in this folder:",
+		`  ${BALSA} adopt ${shellWord(consolesIn(folder))}/* --ssid barn > rehearsal.env`,
+		consoleLine(folder, 1),
+	];
+}
+
 /** @param folder folder with the boards' data */
 export function closingLine(folder: string): string {
 	return `Ctrl-C ends the boards. Their flash stays in ${folder} for the next start.`;
@@ -99,7 +120,9 @@ export function screen(view: View, size: Size): string[] {
 	const rows = size.rows || 24;
 	const columns = size.columns || 80;
 	const leader = leaderOf(members);
-	const room = Math.max(EVENTS_MIN, rows - LINES_BESIDE_EVENTS);
+	const hints = whatToType(leader?.id ?? members[0].id);
+	if (view.hasConsoles) hints.push(consoleLine(view.folder, members[0].id));
+	const room = Math.max(EVENTS_MIN, rows - OTHER_LINES - hints.length);
 	const recent = events.slice(-room);
 	const head = line(
 		"node",
@@ -117,7 +140,7 @@ export function screen(view: View, size: Size): string[] {
 		...recent.map((event): [string] => [`  ${event}`]),
 		...Array.from({ length: room - recent.length }, (): [string] => [""]),
 		[""],
-		...whatToType(leader?.id ?? members[0].id).map((line): [string] => [line]),
+		...hints.map((line): [string] => [line]),
 		[closingLine(view.folder)],
 	];
 	return lines.slice(0, rows - 1).map(([line, style]) => {

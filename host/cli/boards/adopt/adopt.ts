@@ -26,6 +26,8 @@ export interface Adoption extends SetUp {
 	readonly ports: readonly string[];
 	/** It is made if it does not exist. */
 	readonly secretFile: string;
+	/** It may refuse a new cluster, by throwing. */
+	readonly beforeFormat?: () => void;
 }
 
 /** A board in these states has promised nothing. */
@@ -107,7 +109,8 @@ async function prepare(
 	boards: readonly BoardState[],
 	adoption: Adoption,
 ): Promise<string> {
-	const { report, secretFile } = adoption;
+	const { beforeFormat, report, secretFile } = adoption;
+	beforeFormat?.();
 	const secret = existsSync(secretFile) ? readSecretFile(secretFile) : makeSecretFile(secretFile, 1);
 	const key = keyWord(secret);
 	const cluster = clusterIdText(randomClusterId());
