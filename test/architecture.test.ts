@@ -112,7 +112,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	"core/": [],
 	"platform/node/": ["core/", "node:"],
 	"platform/simulated/": ["core/application/host", "core/application/time/sntp"],
-	"platform/qemu/": ["core/", "platform/moddable/natives", "platform/simulated/"],
+	"platform/qemu/": ["core/", "platform/simulated/"],
 	"platform/moddable/": ["core/", "embedded:", "timer"],
 	"firmware/": ["core/", "platform/", "mc/", "pins/digital", "timer"],
 	"sim/": ["core/"],

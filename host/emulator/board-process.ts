@@ -3,7 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import { StringDecoder } from "node:string_decoder";
 import type { BoundedLog } from "./bounded-log";
 import type { Machine } from "./machines/machine";
-import { isOfTerminal } from "./terminal";
+import { ADOPTION_LINE, withoutTerminalLine } from "./terminal";
 
 const LINE_LENGTH_MAX = 500;
 /** QEMU prints such a line when it has no display, or when a board's alarm rings while it is set. Neither matters. */
@@ -77,13 +77,14 @@ export class BoardProcess {
 		// A console sends byte after byte, so a piece may end within a character.
 		const decoder = new StringDecoder();
 		let rest = "";
-		return (data) => {
+		return (output) => {
+			const data = withoutTerminalLine(output);
 			this.#log.write(data);
 			const lines = (rest + decoder.write(data)).split(/\r?\n/);
 			rest = (lines.pop() ?? "").slice(0, LINE_LENGTH_MAX);
 			for (const line of lines) {
 				const text = line.trim().slice(0, LINE_LENGTH_MAX);
-				if (text === "" || NOISE.test(text) || isOfTerminal(text)) continue;
+				if (text === "" || NOISE.test(text) || ADOPTION_LINE.test(text)) continue;
 				this.lastLine = text;
 				this.#watcher.line(text);
 			}

@@ -7,13 +7,13 @@ import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 /** QEMU prints this before the board begins. */
-const TERMINAL_LINE = /^char device redirected to (\S+) \(label /m;
+const TERMINAL_LINE = /^char device redirected to (\S+) \(label \w+\)\n/m;
 /** A response to `balsa adopt`, and to the control key with which that begins each request (host/cli/boards/adopt). */
-const ADOPTION_LINE = /^(@[0-9a-f]{8} |refused: the line has a cursor or control key)/;
+export const ADOPTION_LINE = /^(@[0-9a-f]{8} |refused: the line has a cursor or control key)/;
 
-/** @returns true for a line of a board's log that concerns only its terminal */
-export function isOfTerminal(line: string): boolean {
-	return TERMINAL_LINE.test(line) || ADOPTION_LINE.test(line);
+/** @param output a piece of what QEMU prints @returns the part that belongs in the board's log */
+export function withoutTerminalLine(output: Buffer): Buffer {
+	return Buffer.from(output.toString("latin1").replace(TERMINAL_LINE, ""), "latin1");
 }
 
 export function consolesIn(folder: string): string {
@@ -39,7 +39,7 @@ export function linkTerminal(qemu: ChildProcess, link: string): void {
 			mkdirSync(dirname(link), { recursive: true });
 			symlinkSync(terminal, link);
 		} catch {
-			// Some file systems have no links. The board's log names the terminal too.
+			// Some file systems have no links. The board runs without its console then.
 		}
 	};
 	qemu.stdout?.on("data", look);

@@ -69,12 +69,8 @@ function memberOf({ address, id, mac, path, port }: BoardState): Adopted["member
 async function makeCluster(ports: string[], { rehearsal, secretFile }: AdoptOptions, setUp: SetUp): Promise<Adopted> {
 	if (ports.length > PROFILE_M.members) throw usage(`a cluster of boards has at most ${PROFILE_M.members} members`);
 	if (new Set(ports).size < ports.length) throw usage("a port is named twice");
-	const beforeFormat = () =>
-		rehearsal &&
-		checkIds(
-			rehearsal,
-			Array.from(ports, (_, at) => at + 1),
-		);
+	const ids = ports.map((_, at) => at + 1);
+	const beforeFormat = () => rehearsal && checkIds(rehearsal, ids);
 	const boards = await adopt({ ...setUp, ports, secretFile, beforeFormat });
 	return { cluster: boards[0].cluster, secretFile: resolve(secretFile), members: boards.map(memberOf) };
 }

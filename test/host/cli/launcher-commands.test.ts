@@ -67,6 +67,8 @@ describe("balsa: node and net", () => {
 			"net delay 20": { command: "net", action: "delay", milliseconds: 20 },
 			"net delay 20 --jitter 5 --to 3": { command: "net", action: "delay", milliseconds: 20, jitter: 5, to: 3 },
 			"net mtu 3 600": { command: "net", action: "mtu", id: 3, bytes: 600 },
+			"net router off": { command: "net", action: "router", on: false },
+			"net router on": { command: "net", action: "router", on: true },
 			"net swap 1 2": { command: "net", action: "swap", id: 1, other: 2 },
 			"net record /tmp/x.pcap": { command: "net", action: "record", path: "/tmp/x.pcap" },
 			"net stop-recording": { command: "net", action: "stop-recording" },
