@@ -15,7 +15,7 @@ export type ConsoleCommand = (...words: string[]) => unknown;
 /** The options of `new Cluster()`. */
 export interface ClusterOptions {
 	/**
-	 * Adds commands to the board's serial console, by name. It has no effect on emulated boards or on Node.js.
+	 * Adds commands to the board's serial console, by name. It has no effect on Node.js.
 	 * @example
 	 * // Typing "mode" on the console prints the key's value.
 	 * import Cluster from "balsa";

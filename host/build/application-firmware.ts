@@ -26,6 +26,14 @@ interface ApplicationOptions {
 	readonly isInterpreted?: boolean | undefined;
 }
 
+/** @returns the first module, and the file of the module "balsa" */
+export function applicationSources(profile: ApplicationOptions["profile"]) {
+	return {
+		entry: `firmware/emulated/${profile === "client" ? profile : "member"}.ts`,
+		balsa: join(ROOT, `firmware/application/profile-${profile.toLowerCase()}.js`),
+	};
+}
+
 /**
  * Builds only if something has changed.
  * @param path of the ELF file, with the suffix .elf
@@ -34,17 +42,15 @@ interface ApplicationOptions {
 export async function buildApplication(path: string, options: ApplicationOptions, report: Report): Promise<void> {
 	const { isInterpreted, profile, program } = options;
 	const { code, origin } = await bundleProgram(program);
+	const { balsa, entry } = applicationSources(profile);
 	const build: BuildOptions = {
-		entry: `firmware/emulated/${profile === "client" ? profile : "member"}.ts`,
+		entry,
 		name: basename(path, ".elf"),
 		folder: dirname(path),
 		memory: applicationMemory(defaultCreation(profile, targetIn(dirname(program))?.target)),
 		isInterpreted,
 	};
-	const device = {
-		balsa: join(ROOT, `firmware/application/profile-${profile.toLowerCase()}.js`),
-		clusterLevel: profile === "client" ? undefined : clusterLevelIn(dirname(program)),
-	};
+	const device = { balsa, clusterLevel: profile === "client" ? undefined : clusterLevelIn(dirname(program)) };
 	// A new comment changes no code, but the lines that a stack names.
 	const lines = code.split("\n").map((_, at) => origin(at + 1));
 	await keptImage(path, { build, code, device, lines }, () =>

@@ -24,6 +24,13 @@ export interface FirmwareOptions {
 	readonly entry?: string;
 }
 
+/** By profile: the first module, and the name of the ELF file. */
+export const STORE_FIRMWARE = {
+	A: { entry: "firmware/qemu-a.ts", name: "balsa-a" },
+	F: { entry: "firmware/qemu-lsm.ts", name: "balsa-lsm" },
+	M: { entry: "firmware/qemu.ts", name: "balsa" },
+};
+
 /** A chip has no firmware of profile A without a program, so that one gets the pools of profile M. */
 export function storeMemoryOf(profile: LocalProfile): EngineMemory {
 	return storeMemory(readManifest(join(ROOT, profile === "F" ? "manifest-profile-f.json" : "manifest.json")).creation);
@@ -32,12 +39,8 @@ export function storeMemoryOf(profile: LocalProfile): EngineMemory {
 /** @returns the path of the ELF file, which is built only if something has changed */
 export async function buildFirmware(report: (line: string) => void, options: FirmwareOptions): Promise<string> {
 	const { hasKey = false, isInterpreted = false, profile = "M" } = options;
-	const usual = {
-		A: { entry: "firmware/qemu-a.ts", name: "balsa-a" },
-		F: { entry: "firmware/qemu-lsm.ts", name: "balsa-lsm" },
-		M: { entry: "firmware/qemu.ts", name: hasKey ? "balsa-keyed" : "balsa" },
-	}[profile];
-	const { entry = usual.entry, name = usual.name } = options;
+	const usual = STORE_FIRMWARE[profile];
+	const { entry = usual.entry, name = hasKey && profile === "M" ? "balsa-keyed" : usual.name } = options;
 	const build = { entry, name, memory: storeMemoryOf(profile), isInterpreted };
 	const path = join(OUTPUTS.board, `${build.name}.elf`);
 	const line = await keptImage(path, { ...build, source: readFileSync(join(ROOT, entry), "utf8") }, async () => {

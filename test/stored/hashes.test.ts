@@ -10,6 +10,7 @@ const LIST = "test/stored/SHA256SUMS";
 const FOLDERS = [
 	"test/host/cli/flash-images",
 	"test/stored/backups",
+	"test/stored/emulated",
 	...Golden.all().map(({ name }) => `test/stored/${name}`),
 ];
 

@@ -1,7 +1,7 @@
 /** The SDK's event loop. It calls the firmware for datagrams, timers and promises, and hands it what nobody has caught. */
 import { runJobs } from "../application/natives";
 import { counter, datagramOpen as openSocket, print, setTurn, TRANSLATED_FUNCTIONS } from "../board";
-import { fireTimers, hasDatagrams, timersIdleMs } from "./drivers";
+import { fireTimers, hasDatagrams, timerSet, timersIdleMs } from "./drivers";
 import { pollRadio } from "./radio";
 
 /** What a program adds to each turn. */
@@ -44,12 +44,14 @@ function turn(guest: Guest | undefined): number {
 /** Boots a chip's firmware. @param start does what its first module does on a chip */
 export function boot(start: () => void, guest?: Guest): void {
 	print(`firmware: ${counter(TRANSLATED_FUNCTIONS)} functions run as compact code`);
-	start();
+	// The engine restarts the board for a rejection in a job that it runs itself. So all jobs must run within the turns.
+	timerSet(start);
 	setTurn(() => {
 		try {
 			return turn(guest);
 		} catch (thrown) {
 			abort("unhandled exception", thrown);
+			runJobs(onRejection);
 			return 0;
 		}
 	});

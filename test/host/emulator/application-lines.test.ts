@@ -36,6 +36,19 @@ describe("the console of a board with an application", () => {
 		assert.equal(output.lastLine, "onStop has thrown 7");
 	});
 
+	it("tells a crash that the firmware reports as one that the engine reports", () => {
+		const crash = ["stopped: unhandled exception", "Error: dry", "at main (./main.js:2)"];
+		const after = ["balsa on 525400000003, started by software; try help", "application: at last"];
+		const expected = ["3 uncaught exception: Error: dry", "3 at main (./main.js:2)", "board 3: at last"];
+		assert.deepEqual(told(...crash, ...after), expected);
+		assert.deepEqual(told(...crash.map((line) => `application: ${line}`), ...after), expected);
+	});
+
+	it("tells of the network only when the board leaves it, and when it returns", () => {
+		const joined = "joined the network as 10.77.0.3; started by power-on; node starting";
+		assert.deepEqual(told(joined, "left the network", joined), ["3 left the network", "3 joined the network"]);
+	});
+
 	it("ends the start with the stack when a majority has crashed twice", () => {
 		const crashes = new Crashes();
 		for (const id of [1, 2, 3, 4, 5, 1, 2, 3]) {

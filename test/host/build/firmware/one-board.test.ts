@@ -1,0 +1,61 @@
+/** An emulated board runs the firmware of a chip. Only the natives differ. */
+import assert from "node:assert/strict";
+import { join, relative } from "node:path";
+import type { Plugin } from "esbuild";
+import { applicationSources } from "../../../../host/build/application-firmware";
+import { STORE_FIRMWARE } from "../../../../host/build/board-firmware";
+import { onDevice } from "../../../../host/build/emulated/device";
+import { readManifest } from "../../../../host/build/moddable/manifest";
+import { bundle, NATIVE_MODULES } from "../../../../host/build/toolchain/bundle";
+import { QEMU, ROOT } from "../../../../host/paths";
+
+const PROGRAM = join(ROOT, "examples/pump/main.js");
+
+/** By manifest of a chip. */
+const EMULATED: Record<string, { readonly entry: string; readonly balsa?: string }> = {
+	"manifest.json": STORE_FIRMWARE.M,
+	"manifest-profile-f.json": STORE_FIRMWARE.F,
+	"manifest-application.json": applicationSources("A"),
+	"manifest-application-m.json": applicationSources("M"),
+	"manifest-application-f.json": applicationSources("F"),
+	"manifest-client.json": applicationSources("client"),
+};
+
+/** A client's manifest includes that of a member, but its module "balsa" imports none of these. */
+const NOT_OF_CLIENT =
+	/^firmware\/(shared\/|application\/(board|cluster|firmware)|board\/(board|boot-count|first-boot|format|heard|panel|recovery|spare-|syslog|task|serial\/(adoption|console|improv|serial)))/;
+
+function filesOfChip(name: string): string[] {
+	const paths = Array.from(readManifest(join(ROOT, name)).modules.values(), (path) => relative(ROOT, path));
+	return paths.filter((path) => path.startsWith("firmware/") && !(name.includes("client") && NOT_OF_CLIENT.test(path)));
+}
+
+async function filesOfEmulated(sources: (typeof EMULATED)[string]): Promise<string[]> {
+	const files: string[] = [];
+	const noting: Plugin = {
+		name: "noting",
+		setup: ({ onLoad }) => onLoad({ filter: /./ }, ({ path }) => void files.push(relative(ROOT, path))),
+	};
+	const program = {
+		name: "own",
+		javascript: PROGRAM,
+		sources: [],
+		replaces: ["main", join(QEMU, "application/program")],
+	};
+	const { modules = [], plugins = [] } = onDevice(sources, [program]);
+	await bundle(sources.entry, true, [...NATIVE_MODULES, ...modules], [noting, ...plugins], true);
+	return files;
+}
+
+describe("an emulated board", () => {
+	for (const [manifest, sources] of Object.entries(EMULATED))
+		it(`has every file of firmware/ that a chip with ${manifest} runs`, async () => {
+			const emulated = await filesOfEmulated(sources);
+			const ofChip = filesOfChip(manifest);
+			assert.ok(ofChip.length > 15, `${ofChip.length} files`);
+			assert.deepEqual(
+				ofChip.filter((path) => !emulated.includes(path)),
+				[],
+			);
+		});
+});
