@@ -84,8 +84,12 @@ const INTERNAL: readonly Group[] = [
 		why: "They reach into a running member, or replace its clock.",
 		tests: [
 			["0.1.0", "reads all 64 events of a ring in their order"],
-			["0.1.0 0.2.0 0.3.0", "restores a full store into a tree"],
-			["0.1.0 0.2.0 0.3.0", "show after an hour how long the flash lasts"],
+			["0.1.0 0.2.0 0.3.0 0.4.0", "restores a full store into a tree"],
+			["0.1.0 0.2.0 0.3.0 0.4.0", "show after an hour how long the flash lasts"],
+			["0.4.0", "writes in each waking beside 29 others"],
+			["0.4.0", "counts with the rights of its prefix, and closes a session"],
+			["0.4.0", "test/host/testing/expiry.test.ts"],
+			["0.4.0", "takes a late offer at its true age"],
 		],
 	},
 	{
@@ -106,12 +110,16 @@ const INTERNAL: readonly Group[] = [
 		tests: [["0.2.0 0.3.0", "keeps the files and the Balsa that a project has"]],
 	},
 	{
+		why: "It puts a `Cluster` together from the release's own parts, in scripts/measure. Today's file has the same tests.",
+		tests: [["0.4.0", "test/core/application/scans.test.ts"]],
+	},
+	{
 		why: "It knows the name of a temporary file.",
 		tests: [["0.1.0", "keeps the old flash when it is interrupted"]],
 	},
 	{
 		why: "It asks the name service, and these tests stay on loopback.",
-		tests: [["0.1.0 0.2.0 0.3.0", "accepts a host name with an underscore"]],
+		tests: [["0.1.0 0.2.0 0.3.0 0.4.0", "accepts a host name with an underscore"]],
 	},
 ];
 
