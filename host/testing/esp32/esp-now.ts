@@ -4,13 +4,15 @@ import type { Association } from "./association";
 
 const EVERYBODY = "ffffffffffff";
 const FRAME_BYTES_MAX = 1470;
-/** CONFIG_ESP_WIFI_DYNAMIC_TX_BUFFER_NUM of the SDK. */
+/** CONFIG_ESP_WIFI_DYNAMIC_TX_BUFFER_NUM of the SDK. UDP and ESP-NOW share them. */
 const SEND_BUFFERS = 16;
 /** How often the radio repeats a frame that is not acknowledged. */
 const RETRIES = 5;
 /** At 1 Mbit/s, with the preamble and the head of an action frame. */
 const FRAME_MS = 0.6;
 const BYTE_MS = 0.008;
+/** Espressif's driver tries a datagram 33 times if the access point does not acknowledge it. */
+const IN_VAIN_MS = 26;
 /** As in radio.c. */
 const RING_BYTES = 2048;
 const RECORD_BYTES = 8;
@@ -21,6 +23,10 @@ interface Frame {
 	/** The MAC address at the other end; "" for a datagram to an access point that is gone. */
 	readonly mac: string;
 	readonly bytes: Uint8Array;
+}
+
+function airTimeMs({ bytes }: Frame): number {
+	return FRAME_MS + BYTE_MS * bytes.length;
 }
 
 export class EspNow {
@@ -66,13 +72,13 @@ export class EspNow {
 	transmit(): void {
 		while (this.sending.length > 0) {
 			const [frame] = this.sending;
-			if (this.endMs < 0) this.occupy(frame, 1);
+			if (this.endMs < 0) this.occupy(frame.mac === "" ? IN_VAIN_MS : airTimeMs(frame));
 			if (this.endMs >= this.air.nowMs + TICK_MS) return;
-			if (this.isRetrying || this.deliver(frame)) this.finish(frame);
+			if (frame.mac === "" || this.isRetrying || this.deliver(frame)) this.finish(frame);
 			else {
 				// A link's loss is what remains after all retries, so they only take time.
 				this.isRetrying = true;
-				this.occupy(frame, RETRIES);
+				this.occupy(RETRIES * airTimeMs(frame));
 			}
 		}
 	}
@@ -86,8 +92,8 @@ export class EspNow {
 		}
 	}
 
-	private occupy({ bytes }: Frame, times: number): void {
-		this.endMs = this.air.occupy(this.association.channel, times * (FRAME_MS + BYTE_MS * bytes.length));
+	private occupy(durationMs: number): void {
+		this.endMs = this.air.occupy(this.association.channel, durationMs);
 	}
 
 	/** @returns false if the frame needs an acknowledgement, and none has come */

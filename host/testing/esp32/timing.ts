@@ -28,5 +28,5 @@ export const REALISTIC: Timing = Object.freeze({
 	associateMs: 300,
 	dhcpMs: 200,
 	addressCheckMs: 1000,
-	noticeMs: [6000, 8000] as const,
+	noticeMs: [8000, 9000] as const,
 });

@@ -27,6 +27,8 @@ export interface Setup extends Pick<BoardsOptions, "log"> {
 	readonly hasSpare?: boolean;
 	/** The router's first channel. By default the meeting channel. */
 	readonly channel?: number;
+	/** The time between two writes of each board. By default the boards only renew their leases. */
+	readonly writeMs?: number;
 }
 
 let programs: Promise<Programs> | undefined;
@@ -51,12 +53,17 @@ export function haveJoined({ all }: Boards): boolean {
 export class Site {
 	readonly boards: Boards;
 	stoppedMs = 0;
+	private readonly writeMs: number;
+	/** By board: the time of its next write. */
+	private readonly dueMs: number[];
 
-	private constructor(boards: Boards) {
+	private constructor(boards: Boards, writeMs: number, random: Random) {
 		this.boards = boards;
+		this.writeMs = writeMs;
+		this.dueMs = boards.all.map(() => boards.nowMs + (writeMs > 0 ? random.below(writeMs) : Infinity));
 	}
 
-	static async start({ channel, hasSpare = true, loss = 0.05, ...options }: Setup): Promise<Site> {
+	static async start({ channel, hasSpare = true, loss = 0.05, writeMs = 0, ...options }: Setup): Promise<Site> {
 		const spare = hasSpare ? { spareChannel: MEETING_CHANNEL } : {};
 		const boards = new Boards({ ...PUMP, ...options, ...spare, clients: SENSOR }, await compiled());
 		boards.setWifi(true, channel);
@@ -64,8 +71,21 @@ export class Site {
 		boards.clients[0].cutPower();
 		for (const board of boards.all) board.setLink({ loss: 1 - Math.sqrt(1 - loss) });
 		await boards.until(pumps);
-		await boards.advance(new Random(options.seed).between(2000, 12_000));
-		return new Site(boards);
+		const random = new Random(options.seed);
+		await boards.advance(random.between(2000, 12_000));
+		const site = new Site(boards, writeMs, random);
+		if (writeMs > 0) await site.pass(2 * writeMs);
+		return site;
+	}
+
+	private writeWhatIsDue(): void {
+		const { all, nowMs } = this.boards;
+		for (const [index, board] of all.entries()) {
+			if (!board.isOn || nowMs < this.dueMs[index]) continue;
+			this.dueMs[index] = nowMs + this.writeMs;
+			// These writes are only load, so they may fail.
+			board.cluster.put(`level/${board.id}`, String(nowMs)).catch(() => {});
+		}
 	}
 
 	async pass(milliseconds: number): Promise<void> {
@@ -78,6 +98,7 @@ export class Site {
 		const { boards } = this;
 		const startMs = boards.nowMs;
 		const isDone = () => {
+			this.writeWhatIsDue();
 			if (!pumps(boards)) this.stoppedMs += TICK_MS;
 			return condition(boards);
 		};

@@ -17,6 +17,7 @@ interface Case {
 const CASES: Readonly<Record<string, Case>> = {
 	"no-spare": { seeds: 20, run: (setup) => outage({ ...setup, hasSpare: false }) },
 	minute: { seeds: 100, unstopped: 0.95, run: outage },
+	writes: { seeds: 100, unstopped: 0.98, run: (setup) => outage({ ...setup, writeMs: 1000 }) },
 	"new-channel": { seeds: 100, unstopped: 0.9, run: (setup) => outage(setup, otherChannel(setup.seed)) },
 	elsewhere: { seeds: 100, run: (setup) => outage({ ...setup, channel: otherChannel(setup.seed) }) },
 	blockage: { seeds: 20, unstopped: 0.95, run: blockage },

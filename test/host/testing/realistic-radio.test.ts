@@ -31,14 +31,14 @@ function pair() {
 }
 
 describe("the realistic radio", () => {
-	it("joins in 3.9 s, notices a loss after 6 to 8 s, and searches in vain for 2.4 s", () => {
+	it("joins in 3.9 s, notices a loss after 8 to 9 s, and searches in vain for 2.4 s", () => {
 		const { air, radio, timeUntil } = pair();
 		const network = { SSID: air.ssid, password: air.password };
 		const timeTo = (connection: number) => timeUntil(() => radio.connection === connection);
 		radio.connect(network);
 		assert.equal(timeTo(500), 3900);
 		air.setRouter("");
-		assert.ok(Math.abs(timeTo(200) - 7000) <= 1000);
+		assert.ok(Math.abs(timeTo(200) - 8500) <= 500);
 		radio.connect(network);
 		assert.equal(timeTo(200), 2400);
 	});
@@ -61,6 +61,16 @@ describe("the realistic radio", () => {
 		receiver.radioSetChannel(2);
 		send(1470);
 		assert.deepEqual([burstMs, timeUntil(() => sender.espNowSent() === 0)], [190, 70]);
+	});
+
+	it("spends 26 ms and one of those 16 buffers on each datagram to a dead router", () => {
+		const { air, radio, send, sender, timeUntil } = pair();
+		radio.connect({ SSID: air.ssid, password: air.password });
+		timeUntil(() => radio.connection === 500);
+		sender.datagramOpen(7000, () => {});
+		air.setRouter("");
+		for (let count = 0; count < 15; count++) sender.datagramSend(1, 7000, new Uint8Array(50), 50);
+		assert.deepEqual([send(), send(), timeUntil(() => sender.espNowSent() >= 0)], [true, false, 390]);
 	});
 
 	it("brings faults of the router into tryFaults, and the simple radio does not", async () => {
