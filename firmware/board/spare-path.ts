@@ -1,6 +1,9 @@
 /**
- * UDP, with ESP-NOW as a spare path that needs no router (docs/radio.md). Each datagram goes by UDP. If it is for a member
- * from which UDP has brought nothing lately, the same sealed bytes go by ESP-NOW too. The seal drops a second copy.
+ * UDP, with ESP-NOW as a spare path that needs no router (docs/radio.md). If a datagram is for a member from which UDP has
+ * brought nothing lately, the same sealed bytes go by ESP-NOW too. The seal drops a second copy.
+ *
+ * The Wi-Fi driver repeats each datagram to a dead router for about 26 ms, and UDP and ESP-NOW share its 16 send buffers.
+ * So the board throttles UDP while that brings nothing from anybody. Any datagram that arrives ends the throttle.
  *
  * The node does not know of the second path. A frame from a member's MAC address seems to come from the IP address that
  * the node has for that member. So a board needs no address of its own, and no frame can teach the node a wrong one.
@@ -18,6 +21,15 @@ import { MAC_BYTES, SpareQueue } from "./spare-queue";
 
 /** More than two heartbeats, and a third of the shortest election timeout. */
 const SILENCE_MS = 400;
+/**
+ * The throttle cannot wait for a frame to arrive, because that queues behind its sender's datagrams. But if neither path
+ * brings anything for the shortest election timeout, ESP-NOW may be what has failed, and an election needs UDP.
+ */
+const THROTTLE_MS = 1200;
+/** Throttled UDP is a token bucket, which gains one datagram in this time. */
+const TOKEN_MS = 200;
+/** The time in which the bucket fills. A copy of a frame only tests the router, so it waits for a full bucket and empties it. */
+const BUCKET_MS = 1000;
 
 /** A hint has this byte, the router's channel, and the lower 16 bits of the cluster id. It only chooses a scan, so it has no tag. */
 const HINT = 0xb3;
@@ -48,6 +60,11 @@ export class SparePath extends DeviceNetwork {
 	/** For the source of a frame, and for a hint. */
 	private readonly scratch = new Uint8Array(MAC_BYTES);
 	private wasUdp = true;
+	/** UDP is throttled between these times. */
+	private throttleFromMs = 0;
+	private throttleUntilMs = 0;
+	/** When the bucket was empty. */
+	private emptyMs = 0;
 	private roundMs = 0;
 	private hint = 0;
 
@@ -72,23 +89,44 @@ export class SparePath extends DeviceNetwork {
 	}
 
 	override send(address: number, port: number, buffer: Uint8Array, length: number): void {
-		super.send(address, port, buffer, length);
+		const isCopy = this.sendFrame(address, port, buffer, length);
+		if (this.passesThrottle(isCopy ? BUCKET_MS : TOKEN_MS)) super.send(address, port, buffer, length);
+	}
+
+	/** Sends by ESP-NOW to a member that is silent on UDP. @returns true if it did, and the path is known to reach the member */
+	private sendFrame(address: number, port: number, buffer: Uint8Array, length: number): boolean {
 		const member = this.owner.node?.member;
-		if (!member) return;
+		if (!member) return false;
+		let isCarried = false;
 		for (let slot = 0; slot < member.raft.slots.count; slot++)
-			if (isMemberAt(member, slot, buffer[RECEIVER_AT], address, port) && milliseconds() >= this.silentMs[slot])
+			if (isMemberAt(member, slot, buffer[RECEIVER_AT], address, port) && milliseconds() >= this.silentMs[slot]) {
 				this.peers.send(slot, buffer, length);
+				if (this.peers.reaches(slot)) isCarried = true;
+			}
+		return isCarried;
+	}
+
+	private passesThrottle(costMs: number): boolean {
+		const nowMs = milliseconds();
+		if (nowMs < this.throttleFromMs || nowMs >= this.throttleUntilMs) return true;
+		const emptyMs = Math.max(this.emptyMs, nowMs - BUCKET_MS) + costMs;
+		if (emptyMs > nowMs) return false;
+		this.emptyMs = emptyMs;
+		return true;
 	}
 
 	override receive(buffer: Uint8Array): number {
 		const length = super.receive(buffer);
 		this.wasUdp = length > 0;
 		if (length === 0) return this.receiveFrame(buffer);
+		const nowMs = milliseconds();
+		this.throttleFromMs = nowMs + SILENCE_MS;
+		this.throttleUntilMs = nowMs + THROTTLE_MS;
 		const member = this.owner.node?.member;
 		if (!member) return length;
 		for (let slot = 0; slot < member.raft.slots.count; slot++)
 			if (isMemberAt(member, slot, buffer[SENDER_AT], this.sourceAddress, this.sourcePort))
-				this.silentMs[slot] = milliseconds() + SILENCE_MS;
+				this.silentMs[slot] = nowMs + SILENCE_MS;
 		return length;
 	}
 
@@ -111,6 +149,7 @@ export class SparePath extends DeviceNetwork {
 		if (slot === NOBODY || member.addresses.ports[slot] === 0) return NOT_FOR_NODE;
 		// Anybody can send from a member's MAC address, and so give one member's frame the address of another.
 		if (buffer[SENDER_AT] !== CLIENT_ID && buffer[SENDER_AT] !== member.raft.slots.ids[slot]) return NOT_FOR_NODE;
+		this.throttleUntilMs = milliseconds() + THROTTLE_MS;
 		this.sourceAddress = member.addresses.addresses[slot];
 		this.sourcePort = member.addresses.ports[slot];
 		return length;

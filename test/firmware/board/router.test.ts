@@ -15,7 +15,7 @@ const scansOf = ({ chip }: Board) => chip.radio.association.scans;
 async function withoutRouter(): Promise<Site> {
 	const site = await Site.start(THREE);
 	site.boards.setWifi(false);
-	await site.pass(9000);
+	await site.pass(10_000);
 	return site;
 }
 
@@ -32,6 +32,11 @@ describe("an outage of the router", () => {
 			[3, 11, 1],
 		])
 			assert.equal((await outage({ seed: 1, boards, channel: before }, after, 20_000)).stoppedMs, 0);
+	});
+
+	it("does not stop the pump of five boards that each write once a second", async () => {
+		for (const seed of [3, 4])
+			assert.equal((await outage({ seed, boards: 5, writeMs: 1000 }, undefined, 10_000)).stoppedMs, 0);
 	});
 
 	it("lets the pump start after a power cut, and move from a dead holder", async () => {

@@ -1,16 +1,19 @@
 /** The spare path with the real firmware on simulated chips. The router is up and forwards nothing, so no board scans. */
 import assert from "node:assert/strict";
+import type { Network } from "../../../core/ports";
 import { LEADER } from "../../../core/raft/data/role";
 import { RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame";
 import { parseKey } from "../../../firmware/board/key";
 import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
+import { addressNumber } from "../../../platform/node/drivers/network";
 import { Random } from "../../../sim/random";
 import { Bench, CLUSTER, KEY } from "./bench";
 
 const PUMP = new URL("../../../examples/pump/main.js", import.meta.url);
 const PIN = 4;
 const [PROBE, ANSWER] = [0xb1, 0xb2];
+const LAPTOP_PORT = 50_000;
 const STRANGER = "020000000099";
 
 interface Frame {
@@ -74,6 +77,41 @@ describe("the spare path", () => {
 			await assertPumps(boards, 20_000);
 			assert.equal(frames.some(isData), isolates);
 		}
+	});
+
+	it("throttles UDP while only ESP-NOW brings anything, also for a laptop, and until one datagram arrives", async () => {
+		const boards = await start();
+		const [leader] = leaderFirst(boards);
+		const { network } = boards;
+		const [send, ports] = [network.send.bind(network), [] as number[]];
+		network.send = (datagram) => {
+			if (datagram.from === addressNumber(leader.chip.address)) ports.push(datagram.toPort);
+			send(datagram);
+		};
+		const path: Network = leader.inside(({ host }) => Reflect.get(host, "network"));
+		const sentIn4s = async (port: number) => {
+			ports.length = 0;
+			for (let count = 0; count < 100; count++) {
+				if (port === LAPTOP_PORT) leader.inside(() => path.send(1, port, new Uint8Array(50), 50));
+				await boards.advance(40);
+			}
+			return ports.filter((one) => one === port).length;
+		};
+		network.isolates = true;
+		await boards.advance(1000);
+		const [copies, others] = [await sentIn4s(7000), await sentIn4s(LAPTOP_PORT)];
+		assert.ok(copies >= 3 && copies <= 4 && others >= 20 && others <= 25, `${copies} and ${others}`);
+		network.isolates = false;
+		await boards.advance(1500);
+		assert.equal(await sentIn4s(LAPTOP_PORT), 100);
+	});
+
+	it("does not throttle an election when ESP-NOW has failed too", async () => {
+		const boards = await start();
+		const [leader] = leaderFirst(boards);
+		for (const { chip } of boards.all) chip.radio.espNow.hasNoMemory = true;
+		leader.cutPower();
+		assert.ok(await boards.pass(() => boards.all.some(leads), 2500));
 	});
 
 	it("returns to UDP when all addresses have changed, also without multicast", async () => {
