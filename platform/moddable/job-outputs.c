@@ -4,9 +4,12 @@
 #include "mc.xs.h"
 
 #include "driver/gpio.h"
+#include "esp_attr.h"
+#include "esp_freertos_hooks.h"
 #include "esp_private/esp_gpio_reserve.h"
 #include "esp_system.h"
 #include "esp_timer.h"
+#include "hal/gpio_ll.h"
 #include "sdkconfig.h"
 #include "soc/gpio_sig_map.h"
 #include "soc/io_mux_reg.h"
@@ -65,25 +68,48 @@ __attribute__((constructor)) static void releaseAtBoot(void)
 	esp_register_shutdown_handler(releaseAll);
 }
 
-static void setLevel(unsigned pin, bool level)
+/* `gpio_set_level` is in the flash, which cannot be read during an erase. */
+static void IRAM_ATTR setLevel(unsigned pin, bool level)
 {
-	gpio_set_level((gpio_num_t)pin, level);
+	gpio_ll_set_level(GPIO_LL_GET_HW(0), pin, level);
 }
 
-static uint64_t uptimeMs(void)
+static uint64_t IRAM_ATTR uptimeMs(void)
 {
 	return (uint64_t)esp_timer_get_time() / 1000;
 }
 
-/* It runs in the task of esp_timer, whose priority is far above that of the engine. */
-static void onTimer(void *context)
+static void IRAM_ATTR onTimer(void *context)
 {
 	(void)context;
-	portENTER_CRITICAL(&lock);
+	portENTER_CRITICAL_SAFE(&lock);
 	outputsExpire(uptimeMs());
-	portEXIT_CRITICAL(&lock);
+	portEXIT_CRITICAL_SAFE(&lock);
 }
 
+#if CONFIG_ESP_TIMER_IN_IRAM && !CONFIG_FREERTOS_USE_TICKLESS_IDLE
+/*
+ * The interrupt of FreeRTOS's tick waits neither for a task nor for an erase, so all that it reaches must be in RAM or ROM.
+ * ESP_TIMER_ISR is no alternative: in ESP-IDF 6.0 it can stop the other timers for good (espressif/esp-idf#18808).
+ */
+static void IRAM_ATTR onTick(void)
+{
+	static unsigned ticks;
+
+	if (++ticks < pdMS_TO_TICKS(OUTPUT_PERIOD_MICROSECONDS / 1000))
+		return;
+	ticks = 0;
+	onTimer(NULL);
+}
+
+static bool startTimer(void)
+{
+	static bool isStarted;
+
+	return isStarted || (isStarted = ESP_OK == esp_register_freertos_tick_hook(onTick));
+}
+#else
+/* In this build the clock is in the flash, or light sleep stops the tick. The task of esp_timer waits for that of Wi-Fi. */
 static bool startTimer(void)
 {
 	static const esp_timer_create_args_t arguments = { .callback = onTimer };
@@ -92,6 +118,7 @@ static bool startTimer(void)
 	return timer ||
 		(ESP_OK == esp_timer_create(&arguments, &timer) && ESP_OK == esp_timer_start_periodic(timer, OUTPUT_PERIOD_MICROSECONDS));
 }
+#endif
 
 static unsigned pinOf(xsMachine *the)
 {
@@ -109,7 +136,7 @@ void xs_balsa_outputOpen(xsMachine *the)
 	const gpio_config_t config = { .pin_bit_mask = BIT_OF(pin), .mode = GPIO_MODE_OUTPUT };
 
 	if (!startTimer())
-		xsUnknownError("no memory for the timer of the outputs");
+		xsUnknownError("no memory, or no free tick hook of FreeRTOS, for the timer of the outputs");
 	/* The level comes before the direction, or a relay that is active low would click. */
 	portENTER_CRITICAL(&lock);
 	outputOpen(pin, offLevel);

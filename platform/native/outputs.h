@@ -13,6 +13,9 @@
 /* The timer repeats, so that no write has to set it again. Its period comes out of the lease's margin of one second. */
 enum { OUTPUT_PINS = 64, OUTPUT_PERIOD_MICROSECONDS = 20000 };
 
+/* For what the timer calls. It becomes part of its caller, and so is in RAM if the caller is. */
+#define OUTPUT_INLINE static inline __attribute__((always_inline))
+
 static void setLevel(unsigned pin, bool level);
 
 static struct {
@@ -21,7 +24,7 @@ static struct {
 	bool offLevel[OUTPUT_PINS], isOn[OUTPUT_PINS];
 } outputs;
 
-static void outputSwitch(unsigned pin, bool isOn)
+OUTPUT_INLINE void outputSwitch(unsigned pin, bool isOn)
 {
 	outputs.isOn[pin] = isOn;
 	setLevel(pin, isOn != outputs.offLevel[pin]);
@@ -45,7 +48,7 @@ static bool outputDrive(unsigned pin, uint64_t untilMs, uint64_t nowMs)
 	return isInTime;
 }
 
-static void outputsExpire(uint64_t nowMs)
+OUTPUT_INLINE void outputsExpire(uint64_t nowMs)
 {
 	for (unsigned pin = 0; pin < OUTPUT_PINS; pin++)
 		if (outputs.isOn[pin] && nowMs >= outputs.untilMs[pin])

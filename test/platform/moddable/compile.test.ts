@@ -27,6 +27,8 @@ const OF_LIBRARIES =
 const OF_COMPILER = /^__[a-z]+[sd][fi]\d?$/;
 /** ESP-IDF has these functions only for a chip without atomic instructions (esp_libc/src/stdatomic.c). */
 const ATOMICS = /^__atomic_(load|store|exchange|fetch_add|add_fetch)_4$/;
+/** Our variables, and what ESP-IDF has in RAM. Code or constants in the flash would show as `.text` or `.rodata`. */
+const REACHED_BY_TICK = [".bss", "esp_timer_get_time", "gpio_ll_set_level", "vPortEnterCritical", "vPortExitCritical"];
 /** The lwIP of an ESP32-C3 and C6 has IPv6. The headers of mbed TLS are Debian's. */
 const RISCV = [...RISCV_FLAGS, "-DLWIP_IPV6=1", "-idirafter", "/usr/include"];
 
@@ -82,6 +84,14 @@ describeXs("the C of an ESP32", () => {
 
 	it("defines the natives that JavaScript names, and no others, with either console", () => {
 		for (const sdkconfig of [ESP32, C3_WITH_USB]) assertNatives(compile(sdkconfig));
+	});
+
+	it("keeps the deadline of the outputs without the flash", () => {
+		compile(ESP32, "job-outputs.c");
+		const inRam = (option: string) =>
+			execFileSync("objdump", [option, "--section=.iram1", "job-outputs.o"], { cwd: folder, encoding: "utf8" });
+		assert.match(inRam("--syms"), / onTick$/m);
+		assert.deepEqual([...new Set(inRam("--reloc").match(/(?<= R_\w+ +)\.?\w+/g))].sort(), REACHED_BY_TICK);
 	});
 
 	const forRiscv = RISCV_COMPILER === undefined ? it.skip : it;

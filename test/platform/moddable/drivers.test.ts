@@ -84,9 +84,9 @@ const RADIO: Parts = {
 	link: [],
 };
 
-async function run(program: string, sanitizers: string, parts = INPUT_AND_OUTPUT): Promise<void> {
+async function run(program: string, sanitizers: string, parts = INPUT_AND_OUTPUT, ...defines: string[]): Promise<void> {
 	const sanitize = [`-fsanitize=${sanitizers}`, "-fno-sanitize-recover=all"];
-	const flags = [...espHeaders(FOLDER), "-DESP_PLATFORM", "-O0", "-Wall", "-Werror", ...sanitize];
+	const flags = [...espHeaders(FOLDER), "-DESP_PLATFORM", ...defines, "-O0", "-Wall", "-Werror", ...sanitize];
 	const sources = parts.sources.map((path) => ({ path, flags, includes: [HERE, join(ROOT, "platform")] }));
 	const objects = await compileObjects({ title: program, compiler: HOST_COMPILER, sources, report: () => {} });
 	const { path } = await buildHost({
@@ -113,4 +113,6 @@ describeXs("the drivers of an ESP32", () => {
 		run("memory", "undefined", MEMORY));
 	it("switch a job's outputs off at their deadline, and release all outputs at a restart and a boot", () =>
 		run("outputs", "undefined", OUTPUTS));
+	it("keep that deadline in a build whose light sleep stops the tick", () =>
+		run("outputs", "undefined", OUTPUTS, "-DCONFIG_FREERTOS_USE_TICKLESS_IDLE"));
 });

@@ -13,6 +13,7 @@ const HEADERS = [
 	"driver/gpio.h",
 	"driver/uart.h",
 	"esp_private/esp_gpio_reserve.h",
+	"hal/gpio_ll.h",
 	"soc/gpio_sig_map.h",
 	"soc/io_mux_reg.h",
 	"soc/uart_pins.h",
@@ -22,6 +23,8 @@ const HEADERS = [
 	"xsHost.h",
 	...[
 		"attr",
+		"freertos_hooks",
+		"freertos_hooks",
 		"heap_caps",
 		"mac",
 		"netif",

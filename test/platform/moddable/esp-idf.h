@@ -79,10 +79,16 @@ esp_err_t esp_timer_start_once(esp_timer_handle_t timer, uint64_t microseconds);
 esp_err_t esp_timer_stop(esp_timer_handle_t timer);
 esp_err_t esp_timer_start_periodic(esp_timer_handle_t timer, uint64_t microseconds);
 
+#define CONFIG_ESP_TIMER_IN_IRAM 1
+#define IRAM_ATTR __attribute__((section(".iram1")))
+esp_err_t esp_register_freertos_tick_hook(void (*hook)(void));
+
 typedef int portMUX_TYPE;
 #define portMUX_INITIALIZER_UNLOCKED 0
 #define portENTER_CRITICAL vPortEnterCritical
 #define portEXIT_CRITICAL vPortExitCritical
+#define portENTER_CRITICAL_SAFE vPortEnterCritical
+#define portEXIT_CRITICAL_SAFE vPortExitCritical
 void vPortEnterCritical(portMUX_TYPE *lock);
 void vPortExitCritical(portMUX_TYPE *lock);
 
@@ -103,6 +109,9 @@ esp_err_t gpio_get_io_config(gpio_num_t pin, gpio_io_config_t *io);
 esp_err_t gpio_set_direction(gpio_num_t pin, int mode);
 esp_err_t gpio_set_pull_mode(gpio_num_t pin, int mode);
 esp_err_t gpio_set_level(gpio_num_t pin, uint32_t level);
+/* The real one is inline, and only writes a register. */
+void gpio_ll_set_level(void *registers, uint32_t pin, uint32_t level);
+#define GPIO_LL_GET_HW(NUMBER) NULL
 bool esp_gpio_is_reserved(uint64_t pins);
 esp_err_t esp_register_shutdown_handler(void (*handler)(void));
 

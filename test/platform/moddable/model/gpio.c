@@ -1,4 +1,4 @@
-/* The pins and the timer of an ESP32-C3, as gpio.c of ESP-IDF 6.0 treats them. A restart changes no pin. */
+/* The pins and the timers of an ESP32-C3, as gpio.c of ESP-IDF 6.0 treats them. A restart changes no pin. */
 #include "xsmc.h"
 
 #include "../esp-idf.h"
@@ -20,7 +20,7 @@ static struct Pin {
 	[21] = { { 0, SIG_GPIO_OUT_IDX, .oe = true }, true },
 };
 static int64_t nowMicroseconds, periodMicroseconds;
-static void (*onTimer)(void *), (*onShutdown)(void);
+static void (*onTimer)(void *), (*onTick)(void), (*onShutdown)(void);
 
 static esp_err_t changed(struct Pin *pin)
 {
@@ -51,8 +51,10 @@ esp_err_t gpio_config(const gpio_config_t *config)
 esp_err_t gpio_get_io_config(gpio_num_t pin, gpio_io_config_t *io) { return *io = pins[pin].io, ESP_OK; }
 esp_err_t gpio_set_pull_mode(gpio_num_t pin, int mode) { return pins[pin].io.pu = mode != GPIO_FLOATING, ESP_OK; }
 esp_err_t gpio_set_level(gpio_num_t pin, uint32_t level) { return pins[pin].level = level, changed(&pins[pin]); }
+void gpio_ll_set_level(void *registers, uint32_t pin, uint32_t level) { gpio_set_level(pin, level); }
 bool esp_gpio_is_reserved(uint64_t mask) { return mask & FLASH; }
 esp_err_t esp_register_shutdown_handler(void (*handler)(void)) { return onShutdown = handler, ESP_OK; }
+esp_err_t esp_register_freertos_tick_hook(void (*hook)(void)) { return onTick = hook, ESP_OK; }
 void vPortEnterCritical(portMUX_TYPE *lock) { if ((*lock)++ != 0) abort(); }
 void vPortExitCritical(portMUX_TYPE *lock) { if (--*lock != 0) abort(); }
 int64_t esp_timer_get_time(void) { return nowMicroseconds; }
@@ -75,11 +77,19 @@ void xs_model_stateOf(xsMachine *the)
 
 void xs_model_wasLow(xsMachine *the) { xsmcSetBoolean(xsResult, pins[xsmcToInteger(xsArg(0))].falls > 0); }
 
+/* The worst case of each build. In light sleep there is no tick, and while Wi-Fi computes no timer's task runs. */
 void xs_model_runUntil(xsMachine *the)
 {
-	while (nowMicroseconds < 1000 * xsmcToNumber(xsArg(0)))
-		if ((nowMicroseconds += 1000) % periodMicroseconds == 0)
+	while (nowMicroseconds < 1000 * xsmcToNumber(xsArg(0))) {
+		nowMicroseconds += 1000;
+#if CONFIG_FREERTOS_USE_TICKLESS_IDLE
+		if (onTimer && nowMicroseconds % periodMicroseconds == 0)
 			onTimer(NULL);
+#else
+		if (onTick)
+			onTick();
+#endif
+	}
 }
 
 void xs_model_jumpTo(xsMachine *the) { nowMicroseconds = 1000 * xsmcToNumber(xsArg(0)); }
