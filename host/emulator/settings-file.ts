@@ -30,7 +30,7 @@ export function ensureSettings(flash: string): void {
 	else if (!found.isFile() || found.size !== SETTINGS_FILE_BYTES)
 		throw new Refusal(
 			"BAD_SETTINGS",
-			`${path} is not a file of ${SETTINGS_FILE_BYTES} bytes with the settings of a board. Delete it, and the board gets new settings. The keys of the store are not in it`,
+			`${path} is not a file of ${SETTINGS_FILE_BYTES} bytes with the settings of a board. Keep a copy if you need its content, and delete it. The board then gets new settings, and keeps the keys of the store`,
 		);
 }
 

@@ -22,8 +22,8 @@ export interface FaultReport extends Costs {
 	readonly ended: readonly string[];
 	/** What is probably wrong with the program or the test. */
 	readonly warnings: readonly string[];
-	/** What is worth a look, but may be intended. Unlike a warning, a note never fails a strict test. */
-	readonly notes: readonly string[];
+	/** What is worth a look, but may be intended. Unlike a warning, a note never fails a strict test. `tryFaults` always sets it. */
+	readonly notes?: readonly string[];
 }
 
 export class Totals {
@@ -104,6 +104,6 @@ export function reportText(report: FaultReport): string {
 			report.unreachedTimers.map(({ delayMs, where }) => `${duration(delayMs)} at ${where}`),
 		),
 		...report.warnings.map((warning) => `warning: ${warning}`),
-		...report.notes.map((note) => `note: ${note}`),
+		...(report.notes ?? []).map((note) => `note: ${note}`),
 	].join("\n  ");
 }

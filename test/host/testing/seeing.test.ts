@@ -169,7 +169,7 @@ describe("a test", () => {
 	] as const)
 		it(`passes strictly with the note ${note} for ${JSON.stringify(manifest)}`, async () => {
 			const report = await tried(code, { faults: 0, strict: true, seeds: 2 }, manifest);
-			assert.match(report.notes.join(), note);
+			assert.match(`${report.notes}`, note);
 			assert.equal(reportText(report).match(/\n {2}note: /g)?.length ?? 0, note.test("") ? 0 : 1);
 		});
 });
