@@ -3,6 +3,7 @@
  * replaced, and its seed counts as failed.
  */
 import { type ChildProcess, fork } from "node:child_process";
+import { readFileSync } from "node:fs";
 import type { Done, Failure, Job, Said } from "./messages";
 import { Totals } from "./totals";
 
@@ -10,6 +11,8 @@ import { Totals } from "./totals";
 const HEAP_MEGABYTES = 1024;
 /** Number of characters that are kept of a dying process's output. */
 const COMPLAINT_LINES = 12;
+/** A shorter wait for a processor does not extend a time limit. */
+const WAIT_MS_MIN = 100;
 
 export const TIMED_OUT = "took longer than the time limit";
 const PROCESS_DIED = "the process that ran it died";
@@ -17,7 +20,7 @@ const PROCESS_DIED = "the process that ran it died";
 export interface PoolOptions {
 	readonly bundle: string;
 	readonly jobs: number;
-	/** The time limit for each seed. */
+	/** The time limit for each seed. The time in which its process waits for a processor does not count. */
 	readonly secondsMax: number;
 	/** Called with each step as text, for jobs that ask for it. */
 	readonly print?: (line: string) => void;
@@ -25,6 +28,15 @@ export interface PoolOptions {
 
 /** The result of a job: all of it, or everything up to a lost seed. */
 type Ended = Done | { readonly kind: "lost"; readonly failure: Failure };
+
+/** @returns how long a process has waited for a processor so far; 0 on a system that does not tell (sched-stats of Linux) */
+function waitedMs({ pid }: ChildProcess): number {
+	try {
+		return Number(readFileSync(`/proc/${pid}/schedstat`, "utf8").split(" ")[1]) / 1e6;
+	} catch {
+		return 0;
+	}
+}
 
 class Worker {
 	private readonly options: PoolOptions;
@@ -55,11 +67,18 @@ class Worker {
 		return new Promise((resolve, reject) => {
 			let seed = job.from;
 			let isOver = false;
-			const hang = () => {
-				isOver = true;
-				child.kill("SIGKILL");
+			let timer: NodeJS.Timeout | undefined;
+			const allow = (limitMs: number) => {
+				const beforeMs = waitedMs(child);
+				clearTimeout(timer);
+				timer = setTimeout(() => {
+					const lostMs = waitedMs(child) - beforeMs;
+					if (lostMs >= WAIT_MS_MIN) return allow(lostMs);
+					isOver = true;
+					child.kill("SIGKILL");
+				}, limitMs);
 			};
-			let timer = setTimeout(hang, secondsMax * 1000);
+			allow(secondsMax * 1000);
 			const end = (ended: Ended) => {
 				clearTimeout(timer);
 				child.off("message", hear).off("close", lose).off("error", reject);
@@ -70,8 +89,7 @@ class Worker {
 				else if (said.kind === "done") end(said);
 				else if (said.kind === "seed") {
 					seed = said.seed;
-					clearTimeout(timer);
-					timer = setTimeout(hang, secondsMax * 1000);
+					allow(secondsMax * 1000);
 				}
 			};
 			const lose = (code: number | null, signal: string | null) => {
