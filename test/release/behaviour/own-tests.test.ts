@@ -10,6 +10,8 @@ import { LEFT_OUT } from "./left-out";
 
 /** What `npm test -- --all` runs of the last release. Of earlier ones, it has time only for the examples. */
 const IN_EACH_RUN = /^(examples|test\/(core\/application|host\/(connect|testing)|platform\/node\/application))\b/;
+/** These files simulate for minutes, so only `npm run check -- releases` runs them. */
+const LONG = /\/(counters|long-runs|moves|realistic-radio|takeover|time-of-day|waking)\.test\./;
 /** Ends a file that hangs. */
 const FILE_MS_MAX = 300_000;
 const MOCHA = ["node_modules/mocha/bin/mocha.js", "--no-config", "--timeout=120000", "--exit", "--forbid-pending"];
@@ -47,7 +49,7 @@ function describeTests(release: Release): void {
 	});
 
 	for (const file of files.filter((each) => !titles.includes(each)))
-		if (IS_WHOLE || (release === LAST_RELEASE ? IN_EACH_RUN : /^examples/).test(file))
+		if (IS_WHOLE || ((release === LAST_RELEASE ? IN_EACH_RUN : /^examples/).test(file) && !LONG.test(file)))
 			it(file, () => run(root, file, titles));
 }
 
