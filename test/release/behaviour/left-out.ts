@@ -93,12 +93,14 @@ const INTERNAL: readonly Group[] = [
 		],
 	},
 	{
-		why: "They pin tuning: the pace of retries, the distance between snapshots, and the number of a gateway's sessions.",
+		why: "They pin tuning: the pace of retries and of handovers, the distance between snapshots, and the number of a gateway's sessions.",
 		tests: [
 			["0.1.0", "shows regions, hard state, snapshots, and what the next boot would decide"],
 			["0.1.0", "finds damage, and exits with 1"],
 			["0.1.0", "produces the same bytes on every engine"],
 			["0.1.0", "share a few sessions, happen once each"],
+			["0.3.0 0.4.0", "repeats a renewal four times a second"],
+			["0.3.0 0.4.0", "changes ever more seldom in a network"],
 		],
 	},
 	{
