@@ -86,7 +86,7 @@ describe("the states of the outputs", () => {
 		const options = { strict: true, extraMs: 4 * MINUTE };
 		const endMs = (await tried(code, { extraMs: 0 })).simulatedMs + options.extraMs;
 		const { notes } = await tried(code, { ...options, goal: ({ nowMs }) => nowMs < endMs + 5000 });
-		assert.match(notes.join(), /seed 1 fails if faults go on .* the goal does not hold/);
+		assert.match(`${notes}`, /seed 1 fails if faults go on .* the goal does not hold/);
 		await assert.rejects(tried(code, { ...options, rule: ({ nowMs }) => nowMs < endMs - 5000 }), /the rule does not/);
 	});
 
@@ -102,6 +102,6 @@ describe("the states of the outputs", () => {
 			new device.io.Digital({ pin: 0, mode: Digital.Input, edge: 1, onReadable: () => lamp.write(1) });`;
 		const workload = ({ all }: Boards) => [1, 0].map((level) => all[0].setPin(0, level));
 		const { notes } = await tried(code, { workload, goal: running, strict: true });
-		assert.match(notes.join(), /the goal does not hold/);
+		assert.match(`${notes}`, /the goal does not hold/);
 	});
 });
