@@ -44,7 +44,7 @@ import { admitOne, resumeAppends } from "./rules/pace";
 import { admitUnknownPeer } from "./rules/peers";
 import { wakeGroup } from "./rules/quiescence";
 import { releaseReads } from "./rules/read-index";
-import { requestChunk } from "./rules/send";
+import { requestChunk, requestPreVote } from "./rules/send";
 import { askForState } from "./rules/snapshot";
 import { askAgain, offerSnapshot } from "./rules/snapshot-source";
 import { paused, restartElectionTimer } from "./rules/timers";
@@ -494,6 +494,11 @@ export class Raft extends RaftState {
 	/** Requests the vote of a member that has just answered a HELLO, if this node is a candidate and lacks that vote. */
 	askForVote(slot: number): void {
 		askForVote(this, slot);
+	}
+
+	/** Lets a pre-candidate ask a voter again. To the voter that is a duplicate. */
+	askForPreVote(slot: number): void {
+		requestPreVote(this, slot);
 	}
 
 	// What keeps a cluster awake (rules/quiescence.ts).

@@ -1,7 +1,6 @@
 /** Keeps elections short on a lossy network. A job at a follower outlasts one election, but not always a second one. */
 import { CANDIDATE } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
-import { requestPreVote } from "../../raft/rules/send";
 
 /**
  * Asks again for the votes or pre-votes that the node lacks, because a lost datagram would otherwise cost a whole election
@@ -20,7 +19,7 @@ export function repeatVoteRequests(raft: Raft, last: { votesRepeatedMs: number }
 	last.votesRepeatedMs = nowMs;
 	for (let slot = 0; slot < raft.voters.count; slot++) {
 		if (raft.role === CANDIDATE) raft.askForVote(slot);
-		else if (raft.voter[slot] === 1 && (raft.votes & (1 << slot)) === 0) requestPreVote(raft, slot);
+		else if (raft.voter[slot] === 1 && (raft.votes & (1 << slot)) === 0) raft.askForPreVote(slot);
 	}
 	return nowMs + pauseMs;
 }
