@@ -25,9 +25,9 @@ export interface NodePorts {
 	readonly program?: { readonly failure?: ProgramState };
 	/**
 	 * The jobs of the program beside the node. With this hint, the node keeps elections short, and gives the leadership
-	 * away while it holds a job or has a bad link.
+	 * away while it holds a job or has a bad link. It passes `jobReport` on to those who ask for RECORD_JOBS.
 	 */
-	readonly jobs?: { readonly holdsJob: boolean };
+	readonly jobs?: { readonly holdsJob: boolean; jobReport?(): readonly number[] };
 	/**
 	 * A board's second path to the other members, on which the node reports. With the hint `hasRouter`, which also answers
 	 * for the node's own slot, a leader without the router hands over to a member that has it.

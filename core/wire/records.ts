@@ -82,3 +82,9 @@ export const PROGRAM_CRASHED = 3;
 /** The promise of the program's default export has rejected. */
 export const PROGRAM_ENDED = 4;
 export const PROGRAM_LEFT_OUT = 5;
+
+/**
+ * RECORDS with this limit: the jobs of the program beside the node (core/application/member/job-report.ts). The answer is
+ * empty if there is no program, and from the releases before 0.5.0.
+ */
+export const RECORD_JOBS = 0xfffe;

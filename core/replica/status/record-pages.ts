@@ -21,6 +21,7 @@ import {
 	METRIC_STORE_FULL,
 	METRIC_WATCHES,
 	PAGE_ROWS,
+	RECORD_JOBS,
 	RECORD_PROGRAM,
 	RING_EVENTS,
 	RINGS,
@@ -115,6 +116,16 @@ function writeProgramFailure({ ports }: StatusRow, responder: Responder): number
 	return at;
 }
 
+/** @returns bytes of the page */
+function writeAll(responder: Responder, integers: readonly number[]): number {
+	let at = 0;
+	for (let index = 0; index < integers.length; index++) {
+		responder.request.fields[0] = integers[index];
+		at = writeRow(responder, at, 1);
+	}
+	return at;
+}
+
 /**
  * Writes the answer to RECORDS: a page of one ring's rows, newest first.
  * @param limit of the request: the ring in the high byte, and how many rows to skip in the low byte
@@ -127,6 +138,7 @@ export function writeRecords(
 	limit: number,
 ): number {
 	if (limit === RECORD_PROGRAM) return writeProgramFailure(status, responder);
+	if (limit === RECORD_JOBS) return writeAll(responder, status.ports.jobs?.jobReport?.() ?? []);
 	const { request } = responder;
 	const ring = limit >> 8;
 	if (recorder === null || ring >= RINGS) return 0;
