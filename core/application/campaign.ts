@@ -9,6 +9,8 @@
  * The view may be behind, but that is safe, because a new key can never get in front of an existing one. An older key
  * disappears in only two ways: its lease ends, in which case its board has already stopped by rule 1; or its board
  * deletes it after `onStop`.
+ *
+ * A subclass may also run the job without these conditions, and then without a token (lone-campaign.ts).
  */
 import { compare } from "../bytes";
 import type { Call } from "../client/call";
@@ -23,7 +25,7 @@ import { Chore, doubled } from "./chore";
 import { checkRange, textOf } from "./data";
 import { CLOSED, ClusterError, guarded } from "./errors";
 import { EXACT_SECONDS_MIN, LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "./lease";
-import { type Output, Outputs } from "./output";
+import { type Output, type OutputOptions, Outputs } from "./output";
 import type { Activity, Runtime } from "./runtime";
 import type { Entry, View } from "./view";
 
@@ -75,9 +77,16 @@ export interface LeadOptions {
 	/** With `true`, the board keeps the job although `onStart` has thrown or rejected. The error is only reported. */
 	readonly keepOnError?: boolean;
 	/**
+	 * **Gives up the promise that only one board runs the job.** A board that has had no majority for this many
+	 * milliseconds runs the job by itself, also after a boot, and its token is 0. Use it where on is the safe state, as for
+	 * a sump pump.
+	 */
+	readonly allowManyHoldersAfterMs?: number;
+	/**
 	 * Is called when this board gets the job. If it throws or its promise rejects, `onStop` runs and another board gets
 	 * the job.
-	 * @param token a fencing token, which is larger than that of every other board that has held the job before
+	 * @param token a fencing token, which is larger than that of every other board that has held the job before. It is 0
+	 * if the board runs the job without a majority
 	 */
 	onStart(token: number): unknown;
 	/**
@@ -88,19 +97,20 @@ export interface LeadOptions {
 	onStop(): unknown;
 }
 
-/** The type of each option, for `checkOptions`. `share` inherits these options, so it inherits this table too. */
+/** The type of each option, for `checkOptions`. `share` inherits most of these options, and so it does this table. */
 export const LEAD_OPTIONS: Readonly<Record<keyof LeadOptions, string>> = Object.freeze({
 	seconds: "number",
 	exact: "boolean",
 	label: "string",
 	keepOnError: "boolean",
+	allowManyHoldersAfterMs: "number",
 	onStart: "function",
 	onStop: "function",
 });
 
 /** This board's part in a job. */
 export interface Leadership {
-	/** The fencing token that `onStart` got, while this board holds the job. Otherwise 0. */
+	/** The fencing token, while this board holds the job. Otherwise it is 0, also while the job runs without a majority. */
 	readonly token: number;
 	/**
 	 * Stops competing for the job. If this board holds the job, `onStop` runs first, and then the next board starts
@@ -115,12 +125,11 @@ export interface Job extends Leadership {
 	 * Opens a pin that is on only while this board holds the job. A timer below the JavaScript engine switches it off
 	 * before another board can get the job, even if the program hangs. In a planned handover, the pin stays on until
 	 * `onStop` has settled.
-	 * @param options with `activeLow`, the pin is low while it is on, and high otherwise
 	 * @example
 	 * const pump = cluster.lead("pump").output(4);
 	 * pump.write(1); // The pin is high only while this board holds the job.
 	 */
-	output(pin: number, options?: { readonly activeLow?: boolean }): Output;
+	output(pin: number, options?: OutputOptions): Output;
 }
 
 /**
@@ -144,13 +153,25 @@ export function checkCampaign(
 	return seconds;
 }
 
+/** How a job has failed since it last started well. */
+export interface Failure {
+	readonly count: number;
+	/** What the program has thrown last. */
+	readonly error: unknown;
+	readonly atMs: number;
+}
+
 export class Campaign extends Chore implements Activity, Job {
 	token = 0;
 	/** This board's key in the queue. Until the board has a lease, it is the name of the job. */
 	key: Uint8Array;
-	private readonly name: Uint8Array;
-	private readonly options: Partial<LeadOptions>;
-	private readonly lease: Lease;
+	/** When the job began to run on this board; 0 while it does not run. */
+	startedMs = 0;
+	/** Only a job that has failed pays for the field. */
+	declare failure?: Failure | undefined;
+	readonly name: Uint8Array;
+	readonly options: Partial<LeadOptions>;
+	protected readonly lease: Lease;
 	private state = COMPETING;
 	private place = BEHIND_OTHER_KIND;
 	/** Shows the waiters of the kind that `place` names. */
@@ -161,15 +182,18 @@ export class Campaign extends Chore implements Activity, Job {
 	private position = 0;
 	/** `View.changes` at the last `look`; 0 if the board must look again. */
 	private lookedAt = 0;
-	private isClosed = false;
+	protected isClosed = false;
+	/** Until when the board may run the job, as of the last turn; 0 if it may not. */
+	private untilMs = 0;
 	/** Until when the board waits for the promise of `onStop`; 0 while it does not. */
 	private stopsByMs = 0;
-	/** The backoff after the last `onStart`; 0 if that call succeeded. */
+	/** The backoff after the last failure; 0 if the job has started well since. */
 	private pauseMs = 0;
 	/** Only a job with outputs pays for the field. */
 	declare private outputs?: Outputs;
 
-	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: Partial<LeadOptions>) {
+	/** @param followSeconds as for `Lease.hold` */
+	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: Partial<LeadOptions>, followSeconds = 0) {
 		super(runtime);
 		this.name = name;
 		this.key = name;
@@ -181,7 +205,7 @@ export class Campaign extends Chore implements Activity, Job {
 			one.lease === lease &&
 			compare(one.name, 0, one.name.length, name, 0, name.length) === 0;
 		const isTaken = (lease: Lease) => runtime.activities.some((one) => isRival(one, lease));
-		this.lease = Lease.hold(runtime, seconds, options.exact, isTaken);
+		this.lease = Lease.hold(runtime, seconds, options.exact, isTaken, followSeconds);
 	}
 
 	get isOver(): boolean {
@@ -225,6 +249,26 @@ export class Campaign extends Chore implements Activity, Job {
 		return 1;
 	}
 
+	/** True if the job may start although this board does not hold it by its lease and its place in the queue. */
+	protected get needsNoToken(): boolean {
+		return false;
+	}
+
+	/**
+	 * Is asked once in each turn.
+	 * @param isFirst true if the board's lease is alive, and no older waiter is in its way
+	 * @param _hasToken true if the board holds the job by these conditions, or may start it now
+	 * @returns until when the job may run; 0 if it must stop
+	 */
+	protected allowedUntilMs(_nowMs: number, isFirst: boolean, _hasToken: boolean): number {
+		return isFirst ? this.lease.untilMs : 0;
+	}
+
+	/** @returns false while the board stops, leaves the queue, or backs off after a failure */
+	protected isWilling(nowMs: number): boolean {
+		return this.state === HOLDING || (this.state === COMPETING && (this.pauseMs === 0 || nowMs >= this.dueMs));
+	}
+
 	/** Begins the keys that the view shows. The id of a lease is short enough to begin with two zeros. */
 	private get waitersPrefix(): Uint8Array {
 		const otherKind = this.kind === SHARING ? EXCLUDING : SHARING;
@@ -237,11 +281,11 @@ export class Campaign extends Chore implements Activity, Job {
 	}
 
 	output(pin: number, options = {}): Output {
-		const { activities, host } = this.runtime;
+		const { activities } = this.runtime;
 		if (this.isClosed && !this.outputs?.find(pin)) throw new ClusterError(CLOSED, "output");
 		if (!this.outputs) {
-			this.outputs = new Outputs(host.outputs);
-			if (this.state === HOLDING) this.outputs.untilMs = this.lease.untilMs;
+			this.outputs = new Outputs(this.runtime);
+			if (this.state === HOLDING) this.outputs.begin(this.untilMs);
 		}
 		const owner = activities.find((one): one is Campaign => one instanceof Campaign && !!one.outputs?.find(pin));
 		if (owner && owner !== this && !owner.isClosed)
@@ -265,14 +309,39 @@ export class Campaign extends Chore implements Activity, Job {
 		// After an outage the lease may have survived, and the key not.
 		const isCurrent = this.position > 0 && this.view.reach(lease.revision);
 		this.view.listen?.(this.lookedAt !== 0 && this.place !== FIRST);
-		if (this.place !== FIRST || nowMs >= lease.untilMs || this.outputs?.extend(lease.untilMs) === false) this.lose();
+		const isFirst = this.place === FIRST && nowMs < lease.untilMs;
+		this.untilMs = this.allowedUntilMs(nowMs, isFirst, isFirst && (isCurrent || this.token > 0));
+		if (nowMs >= this.untilMs || this.outputs?.extend(this.untilMs) === false) this.lose();
 		if (nowMs < this.stopsByMs) return this.stopsByMs;
 		if (this.stopsByMs !== 0) this.endStop();
 		if (this.state === LEAVING) return this.withdraw(nowMs);
-		if (nowMs >= lease.untilMs) return Infinity;
-		if (this.state === COMPETING && this.place === FIRST && isCurrent) this.start();
-		const mustPut = this.state <= HOLDING && (this.position === 0 || this.isOutdated);
-		return Math.min(mustPut ? this.attempt(nowMs) : Infinity, this.state === HOLDING ? lease.untilMs : Infinity);
+		const token = isFirst && (isCurrent || this.token > 0) ? this.position : 0;
+		const mayStart = token > 0 || (this.needsNoToken && this.isWilling(nowMs));
+		if (this.state === HOLDING) this.setToken(token);
+		else if (this.state === COMPETING && nowMs < this.untilMs && mayStart) this.start(token, nowMs);
+		const mustPut = nowMs < lease.untilMs && this.state <= HOLDING && (this.position === 0 || this.isOutdated);
+		const dueMs = this.state === HOLDING ? Math.min(this.untilMs, this.outputs?.restedMs ?? Infinity) : Infinity;
+		return Math.min(mustPut ? this.attempt(nowMs) : Infinity, dueMs);
+	}
+
+	/** The lease counts the job while it has a token, and while it stops. */
+	private setToken(token: number): void {
+		if (this.token === 0 && token > 0) this.lease.beginJob();
+		if (this.token > 0 && token === 0) this.lease.endJob();
+		this.token = token;
+	}
+
+	/** Notes a failure of the program. Unless the job has `keepOnError`, the board leaves the queue for a backoff. */
+	protected fail(error: unknown): void {
+		this.failure = { count: (this.failure?.count ?? 0) + 1, error, atMs: this.runtime.nowMs };
+		if (this.options.keepOnError) return;
+		this.pauseMs = doubled(this.pauseMs, PAUSE_MS_MIN, PAUSE_MS_MAX);
+		this.resign();
+	}
+
+	protected succeed(): void {
+		if (this.failure) this.failure = undefined;
+		this.pauseMs = 0;
 	}
 
 	private lose(): void {
@@ -292,7 +361,9 @@ export class Campaign extends Chore implements Activity, Job {
 	 * again after its backoff.
 	 */
 	private withdraw(nowMs: number): number {
-		if (this.hasKey) return this.lease.isWanted ? this.attempt(nowMs) : Infinity;
+		// A job that needs no majority must not wait for one here.
+		const skipsKey = this.needsNoToken && !this.isClosed && !this.lease.isAlive;
+		if (this.hasKey && !skipsKey) return this.lease.isWanted ? this.attempt(nowMs) : Infinity;
 		if (this.isClosed || this.isUnderWay) return Infinity;
 		this.forgetPlace();
 		this.state = COMPETING;
@@ -339,29 +410,34 @@ export class Campaign extends Chore implements Activity, Job {
 		return used;
 	}
 
-	private start(): void {
-		const { options, position, runtime } = this;
+	private start(token: number, nowMs: number): void {
 		this.state = HOLDING;
-		this.token = position;
-		this.lease.beginJob();
+		this.startedMs = Math.max(1, nowMs);
+		this.setToken(token);
 		if (this.outputs) {
 			// The remembered levels apply only in the next turn, so that `onStart` and the watches can correct them first.
-			this.outputs.untilMs = this.lease.untilMs;
-			runtime.host.wake();
+			this.outputs.begin(this.untilMs);
+			this.runtime.host.wake();
 		}
-		const onEnd = (hasSucceeded: boolean) => {
-			if (this.token !== position || options.keepOnError) return;
-			this.pauseMs = hasSucceeded ? 0 : doubled(this.pauseMs, PAUSE_MS_MIN, PAUSE_MS_MAX);
-			if (!hasSucceeded) this.resign();
+		this.announce(token);
+	}
+
+	/** Calls `onStart`. Its outcome counts unless the job has stopped, or has got another token, in the meantime. */
+	protected announce(token: number): void {
+		const onEnd = (hasSucceeded: boolean, error?: unknown) => {
+			if (this.state !== HOLDING || (this.token !== token && this.token > 0 && token > 0)) return;
+			if (hasSucceeded) this.succeed();
+			else this.fail(error);
 		};
-		guarded(runtime, CALLBACK_START, "onStart", () => options.onStart?.(position), onEnd);
+		guarded(this.runtime, CALLBACK_START, "onStart", () => this.options.onStart?.(token), onEnd);
 	}
 
 	private stop(state: typeof STOPPING | typeof RESIGNING): void {
 		const { options, runtime } = this;
 		const byMs = runtime.nowMs + 1000 * this.lease.seconds;
 		this.state = state;
-		this.token = 0;
+		if (this.token === 0) this.lease.beginJob();
+		this.token = this.startedMs = 0;
 		this.stopsByMs = byMs;
 		const onEnd = () => this.stopsByMs === byMs && this.endStop();
 		guarded(runtime, CALLBACK_STOP, "onStop", () => options.onStop?.(), onEnd);

@@ -34,7 +34,7 @@ export abstract class Chore extends Request {
 	/** The number of changes that the store had seen before the last request. */
 	private changes = 0;
 	/** Why the last request was refused; DONE if it was not. */
-	private refusal = DONE;
+	refusal = DONE;
 	/** Only on a client: the pause after the last request. */
 	declare private backoffMs?: number;
 

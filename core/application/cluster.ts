@@ -21,20 +21,19 @@ import {
 	textOf,
 	valueAs,
 	valueFrom,
+	WEEK_MS,
 	withoutIndex,
 } from "./data";
 import { CLOSED, ClusterError, isPassing } from "./errors";
 import { Expiry, TTL_SECONDS_MAX } from "./expiry";
 import { LastBoot } from "./lease";
+import { LoneCampaign } from "./lone-campaign";
 import { Presence } from "./presence";
 import { type Order, promise } from "./promised";
 import type { Runtime } from "./runtime";
 import { Draft, programOf, type Transaction } from "./transaction";
 import { Wait } from "./waiting";
 import { type OnChange, Watcher } from "./watcher";
-
-/** A week. */
-const SLEEP_MS_MAX = 604_800_000;
 
 /** The options of `Cluster.put`. */
 export interface PutOptions extends CallOptions {
@@ -337,8 +336,10 @@ export class Cluster {
 		this.#checkCopy("lead");
 		checkOptions(options, LEAD_OPTIONS);
 		const seconds = checkCampaign("lead", bytes, options, limits);
+		checkRange(options.allowManyHoldersAfterMs ?? 0, "allowManyHoldersAfterMs", 0, WEEK_MS);
 		valueFrom(options.label ?? "", limits);
-		return this.#runtime.begin(new Campaign(this.#runtime, bytes, seconds, options));
+		const Kind = options.allowManyHoldersAfterMs === undefined ? Campaign : LoneCampaign;
+		return this.#runtime.begin(new Kind(this.#runtime, bytes, seconds, options));
 	}
 
 	/**
@@ -421,8 +422,8 @@ export class Cluster {
 	sleep(milliseconds: number): void {
 		const { side } = this.#runtime;
 		if (!side.sleep) throw new TypeError("a member must stay awake; build this program with manifest-client.json");
-		if (!(Number.isInteger(milliseconds) && milliseconds >= 1 && milliseconds <= SLEEP_MS_MAX))
-			throw new RangeError(`sleep takes a whole number of milliseconds from 1 to ${SLEEP_MS_MAX}`);
+		if (!(Number.isInteger(milliseconds) && milliseconds >= 1 && milliseconds <= WEEK_MS))
+			throw new RangeError(`sleep takes a whole number of milliseconds from 1 to ${WEEK_MS}`);
 		this.close();
 		side.sleep(milliseconds);
 	}

@@ -26,8 +26,8 @@ export interface AsBytes {
 /** The options of a call that waits for values. */
 export type ReadOptions = CallOptions & { readonly bytes?: boolean };
 
-/** A week. */
-const TIMEOUT_MS_MAX = 604_800_000;
+/** The longest time that an option takes. */
+export const WEEK_MS = 604_800_000;
 
 /**
  * Converts an argument to bytes. It always copies, because the caller may change its buffer while a call waits.
@@ -89,8 +89,8 @@ export function withoutIndex(options: CallOptions): CallOptions {
 
 export function timeoutFrom({ timeoutMs }: CallOptions): number | undefined {
 	if (timeoutMs === undefined) return undefined;
-	if (timeoutMs > 0 && timeoutMs <= TIMEOUT_MS_MAX) return Math.ceil(timeoutMs);
-	throw new RangeError(`the option timeoutMs must be above 0, and at most ${TIMEOUT_MS_MAX}`);
+	if (timeoutMs > 0 && timeoutMs <= WEEK_MS) return Math.ceil(timeoutMs);
+	throw new RangeError(`the option timeoutMs must be above 0, and at most ${WEEK_MS}`);
 }
 
 /** @throws RangeError that names the option */

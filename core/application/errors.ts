@@ -98,12 +98,12 @@ export function guarded(
 	kind: number,
 	name: string,
 	callback: () => unknown,
-	onEnd?: (hasSucceeded: boolean) => void,
+	onEnd?: (hasSucceeded: boolean, error?: unknown) => void,
 ): void {
 	const succeed = () => onEnd?.(true);
 	const fail = (error: unknown) => {
 		report(runtime, kind, name, error);
-		onEnd?.(false);
+		onEnd?.(false, error);
 	};
 	let result: unknown;
 	try {

@@ -17,6 +17,8 @@ export interface Route {
 	readonly client: Client | null;
 	/** True if a leader may be reachable, so that it is worth sending a call. */
 	readonly hasLeader: boolean;
+	/** Only on a member: since when its node has known no leader, by the host's clock; Infinity while it knows one. */
+	readonly leaderlessSinceMs?: number;
 	/** Is called before each tick of the client. */
 	follow?(): void;
 }

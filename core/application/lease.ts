@@ -58,6 +58,8 @@ export class Lease extends Chore implements Activity {
 	private renewsUntilMs = 0;
 	/** True if the lease has no floor. Only such a lease pays for the field. */
 	declare private isExact?: true;
+	/** As for `hold`. Only such a lease pays for the field. */
+	declare private followSeconds?: number;
 
 	constructor(runtime: Runtime, seconds: number) {
 		super(runtime);
@@ -67,12 +69,21 @@ export class Lease extends Chore implements Activity {
 	/**
 	 * Finds or makes a lease of this length, and counts one more holder.
 	 * @param isTaken returns true for a lease that the caller cannot share
+	 * @param followSeconds the cluster keeps the lease for so much longer, although the board does not rely on that time
 	 */
-	static hold(runtime: Runtime, seconds: number, isExact = false, isTaken = (_: Lease) => false): Lease {
-		const fits = (one: Activity): one is Lease =>
-			one instanceof Lease && one.seconds === seconds && !one.isExact === !isExact && !isTaken(one);
+	static hold(
+		runtime: Runtime,
+		seconds: number,
+		isExact = false,
+		isTaken = (_: Lease) => false,
+		followSeconds = 0,
+	): Lease {
+		const isAlike = (one: Lease) =>
+			one.seconds === seconds && !one.isExact === !isExact && (one.followSeconds ?? 0) === followSeconds;
+		const fits = (one: Activity): one is Lease => one instanceof Lease && isAlike(one) && !isTaken(one);
 		const lease = runtime.activities.find(fits) ?? runtime.begin(new Lease(runtime, seconds));
 		if (isExact) lease.isExact = true;
+		if (followSeconds > 0) lease.followSeconds = followSeconds;
 		lease.holders++;
 		return lease;
 	}
@@ -126,7 +137,8 @@ export class Lease extends Chore implements Activity {
 		return "a lease";
 	}
 
-	private get reliedMs(): number {
+	/** How long the board relies on one answer. */
+	get reliedMs(): number {
 		return this.seconds * 1000 - MARGIN_MS;
 	}
 
@@ -184,7 +196,7 @@ export class Lease extends Chore implements Activity {
 	}
 
 	begin(client: Client, call: number): number {
-		if (this.id === 0) return grant(client, call, this.seconds);
+		if (this.id === 0) return grant(client, call, this.seconds + (this.followSeconds ?? 0));
 		const { holdsJob, host, nowMs, side } = this.runtime;
 		if (this.isEnding && this.jobs === 0) {
 			// To confirm the session would cost a round trip on a link that is already too slow, while the job stands still.
@@ -211,7 +223,8 @@ export class Lease extends Chore implements Activity {
 		// A lease has the floor until its first renewal.
 		if (this.isExact) this.hurry();
 		const { activities, side } = this.runtime;
-		side.noteLeases(activities.map((one) => (one instanceof Lease ? one.id : 0)));
+		// A load that needs time to follow needs it after a restart too, so the next boot must let such a lease expire.
+		side.noteLeases(activities.map((one) => (one instanceof Lease && !one.followSeconds ? one.id : 0)));
 	}
 }
 

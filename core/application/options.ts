@@ -1,9 +1,6 @@
 /** The options of `new Cluster()`. */
 import type { StateMachine } from "../state-machine";
-import { checkOptions, checkRange } from "./data";
-
-/** A week. */
-const WAKING_MS_MAX = 604_800_000;
+import { checkOptions, checkRange, WEEK_MS } from "./data";
 
 /**
  * A command that the program adds to the board's serial console.
@@ -50,7 +47,7 @@ export function checkClientOptions(options: ClusterOptions): void {
 	for (const [name, value] of Object.entries(options)) {
 		if (name !== "awakeMs" && name !== "retryMs")
 			throw new TypeError("a board that is only a client takes no options but awakeMs and retryMs");
-		if (value !== undefined) checkRange(value, name, 1, WAKING_MS_MAX);
+		if (value !== undefined) checkRange(value, name, 1, WEEK_MS);
 	}
 }
 

@@ -2,8 +2,21 @@
  * The pins that belong to a job. The program says which level it wants, the job says until when it may rely on its lease,
  * and the platform switches the pin off at that time, whatever the program does meanwhile.
  */
-import { checkOptions } from "./data";
+import { DRIFT_PER_MILLE } from "../configuration";
+import { checkOptions, checkRange, WEEK_MS } from "./data";
 import type { OutputDriver } from "./host";
+import type { Runtime } from "./runtime";
+
+/** The options of `Job.output`. */
+export interface OutputOptions {
+	/** With `true`, the pin is low while it is on, and high otherwise. */
+	readonly activeLow?: boolean;
+	/**
+	 * After the output has gone off, no board switches it on again within this many milliseconds. A board that gets the
+	 * job waits for the whole time, because it cannot know when the output went off.
+	 */
+	readonly restMs?: number;
+}
 
 /** A pin that is on only while this board holds a job. `Job.output` returns it. */
 export interface Output {
@@ -12,13 +25,15 @@ export interface Output {
 	 * @param level 1 or `true` for on, and 0 or `false` for off, also if the pin is active low
 	 */
 	write(level: number | boolean): void;
+	/** True while this board holds the job, and the option `restMs` keeps the pin off. */
+	readonly isResting?: boolean;
 }
 
 class JobOutput implements Output {
 	readonly pin: number;
 	readonly offLevel: number;
 	isWanted = false;
-	private readonly outputs: Outputs;
+	protected readonly outputs: Outputs;
 
 	constructor(outputs: Outputs, pin: number, offLevel: number) {
 		this.outputs = outputs;
@@ -33,18 +48,91 @@ class JobOutput implements Output {
 		this.isWanted = Boolean(level);
 		this.outputs.apply(this);
 	}
+
+	get restMs(): number {
+		return 0;
+	}
+
+	/** When its rest ends; 0 if it does not rest. */
+	get restedMs(): number {
+		return 0;
+	}
+
+	get isResting(): boolean {
+		return this.outputs.untilMs !== 0 && this.outputs.runtime.nowMs < this.restedMs;
+	}
+
+	/** Begins a rest. */
+	rest(): void {}
+
+	/** @returns as `OutputDriver.drive` */
+	drive(driver: OutputDriver, untilMs: number): boolean {
+		return driver.drive(this.pin, this.isWanted ? untilMs : 0);
+	}
+}
+
+/** A class of its own, so that other outputs do not pay for its fields. */
+class RestingOutput extends JobOutput {
+	private readonly lengthMs: number;
+	private endMs = 0;
+	private isOn = false;
+
+	constructor(outputs: Outputs, pin: number, offLevel: number, restMs: number) {
+		super(outputs, pin, offLevel);
+		this.lengthMs = restMs;
+		this.rest();
+	}
+
+	override get restMs(): number {
+		return this.lengthMs;
+	}
+
+	override get restedMs(): number {
+		return this.endMs;
+	}
+
+	/** The board's clock may run fast, and it rounds to milliseconds. */
+	override rest(): void {
+		this.isOn = false;
+		this.endMs = this.outputs.runtime.nowMs + Math.ceil((this.lengthMs * (1000 + DRIFT_PER_MILLE)) / 1000) + 2;
+	}
+
+	override drive(driver: OutputDriver, untilMs: number): boolean {
+		const wasOn = this.isOn;
+		if (this.outputs.runtime.nowMs >= this.endMs) this.endMs = 0;
+		this.isOn = this.isWanted && this.endMs === 0;
+		const isInTime = driver.drive(this.pin, this.isOn ? untilMs : 0);
+		if (wasOn && !this.isOn) this.rest();
+		return isInTime;
+	}
 }
 
 /** All outputs of one job. Only `open` and `forget` allocate. */
 export class Outputs {
 	/** Until when the outputs may be on; 0 while the board does not hold the job. */
 	untilMs = 0;
+	readonly runtime: Runtime;
 	private readonly driver: OutputDriver;
 	private all: JobOutput[] = [];
 
-	constructor(driver: OutputDriver | undefined) {
+	constructor(runtime: Runtime) {
+		const driver = runtime.host.outputs;
 		if (!driver) throw new TypeError("output needs the pins of a board; in a process, use onStart and onStop");
+		this.runtime = runtime;
 		this.driver = driver;
+	}
+
+	/** When the next rest ends; Infinity if no output rests. */
+	get restedMs(): number {
+		let firstMs = Infinity;
+		for (let at = 0; at < this.all.length; at++) firstMs = Math.min(firstMs, this.all[at].restedMs || Infinity);
+		return firstMs;
+	}
+
+	/** The job starts. Another board may have had the outputs on until now. */
+	begin(untilMs: number): void {
+		this.untilMs = untilMs;
+		for (let at = 0; at < this.all.length; at++) this.all[at].rest();
 	}
 
 	find(pin: number): JobOutput | undefined {
@@ -52,15 +140,20 @@ export class Outputs {
 	}
 
 	/** A pin that is open already stays as it is, so a program may ask for it in each `onStart`. */
-	open(pin: number, options: { readonly activeLow?: boolean }): Output {
+	open(pin: number, options: OutputOptions): Output {
 		if (!(Number.isInteger(pin) && pin >= 0)) throw new TypeError("output needs the number of a pin, such as 4");
-		checkOptions(options, { activeLow: "boolean" });
-		const offLevel = options.activeLow ? 1 : 0;
+		checkOptions(options, { activeLow: "boolean", restMs: "number" });
+		const { activeLow, restMs = 0 } = options;
+		checkRange(restMs, "restMs", 0, WEEK_MS);
+		const offLevel = activeLow ? 1 : 0;
 		const known = this.find(pin);
-		if (known?.offLevel === offLevel) return known;
-		if (known) throw new Error(`pin ${pin} is open already with another activeLow; give the same option each time`);
+		if (known?.offLevel === offLevel && known.restMs === restMs) return known;
+		if (known) {
+			const option = known.offLevel === offLevel ? "restMs" : "activeLow";
+			throw new Error(`pin ${pin} is open already with another ${option}; give the same option each time`);
+		}
 		this.driver.open(pin, offLevel);
-		const output = new JobOutput(this, pin, offLevel);
+		const output = restMs > 0 ? new RestingOutput(this, pin, offLevel, restMs) : new JobOutput(this, pin, offLevel);
 		this.all.push(output);
 		return output;
 	}
@@ -88,6 +181,6 @@ export class Outputs {
 	/** Without the job it does nothing, because the pins of a job that has ended may belong to another one by now. */
 	apply(output: JobOutput): boolean {
 		const { all, driver, untilMs } = this;
-		return untilMs === 0 || !all.includes(output) || driver.drive(output.pin, output.isWanted ? untilMs : 0);
+		return untilMs === 0 || !all.includes(output) || output.drive(driver, untilMs);
 	}
 }

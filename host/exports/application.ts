@@ -9,7 +9,7 @@ export type { Job, Leadership, LeadOptions } from "../../core/application/campai
 export type { CallOptions, Data } from "../../core/application/data";
 export { ClusterError } from "../../core/application/errors";
 export type { ConsoleCommand } from "../../core/application/options";
-export type { Output } from "../../core/application/output";
+export type { Output, OutputOptions } from "../../core/application/output";
 export type { Transaction } from "../../core/application/transaction";
 export {
 	NodeCluster as default,

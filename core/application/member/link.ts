@@ -27,6 +27,7 @@ const OWN_PORT = 1;
 export class Link implements Network {
 	sourceAddress = 0;
 	sourcePort = 0;
+	leaderlessSinceMs = 0;
 	/** null until the node has run. */
 	client: Client | null = null;
 	/** The network driver. The host sets it before it makes the node. */
@@ -58,6 +59,7 @@ export class Link implements Network {
 		const { member } = this;
 		const before = this.leader;
 		this.leader = member === null || member.raft.leader === NOBODY ? 0 : member.raft.slots.ids[member.raft.leader];
+		if (this.leader !== before) this.leaderlessSinceMs = this.leader === 0 ? this.host.clock.milliseconds() : Infinity;
 		if (member === null) return;
 		this.client ??= this.connect(member);
 		if (this.leader === 0 || this.leader === before) return;

@@ -19,7 +19,7 @@ import type { Runtime } from "../runtime";
 import type { Entry } from "../view";
 
 /** The options of `share`. */
-export interface ShareOptions extends Omit<LeadOptions, "label"> {
+export interface ShareOptions extends Omit<LeadOptions, "label" | "allowManyHoldersAfterMs"> {
 	/** The budget of all boards together, as a whole number. Give the same total on every board. */
 	readonly total: number;
 	/** What this board needs: a whole number up to `total`. By default 1, which makes the budget a semaphore. */
@@ -124,7 +124,9 @@ export function share(
 	const runtime = Cluster.runtimeOf(cluster, "share");
 	const { limits } = runtime.host;
 	const bytes = keyFrom(name, limits);
-	const { label: _, ...inherited } = LEAD_OPTIONS;
+	if (Object(options).allowManyHoldersAfterMs !== undefined)
+		throw new TypeError("share refuses allowManyHoldersAfterMs, which would break its total; use fairShare with safe");
+	const { label: _, allowManyHoldersAfterMs: __, ...inherited } = LEAD_OPTIONS;
 	const types: Record<keyof ShareOptions, string> = { total: "number", amount: "number", ...inherited };
 	checkOptions(options, types);
 	const seconds = checkCampaign("share", bytes, options, limits);

@@ -6,7 +6,7 @@ export type { Job, Leadership, LeadOptions } from "../../../core/application/cam
 export type { CallOptions, Data } from "../../../core/application/data";
 export { ClusterError } from "../../../core/application/errors";
 export type { ClusterOptions, ConsoleCommand } from "../../../core/application/options";
-export type { Output } from "../../../core/application/output";
+export type { Output, OutputOptions } from "../../../core/application/output";
 export type { Transaction } from "../../../core/application/transaction";
 
 export default class BoardCluster extends Cluster {

@@ -15,7 +15,8 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		oracle: "S5",
 		why: "a board that is cut off hears nothing",
 		edits: [
-			{ in: "Campaign.turn", find: "this.place !== FIRST || nowMs >= lease.untilMs", replace: "this.place !== FIRST" },
+			{ in: "Campaign.turn", find: "this.place === FIRST && nowMs < lease.untilMs", replace: "this.place === FIRST" },
+			{ in: "Campaign.turn", find: "nowMs >= this.untilMs", replace: "!isFirst" },
 		],
 	},
 	{
@@ -78,7 +79,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board revokes its lease while `onStop` is under way",
 		oracle: "S5",
 		why: "the next board starts beside it",
-		edits: [{ in: "Campaign.start", find: "this.lease.beginJob();", replace: "" }],
+		edits: [{ in: "Campaign.setToken", find: "this.lease.beginJob()", replace: "0" }],
 	},
 	{
 		id: "330k",

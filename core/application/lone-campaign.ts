@@ -1,0 +1,68 @@
+/**
+ * A job with the option `allowManyHoldersAfterMs`, which a board also runs while it has no majority:
+ *
+ *   majority     ────────┤                                  ├──────────────────────
+ *   the holder   ═══════════╡      ╞════════════════════════════════════════════════   gets its token back
+ *   a waiter                       ╞══════════════════════════════════════╡
+ *                        ├─ after ─┤                        ├─ settling ──┤
+ *
+ * When the majority is back, the first waiter of the queue may be a board that has died meanwhile. So the others go on
+ * until its lease must have ended. By then the first living board holds the job, without having stopped.
+ */
+import { DONE } from "../reasons";
+import { Campaign, type LeadOptions } from "./campaign";
+import { DRIFT } from "./expiry";
+import { LEASE_SECONDS } from "./lease";
+import type { Runtime } from "./runtime";
+
+/** The time for the end of a lease to reach the next waiter. */
+const HANDOVER_MS = 1500;
+/** The outputs' deadline moves on this often. */
+const TURN_MS = 250;
+
+export class LoneCampaign extends Campaign {
+	/** True while the board may run the job without holding it. */
+	isAlone = false;
+	private readonly afterMs: number;
+	/** The last time at which the board is known to have had a majority. */
+	private majorityMs: number;
+	/** Since when it has a majority; Infinity while it has none. */
+	private backMs = Infinity;
+
+	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: Partial<LeadOptions>) {
+		super(runtime, name, seconds, options);
+		this.afterMs = options.allowManyHoldersAfterMs ?? 0;
+		// A program that asks for the job only when it has work must not wait each time.
+		this.majorityMs = Math.min(runtime.nowMs, runtime.calls.link.leaderlessSinceMs ?? Infinity);
+	}
+
+	protected override get needsNoToken(): boolean {
+		return this.isAlone;
+	}
+
+	override turn(nowMs: number): number {
+		return Math.min(super.turn(nowMs), nowMs + TURN_MS);
+	}
+
+	protected override allowedUntilMs(nowMs: number, isFirst: boolean, hasToken: boolean): number {
+		const { afterMs, lease } = this;
+		this.followMajority(nowMs, hasToken);
+		// With so short a time, a holder that loses its majority goes on without a gap.
+		const goesOn = this.isAlone || (hasToken && afterMs <= lease.reliedMs);
+		return goesOn ? nowMs + lease.reliedMs : super.allowedUntilMs(nowMs, isFirst, hasToken);
+	}
+
+	/** Only an answer proves a majority, because a board may hear the leader without reaching it. */
+	private followMajority(nowMs: number, hasToken: boolean): void {
+		const { lease, runtime } = this;
+		if (lease.isAlive || (lease.refusal !== DONE && runtime.calls.link.hasLeader)) {
+			this.majorityMs = lease.isAlive ? lease.untilMs - lease.reliedMs : nowMs;
+			this.backMs = Math.min(this.backMs, nowMs);
+			const settlingMs = 1000 * DRIFT * Math.max(lease.seconds, LEASE_SECONDS) + HANDOVER_MS;
+			if (hasToken || nowMs >= this.backMs + settlingMs) this.isAlone = false;
+		} else {
+			this.backMs = Infinity;
+			this.isAlone ||= nowMs >= this.majorityMs + this.afterMs;
+		}
+	}
+}
