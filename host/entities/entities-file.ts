@@ -6,8 +6,10 @@ import type { Warn } from "../../platform/node/drivers/names";
 import { readLimited } from "../../platform/node/files/limited-file";
 import { decoded, JSON_BYTES_MAX, markedEncoding } from "../system/text-file";
 import { usage } from "../terminal/exit";
-import { entityOf, type Mistake } from "./entities";
-import type { Entity } from "./model";
+import { boardOf, entityOf, type Mistake } from "./entities";
+import { type Declaration, visible } from "./model";
+
+type Field = readonly [name: Node, value: Node];
 
 function textOf(bytes: Buffer, warn: Warn): string {
 	if (markedEncoding(bytes)?.startsWith("utf-16")) return decoded(bytes);
@@ -18,7 +20,16 @@ function textOf(bytes: Buffer, warn: Warn): string {
 	return new TextDecoder("windows-1252").decode(bytes, { stream: true }).replace(/^ï»¿/, "");
 }
 
-function entitiesIn(text: string, prefix: string, warn: Warn): Entity[] {
+function fieldsOf({ children = [], type }: Node): Field[] {
+	return type === "object" ? children.map(({ children: [name, value] = [] }) => [name, value]) : [];
+}
+
+/** A program may have a key "boards" too. Its entity has a type, as every entity must. */
+function namesBoards([name, value]: Field): boolean {
+	return name.value === "boards" && value.type === "object" && fieldsOf(value).every(([key]) => key.value !== "type");
+}
+
+function entitiesIn(text: string, prefix: string, warn: Warn): Declaration[] {
 	const lineOf = ({ offset }: Node | ParseError) => `line ${text.slice(0, offset).split(/\r\n?|\n/).length}`;
 	const errors: ParseError[] = [];
 	const root = parseTree(text, errors, { allowTrailingComma: true });
@@ -27,24 +38,32 @@ function entitiesIn(text: string, prefix: string, warn: Warn): Entity[] {
 		throw new Error(`${lineOf(errors[0])}: it is not JSON: ${words.toLowerCase()}`);
 	}
 	if (root?.type !== "object") throw new Error('it must be like { "pump/mode": { "type": "switch" } }');
-	const declared = new Map<string, Node>();
-	for (const { children: [name, value] = [] } of root.children ?? []) {
-		if (declared.has(name.value)) warn(`${lineOf(name)}: "${name.value}" is declared again; the last one counts`);
-		declared.set(name.value, value);
-	}
-	return Array.from(declared, ([key, node]) => {
-		try {
-			return entityOf(key, getNodeValue(node), prefix);
-		} catch (error) {
-			const { field, message } = error as Mistake;
-			const place = node.children?.find(({ children }) => children?.[0]?.value === field) ?? node;
-			throw new Error(`${lineOf(place)}: the key "${key}": ${message}`);
+	const fields = fieldsOf(root);
+	const read = (some: readonly Field[], make: (key: string, declared: unknown) => Declaration) => {
+		const declared = new Map<string, Node>();
+		for (const [name, value] of some) {
+			const [key, shown] = [name.value, `${lineOf(name)}: "${visible(name.value)}"`];
+			if (declared.has(key)) warn(`${shown} is declared again; the last one counts`);
+			if (visible(key) !== key) warn(`${shown} has a blank or an invisible character, which is part of the key`);
+			declared.set(key, value);
 		}
-	});
+		return Array.from(declared, ([key, node]) => {
+			try {
+				return make(key, getNodeValue(node));
+			} catch (error) {
+				const { field, message } = error as Mistake;
+				const place = fieldsOf(node).find(([name]) => name.value === field)?.[0] ?? node;
+				throw new Error(`${lineOf(place)}: the key "${key}": ${message}`);
+			}
+		});
+	};
+	const entities = fields.filter((field) => !namesBoards(field));
+	const boards = fields.filter(namesBoards).flatMap(([, value]) => fieldsOf(value));
+	return [...read(entities, (key, declared) => entityOf(key, declared, prefix)), ...read(boards, boardOf)];
 }
 
 /** @param prefix that each key must have @throws CommandFailure that names the file, the line, the key and the field */
-export function readEntities(path: string, prefix: string, warn?: Warn): Entity[] {
+export function readEntities(path: string, prefix: string, warn?: Warn): Declaration[] {
 	const warnOfFile = (text: string) => warn?.(`${path}: ${text}`);
 	try {
 		const bytes = readLimited(path, JSON_BYTES_MAX, "a list of entities");

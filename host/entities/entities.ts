@@ -1,9 +1,10 @@
 /** The rules for an entity: what Home Assistant accepts, and the values that a person may give its key. */
 import { BINARY_CLASSES, QUANTITIES, STATE_CLASSES, SWITCH_CLASSES, TEXT_CLASSES, UNITS } from "./device-classes";
-import { type Entity, expectedInstead, isSensor } from "./model";
+import { type Declaration, type Entity, expectedInstead, isSensor } from "./model";
 
 /** The smallest step that Home Assistant accepts. */
 const STEP_MIN = 0.001;
+const BOARD_NAME = /^[^\p{Cc}]{1,64}$/u;
 
 type Rule = readonly [holds: (value: unknown) => boolean, must: string];
 
@@ -77,6 +78,8 @@ function checkWhole(entity: Entity, prefix: string): void {
 /** @param prefix that the key must have @throws Mistake */
 export function entityOf(key: string, declared: unknown, prefix: string): Entity {
 	demand(key !== "", "", "name a key of your program");
+	const isMisspelled = /^\s*boards?\s*$/i.test(key) && !(isObject(declared) && "type" in declared);
+	demand(!isMisspelled, "", 'name the boards like "boards": { "1": "Cellar" }, or give an entity a "type"');
 	demand(key.startsWith(prefix), "", `it does not begin with "${prefix}"; change it or --prefix`);
 	const { type, ...given } = isObject(declared) ? declared : { type: undefined };
 	const isKnown = typeof type === "string" && Object.hasOwn(TYPES, type);
@@ -92,6 +95,16 @@ export function entityOf(key: string, declared: unknown, prefix: string): Entity
 	const entity = { ...fields, key, type } as Entity;
 	checkWhole(entity, prefix);
 	return entity;
+}
+
+/** @throws Mistake */
+export function boardOf(id: string, declared: unknown): Declaration {
+	const isId = /^[1-9]\d{0,4}$/.test(id);
+	demand(isId, id, `"${id}" is not the id of a board; write { "1": "Cellar" }, or give an entity a "type"`);
+	const name = isText(declared) ? declared.trim() : "";
+	const must = 'one line of at most 64 characters, other than "none"';
+	demand(isState(name) && BOARD_NAME.test(name), id, `the name of board ${id} must be ${must}`);
+	return { type: "board", key: id, name };
 }
 
 /** @throws Error that says why a person must not give the entity this value */

@@ -3,7 +3,7 @@ import type { BalsaClient } from "../../platform/node/client/client";
 import { roleOf } from "../../sim/stream/views";
 import { allProblems, survey } from "../admin/status-survey";
 import type { Target } from "../connect/target";
-import type { BoardHealth } from "./model";
+import type { BoardHealth, BoardNames } from "./model";
 
 /** A board that is silent for so long counts as absent. */
 const TIMEOUT_MS = 1500;
@@ -11,9 +11,11 @@ const TIMEOUT_MS = 1500;
 export class Health {
 	readonly #client: BalsaClient;
 	readonly #target: Target;
+	readonly #names: BoardNames;
 	#ids: readonly number[] = [];
 
-	constructor(client: BalsaClient, target: Target) {
+	constructor(client: BalsaClient, target: Target, names: BoardNames = {}) {
+		this.#names = names;
 		this.#client = client;
 		this.#target = target;
 	}
@@ -31,7 +33,7 @@ export class Health {
 		const missed = found.leader === 0 ? this.#ids.filter((id) => boards.every((board) => board.id !== id)) : [];
 		const all = [...boards, ...missed.map(unreached)].sort((a, b) => a.id - b.id);
 		this.#ids = all.map(({ id }) => id);
-		return all;
+		return all.map((board) => ({ ...board, name: this.#names[board.id] }));
 	}
 }
 

@@ -19,8 +19,33 @@ export type Entity = {
 	| { readonly type: "sensor" }
 );
 
-export function isSensor({ type }: Entity): boolean {
-	return type === "sensor" || type === "binary_sensor";
+/** What an entities file declares: an entity, or the name of the board whose id is `key`. */
+export type Declaration = Entity | { readonly type: "board"; readonly key: string; readonly name: string };
+
+/** By the id of a board: what people call it. */
+export type BoardNames = Readonly<Record<number, string>>;
+
+export function entitiesAmong(declarations: readonly Declaration[]): Entity[] {
+	return declarations.filter((each) => each.type !== "board");
+}
+
+export function boardNamesAmong(declarations: readonly Declaration[]): BoardNames {
+	return Object.fromEntries(declarations.flatMap(({ key, name, type }) => (type === "board" ? [[key, name]] : [])));
+}
+
+/** @returns true if it only shows something, and takes no commands */
+export function isSensor({ type }: Declaration): boolean {
+	return type === "sensor" || type === "binary_sensor" || type === "board";
+}
+
+/** Finds what has no ink. The first group is what needs no mark: parts of an emoji, and one space between two words. */
+const INVISIBLE =
+	/(\p{Extended_Pictographic}\ufe0f|\u200d(?=\p{Extended_Pictographic})|(?<=\S) (?=\S))|[\s\p{Cc}\p{Cf}\p{DI}\u2800]/gu;
+const MARKS: Readonly<Record<string, string>> = { " ": "␣", "\t": "\\t" };
+
+/** @returns a key or a value with a mark for each character that a person would overlook, but a program does not */
+export function visible(text: string): string {
+	return text.replace(INVISIBLE, (found, kept) => kept ?? MARKS[found] ?? `\\u{${found.codePointAt(0)?.toString(16)}}`);
 }
 
 /** @returns the values that the entity allows, in words, if this value is not among them */
@@ -67,6 +92,8 @@ export interface KeysReply {
 
 export interface BoardHealth {
 	readonly id: number;
+	/** Its name in the entities file. */
+	readonly name?: string | undefined;
 	/** Its role in Raft, or "silent". */
 	readonly role: string;
 	/** Empty for a healthy board. Each text says what to do, and `error` is what a failed program has thrown. */

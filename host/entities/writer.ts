@@ -1,10 +1,11 @@
 /** Writes the values that a person sets on the page or through MQTT: in their order, and soon or never. */
 
 import { spelledLease } from "../../core/client/keys";
-import { BUSY, CONFLICT, DONE } from "../../core/reasons";
+import { BUSY, CONFLICT, DONE, KEY_NOT_FOUND } from "../../core/reasons";
 import type { BalsaClient, Comparison } from "../../platform/node/client/client";
 import { failureOf, refused } from "../terminal/exit";
 import { Leases } from "./jobs";
+import { isOwnKey } from "./own-keys";
 
 const WAITING_MAX = 256;
 const CLOSE_TIMEOUT_MS = 1000;
@@ -43,7 +44,7 @@ export class Writer {
 	}
 
 	/**
-	 * Sets a key, unless it belongs to a job or has a lease. A put would detach the lease, and the key would outlive its board.
+	 * Sets a key, unless it is one of Balsa's own or has a lease. A put would detach the lease, and the key would outlive its board.
 	 * If there is no room or no time for all writes, a write also ends when a later one for its key takes its place.
 	 * @throws CommandFailure that says why the write failed
 	 */
@@ -92,11 +93,24 @@ export class Writer {
 		return true;
 	}
 
-	async #write({ endMs, key, revision, value }: Write): Promise<void> {
+	/** @throws CommandFailure if the key is one of Balsa's own, or would look like one with this value */
+	async #checkOwner({ key, value }: Write): Promise<void> {
 		const leases = new Leases(this.#client);
 		await leases.learn([{ key, lease: 0 }]);
 		if (leases.hasLease(spelledLease(key)))
 			throw refused("KEY_OF_A_JOB: `lead` or a lock owns this key; choose another");
+		// Most keys are spelled like none of Balsa's, and need no read.
+		if (!isOwnKey(key, undefined, Infinity)) return;
+		const stored = await this.#client.get(key);
+		if (stored.reason !== DONE && stored.reason !== KEY_NOT_FOUND) throw failureOf(stored.reason);
+		const values = [value, stored.reason === DONE ? stored.value : undefined];
+		if (values.some((each) => isOwnKey(key, each, stored.revision)))
+			throw refused("KEY_OF_BALSA: Balsa keeps a receipt, a queue or a client key under this key; choose another");
+	}
+
+	async #write(write: Write): Promise<void> {
+		const { endMs, key, revision, value } = write;
+		await this.#checkOwner(write);
 		const startMs = performance.now();
 		const leftMs = Math.ceil(endMs - startMs);
 		if (leftMs <= 0) throw failureOf(BUSY, "earlier writes took all the time, so this one was not sent; try again");

@@ -4,7 +4,7 @@ import { type BalsaClient, withPrefix } from "../../platform/node/client/client"
 import type { Target } from "../connect/target";
 import { Health } from "../entities/health";
 import { Leases } from "../entities/jobs";
-import type { Entity } from "../entities/model";
+import { boardNamesAmong, type Declaration, entitiesAmong } from "../entities/model";
 import { Writer } from "../entities/writer";
 import { failureOf } from "../terminal/exit";
 import { Broker, type BrokerOptions } from "./broker";
@@ -20,7 +20,7 @@ export interface BridgeOptions extends Pick<BrokerOptions, "url" | "login" | "sa
 	readonly prefix: string;
 	/** The first level of Home Assistant's discovery topics. If it is undefined, the bridge announces nothing. */
 	readonly discoveryPrefix: string | undefined;
-	readonly entities: readonly Entity[];
+	readonly entities: readonly Declaration[];
 	readonly isReadOnly: boolean;
 	readonly timeoutMs: number;
 }
@@ -41,10 +41,11 @@ export class Bridge {
 	#outage = "";
 
 	constructor(client: BalsaClient, target: Target, options: BridgeOptions) {
-		const { discoveryPrefix, entities, isReadOnly, prefix, timeoutMs, warn } = options;
+		const { discoveryPrefix, isReadOnly, prefix, timeoutMs, warn } = options;
+		const [entities, names] = [entitiesAmong(options.entities), boardNamesAmong(options.entities)];
 		const topics = new Topics(options.topic);
 		const retained = this.#retained;
-		const discovery = discoveryPrefix === undefined ? undefined : new Discovery(discoveryPrefix, topics);
+		const discovery = discoveryPrefix === undefined ? undefined : new Discovery(discoveryPrefix, topics, names);
 		const commands = new Commands(new Writer(client, timeoutMs), prefix, entities);
 		const obey = (command: Command) =>
 			void commands
@@ -54,7 +55,7 @@ export class Bridge {
 		const filters = [...topics.retained, ...(discovery ? [discovery.filter] : [])];
 		this.#client = client;
 		this.#options = options;
-		this.#health = new Health(client, target);
+		this.#health = new Health(client, target, names);
 		this.#topics = topics;
 		this.#publisher = new Publisher(retained, topics, discovery, entities, new Leases(client));
 		this.#broker = new Broker({ ...options, topics, retained, filters, onCommand, onState: this.#hear.bind(this) });

@@ -1,7 +1,7 @@
 /** The messages by which Home Assistant discovers the cluster: https://www.home-assistant.io/integrations/mqtt/ */
 
 import { QUANTITIES } from "../entities/device-classes";
-import { type Entity, isSensor } from "../entities/model";
+import { type BoardNames, type Entity, isSensor } from "../entities/model";
 import { VERSION } from "../paths";
 import { escaped } from "../terminal/terminal-text";
 import { idOf, type Topics } from "./topics";
@@ -40,8 +40,10 @@ export class Discovery {
 	readonly filter: string;
 	readonly #prefix: string;
 	readonly #topics: Topics;
+	readonly #names: BoardNames;
 
-	constructor(prefix: string, topics: Topics) {
+	constructor(prefix: string, topics: Topics, names: BoardNames = {}) {
+		this.#names = names;
 		this.filter = `${prefix}/+/${topics.id}/+/config`;
 		this.#prefix = prefix;
 		this.#topics = topics;
@@ -60,16 +62,20 @@ export class Discovery {
 		});
 	}
 
+	/** The topic has the holder's label, such as "board 3". Home Assistant shows the name of that board. */
 	lead(name: Uint8Array): Message {
+		const labels = Object.entries(this.#names).map(([id, board]) => [`board ${id}`, board]);
+		const lookUp = `{{ ${JSON.stringify(Object.fromEntries(labels))}.get(value, value) }}`;
 		return this.#message("sensor", `lead-${idOf(name)}`, {
 			name: `Holder of ${escaped(name)}`,
 			state_topic: this.#topics.lead(name),
+			value_template: labels.length === 0 ? undefined : lookUp,
 		});
 	}
 
 	board(id: number): Message {
 		return this.#message("binary_sensor", `board-${id}`, {
-			name: `Board ${id}`,
+			name: this.#names[id] ?? `Board ${id}`,
 			device_class: "problem",
 			entity_category: "diagnostic",
 			state_topic: this.#topics.board(id),

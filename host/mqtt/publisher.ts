@@ -1,6 +1,6 @@
 /** Turns the keys, the jobs and the health of the boards into retained messages. */
 
-import { isBookkeeping, isWaiter, spelledLease } from "../../core/client/keys";
+import { isHidden, spelledLease } from "../../core/client/keys";
 import type { Pair, WatchEvent } from "../../platform/node/client/client";
 import { jobsOf, type Leases } from "../entities/jobs";
 import type { BoardHealth, Entity } from "../entities/model";
@@ -82,9 +82,15 @@ export class Publisher {
 	}
 
 	setBoards(boards: readonly BoardHealth[]): void {
-		const messages = boards.flatMap(({ id, problems, role }): Message[] => {
+		const messages = boards.flatMap(({ id, name, problems, role }): Message[] => {
 			const error = problems.find((problem) => problem.error !== undefined)?.error;
-			const health = { isHealthy: problems.length === 0, role, problems: problems.map(({ name }) => name), error };
+			const health = {
+				isHealthy: problems.length === 0,
+				role,
+				problems: problems.map((each) => each.name),
+				error,
+				name,
+			};
 			return [
 				[this.#topics.board(id), JSON.stringify(health)],
 				...(this.#discovery ? [this.#discovery.board(id)] : []),
@@ -96,7 +102,7 @@ export class Publisher {
 	/** @returns the key's topic */
 	#take(pair: Pair, isDeletion: boolean): string {
 		const topic = this.#topics.state(pair.key);
-		const isShown = !isDeletion && !isWaiter(pair, this.#leases) && !isBookkeeping(pair);
+		const isShown = !isDeletion && !isHidden(pair, this.#leases);
 		this.#setState(topic, isShown ? pair.value : undefined);
 		if (isDeletion) this.#waiters.delete(topic);
 		else if (spelledLease(pair.key) !== 0) this.#waiters.set(topic, pair);

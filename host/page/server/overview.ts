@@ -1,17 +1,28 @@
 /** Answers the overview page. It asks the cluster only while a page asks. */
-import { EXCLUDING, isBookkeeping, isWaiter } from "../../../core/client/keys";
+import { EXCLUDING, isHidden } from "../../../core/client/keys";
 import { DONE, FORBIDDEN } from "../../../core/reasons";
-import { type BalsaClient, type Data, type Pair, withPrefix } from "../../../platform/node/client/client";
+import { type BalsaClient, type Pair, type RangeAnswer, withPrefix } from "../../../platform/node/client/client";
+import { nextKey } from "../../../platform/node/client/data";
 import type { Target } from "../../connect/target";
 import { checkCommand } from "../../entities/entities";
 import { Health } from "../../entities/health";
-import { jobsOf, Leases } from "../../entities/jobs";
-import type { BoardsReply, Entity, KeyRow, KeysReply } from "../../entities/model";
+import { type Job, jobsOf, Leases } from "../../entities/jobs";
+import {
+	type BoardsReply,
+	boardNamesAmong,
+	type Declaration,
+	type Entity,
+	entitiesAmong,
+	type KeyRow,
+	type KeysReply,
+} from "../../entities/model";
+import { isOwnKey } from "../../entities/own-keys";
 import { type PutOptions, Writer } from "../../entities/writer";
 import { failureOf, refused } from "../../terminal/exit";
 import { textOf } from "../../terminal/parse";
 import { escaped } from "../../terminal/terminal-text";
 import { applicationOutputs } from "./emulated";
+import { type Range, scan } from "./scan";
 
 type Keys = Omit<KeysReply, "mayWrite">;
 type Known = Pick<Keys, "keys" | "jobs" | "entities" | "readMs">;
@@ -20,10 +31,12 @@ const KEYS_MAX = 200;
 /** A write should outlast an election. */
 const WRITE_MS_MIN = 5000;
 
-/** @returns the bytes as text, if they are one line without control characters */
+const hexOf = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
+
+/** @returns the bytes as text, if they are one line without control characters. A pasted tab must stay correctable */
 function plainText(bytes: Uint8Array): string | undefined {
 	const text = textOf(bytes);
-	return text?.replaceAll("\\", "\\\\") === escaped(bytes) ? text : undefined;
+	return text?.replaceAll("\\", "\\\\").replaceAll("\t", "\\t") === escaped(bytes) ? text : undefined;
 }
 
 function shown(bytes: Uint8Array): string {
@@ -32,18 +45,18 @@ function shown(bytes: Uint8Array): string {
 
 function rowOf({ key, lease, modRevision, value }: Pair): KeyRow {
 	const unfit = plainText(value) === undefined ? "not plain text" : "";
+	const owned = isOwnKey(key, value, modRevision) ? "belongs to a queue" : "";
 	return {
-		hex: Buffer.from(key).toString("hex"),
+		hex: hexOf(key),
 		key: shown(key),
 		value: shown(value),
 		revision: modRevision,
-		fixed: lease > 0 ? "has a lease" : unfit,
+		fixed: lease > 0 ? "has a lease" : owned || unfit,
 	};
 }
 
-function valueAmong(pairs: readonly Pair[], entity: Entity): string | undefined {
-	const wanted = Buffer.from(entity.key);
-	const pair = pairs.find(({ key }) => wanted.equals(key));
+function valueAmong(pairs: ReadonlyMap<string, Pair>, entity: Entity): string | undefined {
+	const pair = pairs.get(hexOf(Buffer.from(entity.key)));
 	return pair === undefined ? entity.default : shown(pair.value);
 }
 
@@ -65,6 +78,8 @@ export class Overview {
 	readonly #writer: Writer;
 	readonly #entities: readonly Entity[];
 	#last: Known;
+	/** What was read behind the first keys. It holds for as long as the store keeps that revision. */
+	#behind = { revision: -1, pairs: [] as readonly Pair[] };
 
 	/** @param prefix of the keys that are shown and may be changed */
 	constructor(
@@ -72,14 +87,14 @@ export class Overview {
 		target: Target,
 		prefix: string,
 		timeoutMs: number,
-		entities: readonly Entity[] = [],
+		declarations: readonly Declaration[] = [],
 	) {
-		this.#entities = entities;
-		this.#last = { keys: [], jobs: [], entities, readMs: 0 };
+		this.#entities = entitiesAmong(declarations);
+		this.#last = { keys: [], jobs: [], entities: this.#entities, readMs: 0 };
 		this.#client = client;
 		this.#prefix = prefix;
 		this.#isEmulated = target.control !== undefined;
-		this.#health = new Health(client, target);
+		this.#health = new Health(client, target, boardNamesAmong(declarations));
 		this.#leases = new Leases(client);
 		this.#writer = new Writer(client, Math.max(timeoutMs, WRITE_MS_MIN));
 	}
@@ -114,15 +129,20 @@ export class Overview {
 	async #askKeys(): Promise<Keys> {
 		const [prefix, leases] = [this.#prefix, this.#leases];
 		try {
-			const { more, pairs } = await this.#read(...withPrefix(prefix));
-			// The cut may have taken the holder of the last job.
-			const jobs = jobsOf(pairs, leases).filter(({ name }) => !more || !isAbout(name, pairs[pairs.length - 1].key));
-			const declared = more ? await this.#readDeclared() : pairs;
-			const allJobs = new Map([...jobs, ...jobsOf(declared, leases)].map((job) => [shown(job.name), job]));
+			const first = await this.#read(this.#client.range(...withPrefix(prefix), { limit: KEYS_MAX }));
+			const { more, pairs } = first;
+			const known = await this.#withDeclared(first);
+			await leases.learn(known.values());
+			// The cut may have taken the holder of a job, unless an entity names that job.
+			const isWhole = ({ name }: Job) =>
+				!more ||
+				this.#entities.some(({ job }) => job === shown(name)) ||
+				Buffer.compare(withPrefix(name)[1], pairs[pairs.length - 1].key) <= 0;
+			const jobs = jobsOf(known.values(), leases).filter(isWhole);
 			this.#last = {
-				keys: pairs.filter((pair) => !isWaiter(pair, leases) && !isBookkeeping(pair)).map(rowOf),
-				jobs: Array.from(allJobs, ([name, { holder, waiting }]) => ({ name, holder: shown(holder), waiting })),
-				entities: this.#entities.map((entity) => ({ ...entity, value: valueAmong(declared, entity) })),
+				keys: pairs.filter((pair) => !isHidden(pair, leases)).map(rowOf),
+				jobs: jobs.map(({ holder, name, waiting }) => ({ name: shown(name), holder: shown(holder), waiting })),
+				entities: this.#entities.map((entity) => ({ ...entity, value: valueAmong(known, entity) })),
 				readMs: Date.now(),
 			};
 			const note = more ? `These are the first ${KEYS_MAX} keys, and their jobs. Choose others with --prefix.` : "";
@@ -133,24 +153,25 @@ export class Overview {
 		}
 	}
 
-	async #read(from: Data, to: Data, limit = KEYS_MAX): Promise<{ more: boolean; pairs: readonly Pair[] }> {
-		const answer = await this.#client.range(from, to, { limit });
+	async #read(asking: Promise<RangeAnswer>): Promise<RangeAnswer> {
+		const answer = await asking;
 		if (answer.reason === FORBIDDEN) this.#last = { keys: [], jobs: [], entities: this.#entities, readMs: 0 };
 		if (answer.reason !== DONE) throw failureOf(answer.reason);
-		await this.#leases.learn(answer.pairs);
 		return answer;
 	}
 
-	/** Reads the keys of the entities and of their jobs, which need not be among the first keys. */
-	async #readDeclared(): Promise<Pair[]> {
-		const pairs: Pair[] = [];
-		for (const { key } of this.#entities) {
-			const { pairs: first } = await this.#read(...withPrefix(key), 1);
-			pairs.push(...first.filter((pair) => Buffer.from(key).equals(pair.key)));
+	/** @returns by key: the first keys, and those of the entities and of their jobs that lie behind them */
+	async #withDeclared({ more, pairs, revision }: RangeAnswer): Promise<Map<string, Pair>> {
+		if (more && this.#behind.revision !== revision) {
+			const ranges = this.#entities.flatMap(({ job, key }): Range[] => [
+				[Buffer.from(key), nextKey(Buffer.from(key))],
+				...(job === undefined ? [] : [withPrefix(`${job}/${EXCLUDING}00`)]),
+			]);
+			const start = nextKey(pairs[pairs.length - 1].key);
+			const found = await scan(ranges, start, (from, to) => this.#read(this.#client.rangePage(from, to)));
+			this.#behind = { revision, pairs: found };
 		}
-		for (const job of new Set(this.#entities.flatMap(({ job }) => job ?? [])))
-			pairs.push(...(await this.#read(...withPrefix(`${job}/${EXCLUDING}`))).pairs);
-		return pairs;
+		return new Map([...pairs, ...(more ? this.#behind.pairs : [])].map((pair) => [hexOf(pair.key), pair]));
 	}
 
 	async #askBoards(): Promise<BoardsReply> {
@@ -158,8 +179,4 @@ export class Overview {
 		const outputs = await this.#outputs();
 		return outputs === undefined ? { boards } : { boards, outputs };
 	}
-}
-
-function isAbout(name: Uint8Array, key: Uint8Array): boolean {
-	return Buffer.compare(name, key.subarray(0, name.length)) === 0;
 }

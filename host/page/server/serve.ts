@@ -7,7 +7,7 @@ import { type ConnectionOptions, withAwaitedClient, withClient } from "../../con
 import type { Target } from "../../connect/target";
 import { projectAround } from "../../emulator/project";
 import { readEntities } from "../../entities/entities-file";
-import type { Entity } from "../../entities/model";
+import type { Declaration } from "../../entities/model";
 import { refused, usage } from "../../terminal/exit";
 import type { Output } from "../../terminal/output";
 import { setInput } from "./emulated";
@@ -31,7 +31,7 @@ const PROJECT_ENTITIES = "entities.json";
 const LINKS_MS = 1000;
 
 /** Nobody has asked for a project's own file, so a mistake in it is only a warning. */
-function entitiesOf({ entities, prefix, warn }: ViewOptions): Entity[] {
+function entitiesOf({ entities, prefix, warn }: ViewOptions): Declaration[] {
 	if (entities !== undefined) return readEntities(entities, prefix, warn);
 	if (!existsSync(PROJECT_ENTITIES) || projectAround(".") === undefined) return [];
 	try {

@@ -7,12 +7,12 @@ import { readEntities } from "../../../host/entities/entities-file";
 const CLEAN = '{\n"a": { "type": "sensor", "name": "Küche €", "unit": "°C" }\n}';
 const ENTITY = { key: "a", type: "sensor", name: "Küche €", unit: "°C" };
 
-function read(content: string | Buffer) {
+function read(content: string | Buffer, prefix = "a") {
 	const folder = mkdtempSync(join(tmpdir(), "balsa-"));
 	let warning = "";
 	try {
 		writeFileSync(join(folder, "file"), content);
-		return { entities: readEntities(join(folder, "file"), "a", (text) => (warning += text)), warning };
+		return { entities: readEntities(join(folder, "file"), prefix, (text) => (warning += text)), warning };
 	} finally {
 		rmSync(folder, { recursive: true });
 	}
@@ -35,6 +35,27 @@ describe("an entities file", () => {
 		const { entities, warning } = read(CLEAN.replace("{", '{ "a": {},'));
 		assert.deepEqual(entities, [ENTITY]);
 		assert.match(warning, /line 2: "a" is declared again/);
+	});
+
+	it("warns of a key with a character that nobody sees", () => {
+		assert.match(read(CLEAN.replace('"a"', '"a\u00a0"')).warning, /line 2: "a\\u\{a0\}" has a blank/);
+	});
+
+	it('names the boards whatever the prefix, and beside an entity whose key is "boards"', () => {
+		const names = '"boards": { "1": " Cellar " }';
+		const cellar = { type: "board", key: "1", name: "Cellar" };
+		assert.deepEqual(read(CLEAN.replace("{", `{ ${names},`)), { entities: [ENTITY, cellar], warning: "" });
+		assert.deepEqual(read(`{ "boards": { "type": "sensor" }, ${names} }`, ""), {
+			entities: [{ key: "boards", name: "boards", type: "sensor" }, cellar],
+			warning: "",
+		});
+	});
+
+	it("names the line of a mistake in the names of the boards", () => {
+		const ids = ["0", "01", "board 1", "__proto__"].map((id) => `{ "${id}": "Cellar" }`);
+		const names = ["1", '""', '"None"', '"a\\nb"', '{ "name": "Cellar" }'].map((name) => `{ "1": ${name} }`);
+		for (const boards of [...ids, ...names, '["Cellar"]'])
+			assert.throws(() => read(`{\n"boards": ${boards} }`), /line 2: .*("1": "Cellar"|name of board 1 must)/, boards);
 	});
 
 	it("names the line of a mistake", () => {

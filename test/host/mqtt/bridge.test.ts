@@ -134,7 +134,9 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 	it("says why it refuses a command, and changes nothing", async () => {
 		await put("pump/alive", "1", (await client.grant(300)).lease);
 		const waiter = await putWaiter(client, "pump", "board 1");
+		await put("pump/receipt/c7", "~0a1b2c3d4e");
 		const { revision } = await client.get("pump/mode");
+		await refuse("balsa/set/pump/receipt/c7", "off", /KEY_OF_BALSA/);
 		await refuse("balsa/set/safe/code", "1", /does not begin with "pump\/"/);
 		await refuse("balsa/set/pump/%6Dode", "off", /names no key/);
 		await refuse("balsa/set/pump/mode", "ON", /send one of auto, off/);

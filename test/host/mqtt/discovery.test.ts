@@ -12,6 +12,11 @@ const MODULES = join(BUILD, "jinja/usr/lib/python3/dist-packages");
 const RENDER = `import jinja2, json, sys
 print(json.dumps([jinja2.Template(text).render(value=value) for text, value in json.load(sys.stdin.buffer)]))`;
 
+function rendered(cases: readonly (readonly [template: string, value: string])[]): string[] {
+	const options = { input: JSON.stringify(cases), env: { PYTHONPATH: MODULES } };
+	return JSON.parse(`${execFileSync("/usr/bin/python3", ["-Bc", RENDER], options)}`);
+}
+
 function announced(declared: object) {
 	const [topic, payload] = new Discovery("ha", new Topics("balsa")).key(entityOf("k", declared, ""));
 	return { topic, ...JSON.parse(`${payload}`) };
@@ -27,6 +32,25 @@ describe("the announcement of an entity", () => {
 		assert.equal(announced({ type: "sensor", state_class: "total" }).state_class, "total");
 	});
 
+	(existsSync(MODULES) ? it : it.skip)("names the boards, and keeps each name as text", () => {
+		const names = { 1: "Cellar", 2: `}} {{ 7 * 7 }} {% raw %} "it's" \\n 🌱` };
+		const discovery = new Discovery("ha", new Topics("balsa"), names);
+		const [lead, ...boards] = [discovery.lead(Buffer.from("pump")), discovery.board(1), discovery.board(3)].map(
+			([, payload]) => JSON.parse(`${payload}`),
+		);
+		assert.deepEqual(
+			boards.map(({ name }) => name),
+			["Cellar", "Board 3"],
+		);
+		const holders = ["board 1", "board 2", "board 3", "nobody"];
+		assert.deepEqual(rendered(holders.map((holder) => [lead.value_template, holder])), [
+			names[1],
+			names[2],
+			"board 3",
+			"nobody",
+		]);
+	});
+
 	(existsSync(MODULES) ? it : it.skip)(
 		"makes the state unknown for each value that Home Assistant would ignore",
 		() => {
@@ -39,14 +63,13 @@ describe("the announcement of an entity", () => {
 				[{ type: "sensor", unit: "bar" }, ["0", "-2.5", "1e21"], ["NaN", "Infinity", "error", ""]],
 				[{ type: "sensor" }, ["0", "error"], [""]],
 			];
-			const input = JSON.stringify(
+			const states = rendered(
 				cases.flatMap(([declared, ...values]) =>
-					values.flat().map((value) => [announced(declared).value_template, value]),
+					values.flat().map((value) => [announced(declared).value_template, value] as const),
 				),
 			);
-			const states = execFileSync("/usr/bin/python3", ["-Bc", RENDER], { input, env: { PYTHONPATH: MODULES } });
 			assert.deepEqual(
-				JSON.parse(`${states}`),
+				states,
 				cases.flatMap(([, shown, unknown]) => [...shown, ...unknown.map(() => "None")]),
 			);
 		},

@@ -130,6 +130,23 @@ describeInBrowser("the overview", () => {
 		assert.equal(await get("pump/mode"), "off");
 	});
 
+	it("shows a blank that is typed or stored, and lets a person take it away", async () => {
+		for (const [typed, shown] of [
+			["off ", "off␣"],
+			["off\t", "off\\t"],
+			["\u00a0off", "\\u{a0}off"],
+		]) {
+			await button(page, "Change pump/mode").tap();
+			await page.getByLabel("New value").fill(typed);
+			await page.getByText(`“${shown}” has a blank`).waitFor();
+			await button(page, "Save").tap();
+			await page.locator(".value").getByText(shown, { exact: true }).waitFor();
+			assert.equal(await get("pump/mode"), typed);
+		}
+		await put("pump/mode ", "off");
+		await seeValue("pump/mode␣", "off");
+	});
+
 	it("adds a key", async () => {
 		await button(page, "Add a key").tap();
 		await page.keyboard.type("größe");

@@ -90,7 +90,9 @@ describeInBrowser("the owner's page", () => {
 		client = await cluster.client();
 		page = await newPage(browser, PHONE);
 		const odd = { type: "sensor", name: MARKUP, unit: MARKUP, default: 1 };
-		writeFileSync(file("entities.json"), JSON.stringify({ ...JSON.parse(ENTITIES), odd }));
+		const smoke = { type: "binary_sensor", name: "Pump house", device_class: "smoke", default: "off" };
+		const boards = { 3: "Cellar" };
+		writeFileSync(file("entities.json"), JSON.stringify({ ...JSON.parse(ENTITIES), odd, smoke, boards }));
 		await put("pump/pressure", "2.4");
 		await put("pump/leak", "0");
 		await start("--allow-writes");
@@ -140,6 +142,15 @@ describeInBrowser("the owner's page", () => {
 		await look("unexpected");
 		await page.emulateMedia({ colorScheme: "light" });
 		await button(page, "Turn on").tap();
+		await seeTitle("All is well");
+	});
+
+	it("puts a sensor that reports trouble first", async () => {
+		await put("smoke", "on");
+		await seeTitle("Pump house: Smoke detected");
+		await see(page, "[aria-label=Controls] li:first-child .unwell:text-is('Smoke detected')");
+		await look("smoke");
+		await put("smoke", "off");
 		await seeTitle("All is well");
 	});
 
@@ -220,7 +231,7 @@ describeInBrowser("the owner's page", () => {
 
 	it("says what has stopped as one board after the other dies", async () => {
 		cluster.crash(3);
-		await seeTitle("No answer from board 3");
+		await seeTitle("No answer from Cellar");
 		await seeAt("Pump", "Running on board 1");
 		await look("one-dead");
 		cluster.crash(2);

@@ -1,32 +1,13 @@
 /** The entities: switches, numbers, choices and readings. A control shows what the boards have stored, not what was tapped. */
 import { useState } from "preact/hooks";
 import { type BoardHealth, type EntityRow, isSensor, type KeysReply } from "../../../entities/model";
+import { isInTrouble, isUnexpected, readingOf } from "./readings";
 import { Receipt, useSaving } from "./saving";
-import { isMissing, isUnexpected } from "./summary";
+import { holderName, isMissing } from "./summary";
 
 interface Input<Type> {
 	readonly row: EntityRow & { type: Type };
 	readonly set: (value: string) => Promise<boolean>;
-}
-
-/** By device class: better words than "On" and "Off" for a binary sensor. */
-const WORDS: Readonly<Record<string, readonly [on: string, off: string]>> = {
-	battery: ["Low", "Normal"],
-	door: ["Open", "Closed"],
-	garage_door: ["Open", "Closed"],
-	lock: ["Unlocked", "Locked"],
-	moisture: ["Wet", "Dry"],
-	opening: ["Open", "Closed"],
-	problem: ["Problem", "OK"],
-	running: ["Running", "Not running"],
-	window: ["Open", "Closed"],
-};
-
-function readingOf(row: EntityRow): string {
-	if (row.value === undefined) return isSensor(row) ? "No reading" : "Not set";
-	if (isUnexpected(row)) return `“${row.value}”`;
-	if ("on" in row) return (WORDS[row.device_class ?? ""] ?? ["On", "Off"])[row.value === row.on ? 0 : 1];
-	return row.unit === undefined ? row.value : `${row.value} ${row.unit}`;
 }
 
 /** @returns the line below the name */
@@ -38,7 +19,7 @@ function remarkOn(row: EntityRow, { isCurrent, jobs, readMs }: KeysReply, boards
 	const holder = jobs.find(({ name }) => name === row.job)?.holder;
 	if (holder === undefined) return "Stopped: no board is in charge";
 	if (isMissing(holder, boards)) return "Waiting for another board";
-	return `${row.type === "switch" && row.value === row.on ? "Running on" : "Controlled by"} ${holder || "a board"}`;
+	return `${row.type === "switch" && row.value === row.on ? "Running on" : "Controlled by"} ${holderName(holder, boards) || "a board"}`;
 }
 
 function Switch({ row: { name, off, on, value }, set }: Input<"switch" | "binary_sensor">) {
@@ -140,7 +121,7 @@ export function Control({
 			{!keys.isCurrent ? (
 				<span class="unknown">Unknown</span>
 			) : !keys.mayWrite || isSensor(row) ? (
-				<bdi class="value">{readingOf(row)}</bdi>
+				<bdi class={isInTrouble(row) ? "value unwell" : "value"}>{readingOf(row)}</bdi>
 			) : (
 				<>
 					{row.type === "switch" && <Switch row={row} set={set} />}

@@ -1,6 +1,6 @@
 /** The keys with their values, and the form that changes one. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { KeyRow, KeysReply } from "../../../entities/model";
+import { type KeyRow, type KeysReply, visible } from "../../../entities/model";
 import { Receipt, type Save, type Saving, useSaving } from "./saving";
 
 /** More than any profile stores, and less than a request holds. */
@@ -25,8 +25,15 @@ function Editor({ close, prefix, row, save, saving }: EditorProps) {
 	const seen = useRef(row);
 	const [first] = useState(row?.value ?? "");
 	const [hasFailed, setFailed] = useState(false);
+	const [overlooked, setOverlooked] = useState<readonly string[]>([]);
 	const form = useRef<HTMLFormElement>(null);
+	// A phone adds a blank after a completed word, and a field does not show it.
+	const check = () => {
+		const texts = Array.from(form.current?.querySelectorAll("input") ?? [], ({ value }) => value);
+		setOverlooked(texts.filter((text) => visible(text) !== text));
+	};
 	useLayoutEffect(() => {
+		check();
 		const input = form.current?.querySelector("input");
 		input?.focus();
 		// Typing replaces the old value, but continues the prefix of a new key.
@@ -41,7 +48,7 @@ function Editor({ close, prefix, row, save, saving }: EditorProps) {
 		else setFailed(true);
 	};
 	return (
-		<form ref={form} onSubmit={submit}>
+		<form ref={form} onSubmit={submit} onInput={check}>
 			{row === undefined && (
 				<label>
 					Key <input name="key" required defaultValue={prefix} {...VERBATIM} />
@@ -56,6 +63,9 @@ function Editor({ close, prefix, row, save, saving }: EditorProps) {
 			<button type="button" onClick={close}>
 				Cancel
 			</button>
+			<p role="status" class="caution">
+				{overlooked.map((text) => `“${visible(text)}” has a blank or an invisible character. `)}
+			</p>
 			{hasFailed && saving.problem && <p role="alert">{saving.problem}</p>}
 		</form>
 	);
@@ -77,12 +87,16 @@ export function Keys(reply: KeysReply) {
 			<ul>
 				{keys.map((row) => (
 					<li key={row.hex}>
-						<bdi class="name">{row.key}</bdi>
+						<bdi class="name">{visible(row.key)}</bdi>
 						{changed === row.hex && <Receipt {...saving} />}
-						{isCurrent ? <bdi class="value">{row.value}</bdi> : <bdi class="hint">Last known: {row.value}</bdi>}
+						{isCurrent ? (
+							<bdi class="value">{visible(row.value)}</bdi>
+						) : (
+							<bdi class="hint">Last known: {visible(row.value)}</bdi>
+						)}
 						{row.fixed && <span class="hint">{row.fixed}</span>}
 						{mayWrite && isCurrent && !row.fixed && open !== row.hex && (
-							<button type="button" aria-label={`Change ${row.key}`} onClick={() => setOpen(row.hex)}>
+							<button type="button" aria-label={`Change ${visible(row.key)}`} onClick={() => setOpen(row.hex)}>
 								Change
 							</button>
 						)}

@@ -1,11 +1,12 @@
 /** The overview: whether all is well, the controls, and the health of the boards. The raw keys are one step away. */
 import { type ComponentChildren, render } from "preact";
-import type { BoardHealth, BoardsReply, KeysReply } from "../../../entities/model";
+import { type BoardHealth, type BoardsReply, type KeysReply, visible } from "../../../entities/model";
 import { Control } from "./controls";
 import { Inputs } from "./inputs";
 import { Keys } from "./keys";
+import { isInTrouble } from "./readings";
 import { BOARDS, KEYS, TOKEN } from "./server";
-import { isMissing, type Summary, stateOf, summaryOf } from "./summary";
+import { holderName, isMissing, type Summary, stateOf, summaryOf } from "./summary";
 
 const DRAW_MS = 500;
 const MARKS = {
@@ -37,7 +38,7 @@ function Card({ children, title }: { title: string; children: ComponentChildren 
 	);
 }
 
-function Headline({ keys, summary: { advice, title, tone } }: { summary: Summary; keys: KeysReply | undefined }) {
+function Headline({ keys, summary: { advice, also, title, tone } }: { summary: Summary; keys: KeysReply | undefined }) {
 	const since = keys?.isCurrent === false && keys.readMs > 0 ? new Date(keys.readMs) : undefined;
 	return (
 		<header data-tone={tone} aria-live="polite">
@@ -45,6 +46,11 @@ function Headline({ keys, summary: { advice, title, tone } }: { summary: Summary
 				<path d={MARKS[tone]} />
 			</svg>
 			<h1>{title}</h1>
+			{also?.map((line) => (
+				<p key={line} class="also">
+					{line}
+				</p>
+			))}
 			<p>{advice}</p>
 			{since && (
 				<p>The last known values are from {since.toLocaleString([], { dateStyle: "medium", timeStyle: "short" })}.</p>
@@ -62,10 +68,10 @@ function Jobs({ boards, keys }: { keys: KeysReply; boards: readonly BoardHealth[
 			<ul>
 				{jobs.map(({ holder, name, waiting }) => (
 					<li key={name}>
-						<bdi class="name">{name}</bdi>
+						<bdi class="name">{visible(name)}</bdi>
 						{keys.isCurrent && !isMissing(holder, boards) ? (
 							<>
-								<bdi class="value">{holder || "unnamed"}</bdi>
+								<bdi class="value">{holderName(holder, boards) || "unnamed"}</bdi>
 								<span class="hint">{waiting} waiting</span>
 							</>
 						) : (
@@ -83,7 +89,15 @@ function Boards({ boards, isCurrent, outputs }: BoardsReply & { isCurrent: boole
 		<ul>
 			{boards.map((board) => (
 				<li key={board.id}>
-					<span class="name">Board {board.id}</span>
+					<span class="name">
+						{board.name ? (
+							<>
+								<bdi>{board.name}</bdi> <span class="hint">board {board.id}</span>
+							</>
+						) : (
+							`Board ${board.id}`
+						)}
+					</span>
 					{isCurrent ? (
 						<>
 							<span class="hint">{outputs?.[board.id]?.map((output) => `${output} is on`).join(", ")}</span>
@@ -145,9 +159,11 @@ function Overview() {
 				{keys !== undefined && keys.entities.length > 0 && (
 					<Card title="Controls">
 						<ul>
-							{keys.entities.map((row) => (
-								<Control key={row.key} row={row} keys={keys} boards={boards} />
-							))}
+							{keys.entities
+								.toSorted((a, b) => Number(isInTrouble(b)) - Number(isInTrouble(a)))
+								.map((row) => (
+									<Control key={row.key} row={row} keys={keys} boards={boards} />
+								))}
 							{!keys.mayWrite && <li class="hint">This link cannot change anything.</li>}
 						</ul>
 					</Card>

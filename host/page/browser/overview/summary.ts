@@ -1,9 +1,12 @@
 /** Says in everyday words whether all is well, and what has stopped if not. */
-import { type BoardHealth, type EntityRow, expectedInstead, type KeysReply } from "../../../entities/model";
+import { type BoardHealth, type KeysReply, visible } from "../../../entities/model";
+import { isBlind, isInTrouble, isUnexpected, readingOf } from "./readings";
 
 export interface Summary {
 	readonly tone: "well" | "warning" | "alarm" | "unknown";
 	readonly title: string;
+	/** What else is wrong, if the title is an alarm. */
+	readonly also?: readonly string[];
 	readonly advice: string;
 }
 
@@ -21,13 +24,21 @@ const PROBLEMS: Readonly<Record<string, readonly [title: string, state: string]>
 	NO_SPARE_PATH: ["A failure of the router may stop the work on", "depends on the router"],
 };
 const ASK_FOR_HELP = "If this lasts, show this page to your installer.";
+/** More lines would push the controls off a phone's screen. */
+const ALSO_MAX = 4;
 
 const listed = (words: readonly string[]) => new Intl.ListFormat("en-GB").format(words);
 const has = (things: readonly unknown[]) => (things.length === 1 ? "has" : "have");
 const isSilent = ({ role }: BoardHealth) => role === "silent";
 
 function named(boards: readonly BoardHealth[]): string {
+	if (boards.some(({ name }) => name)) return listed(boards.map(({ id, name }) => name ?? `board ${id}`));
 	return `${boards.length === 1 ? "board" : "boards"} ${listed(boards.map(({ id }) => `${id}`))}`;
+}
+
+/** @returns the name of the board that has this label, or else the label */
+export function holderName(holder: string, boards: readonly BoardHealth[] = []): string {
+	return boards.find(({ id }) => holder === `board ${id}`)?.name ?? visible(holder);
 }
 
 /** @returns a few words on the health of a board */
@@ -40,15 +51,11 @@ export function isMissing(holder: string, boards: readonly BoardHealth[] = []): 
 	return boards.some((board) => isSilent(board) && holder === `board ${board.id}`);
 }
 
-export function isUnexpected(row: EntityRow): boolean {
-	return row.value !== undefined && expectedInstead(row, row.value) !== undefined;
-}
-
 /** @returns each job that is held or declared, with the name of its first entity */
 function workOf({ entities, jobs }: KeysReply): { name: string; holder: string | undefined }[] {
 	const names = new Set([...entities.flatMap(({ job }) => job ?? []), ...jobs.map(({ name }) => name)]);
 	return Array.from(names, (job) => ({
-		name: entities.find((entity) => entity.job === job)?.name ?? `“${job}”`,
+		name: entities.find((entity) => entity.job === job)?.name ?? `“${visible(job)}”`,
 		holder: jobs.find(({ name }) => name === job)?.holder,
 	}));
 }
@@ -90,8 +97,7 @@ function troubleOf(boards: readonly BoardHealth[]): Summary | undefined {
 	return { tone: "warning", title: `Something is wrong with ${named(unwell)}`, advice: ASK_FOR_HELP };
 }
 
-/** @param boards their present health */
-export function summaryOf(keys: KeysReply | undefined, boards: readonly BoardHealth[]): Summary {
+function workSummary(keys: KeysReply | undefined, boards: readonly BoardHealth[]): Summary {
 	if (!keys?.isCurrent) return outage(keys, boards);
 	const trouble = troubleOf(boards);
 	const stopped = workOf(keys).filter(({ holder }) => holder === undefined || isMissing(holder, boards));
@@ -105,6 +111,20 @@ export function summaryOf(keys: KeysReply | undefined, boards: readonly BoardHea
 	const odd = keys.entities.find(isUnexpected);
 	if (odd !== undefined)
 		return { tone: "warning", title: `${odd.name} has an unexpected value`, advice: "The boards are working." };
+	const blind = keys.entities.find(isBlind);
+	if (blind !== undefined)
+		return { tone: "warning", title: `${blind.name} has no reading`, advice: "The boards are working." };
 	const advice = boards.length === 1 ? "The board is working." : `All ${boards.length} boards are working.`;
 	return { tone: "well", title: "All is well", advice };
+}
+
+/** Alarms come first, and what else is wrong follows them. @param boards their present health */
+export function summaryOf(keys: KeysReply | undefined, boards: readonly BoardHealth[]): Summary {
+	const work = workSummary(keys, boards);
+	const sensors = keys?.isCurrent ? keys.entities.filter(isInTrouble) : [];
+	const [title, ...others] = sensors.map((row) => `${row.name}: ${readingOf(row)}`);
+	if (title === undefined) return work;
+	const also =
+		others.length > ALSO_MAX ? [...others.slice(0, ALSO_MAX - 1), `and ${others.length - ALSO_MAX + 1} more`] : others;
+	return { tone: "alarm", title, also: work.tone === "well" ? also : [...also, work.title], advice: work.advice };
 }

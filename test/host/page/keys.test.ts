@@ -1,0 +1,131 @@
+/** What the page's server reads and writes in a real store. */
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { DONE } from "../../../core/reasons";
+import { entityOf } from "../../../host/entities/entities";
+import { Overview } from "../../../host/page/server/overview";
+import { type Range, scan } from "../../../host/page/server/scan";
+import type { BalsaClient, Pair } from "../../../platform/node/client/client";
+import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
+import { profileNamed } from "../../../platform/node/member/profile";
+import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
+import { putWaiter } from "../entities/waiter";
+
+const WAIT_MS = 60_000;
+
+describe("the keys of the overview", () => {
+	let cluster: HostCluster;
+	let client: BalsaClient;
+	const put = async (key: string, value: string) => assert.equal((await client.put(key, value, WAIT_MS)).reason, DONE);
+
+	function overviewOf(keys: readonly string[], declared: object): Overview {
+		const target = { ...(parseClusterId(CLUSTER_ID) ?? assert.fail()), members: [] };
+		return new Overview(
+			client,
+			target,
+			"",
+			WAIT_MS,
+			keys.map((key) => entityOf(key, declared, "")),
+		);
+	}
+
+	before(async () => {
+		cluster = await HostCluster.start(1, 0, [profileNamed("L")]);
+		client = await cluster.client();
+	});
+	after(() => {
+		client.destroy();
+		cluster.stop();
+	});
+
+	it("are not changed if they are Balsa's own, by a control or by the editor", async () => {
+		const own = {
+			"balsa/receipt/3": "~0a1b2c3d4e",
+			"balsa/receipt/4": "0a1b2c3d4e",
+			"a/receipt/c7": "?0a1b",
+			"receipt/t6": "~",
+			"jobs/000000000001": "item",
+			"jobs/000000000001/taken": "board 1",
+			"jobs/000000000001/takes": "1 takes,0:",
+			"jobs/aside/000000000002": "item",
+		};
+		for (const [key, value] of Object.entries(own)) await put(key, value);
+		const keys = [...Object.keys(own), "balsa/receipt/5", "a/receipt/t7", "jobs/000000000002/taken", "\0user"];
+		const overview = overviewOf(keys, { type: "switch" });
+		const { revision } = await client.get("a");
+		for (const key of keys) {
+			await assert.rejects(overview.set(key, "off", 0), /KEY_OF_BALSA/, key);
+			await assert.rejects(
+				overview.put(Buffer.from(key), "off", (await client.get(key)).modRevision, 0),
+				/KEY_OF_BALSA/,
+				key,
+			);
+		}
+		assert.equal((await client.get("a")).revision, revision);
+		assert.deepEqual(
+			(await overview.keys()).keys.map(({ fixed }) => fixed),
+			Array(3).fill("belongs to a queue"),
+		);
+	});
+
+	it("are changed if they only look like Balsa's own", async () => {
+		await put("shop/receipt/c7", "on");
+		const keys = ["shop/receipt/c7", "shop/receipt/7", "lamp/0017f2a4cf12", "meter/202612291200/takes", "balsa/mode"];
+		const overview = overviewOf(keys, { type: "switch" });
+		for (const key of keys) await overview.set(key, "off", 0);
+		assert.deepEqual(new Set((await overview.keys()).entities.map(({ value }) => value)), new Set(["off"]));
+	});
+
+	it("take a few requests with 200 entities, most of them behind the first 200 keys", async () => {
+		const keys = Array.from({ length: 200 }, (_, at) => `site/${100 + at}`);
+		for (const key of [...keys, ...keys.map((key) => `b${key}`).slice(0, 150), ...keys.map((key) => `${key}x`)])
+			await put(key, key);
+		await putWaiter(client, "site/pump", "board 2");
+		await putWaiter(client, "site/pump", "board 1");
+		const reversed = [...keys].reverse();
+		const overview = overviewOf(reversed, { type: "sensor", job: "site/pump" });
+		const call = client.connection.call.bind(client.connection);
+		let requests = 0;
+		client.connection.call = ((...given: Parameters<typeof call>) => {
+			requests++;
+			return call(...given);
+		}) as typeof call;
+		async function refresh(requestsMax: number) {
+			requests = 0;
+			const reply = await overview.keys();
+			assert.ok(requests <= requestsMax, `${requests} requests`);
+			return reply;
+		}
+		const { entities, jobs } = await refresh(20);
+		assert.deepEqual(
+			entities.map(({ value }) => value),
+			reversed,
+		);
+		assert.deepEqual(jobs, [{ name: "site/pump", holder: "board 2", waiting: 1 }]);
+		assert.deepEqual((await refresh(8)).entities, entities);
+		await client.delete("site/299");
+		assert.equal((await refresh(20)).entities[0].value, undefined);
+	});
+
+	it("are all found, however their ranges and the pages lie", () => {
+		const bytes = fc.integer({ min: 0, max: 250 });
+		const ranges = fc.array(fc.tuple(bytes, fc.integer({ min: 1, max: 5 })), { size: "large" });
+		const property = fc.asyncProperty(
+			fc.uniqueArray(bytes, { size: "large" }),
+			ranges,
+			bytes,
+			async (stored, spans, start) => {
+				const all = stored.sort((a, b) => a - b).map((byte) => ({ key: Buffer.of(byte) }) as unknown as Pair);
+				const within = ([from, to]: Range) =>
+					all.filter(({ key }) => Buffer.compare(key, from) >= 0 && Buffer.compare(key, to) < 0);
+				const wanted = spans.map(([from, length]): Range => [Buffer.of(from), Buffer.of(from + length)]);
+				const found = await scan(wanted, Buffer.of(start), async (...range) => ({
+					pairs: within(range).slice(0, 3),
+					more: within(range).length > 3,
+				}));
+				for (const pair of wanted.flatMap(within)) assert.equal(found.includes(pair), pair.key[0] >= start);
+			},
+		);
+		return fc.assert(property, { numRuns: 30 });
+	});
+});
