@@ -69,10 +69,11 @@ export class Calls {
 	count = 0;
 	/** When `turn` must be called next. */
 	dueMs = Infinity;
+	/** The time of the last `tick`. */
+	nowMs = 0;
 	private first: Request | null = null;
 	private numbers = 0;
 	private pausedUntilMs = 0;
-	private nowMs = 0;
 
 	constructor(caller: Caller) {
 		this.link = caller.route(this);

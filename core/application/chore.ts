@@ -14,6 +14,7 @@ import {
 	reasonName,
 	VALUE_TOO_LARGE,
 } from "../reasons";
+import type { Finding } from "../wire/problems";
 import { Request } from "./calls";
 import { isLasting } from "./errors";
 import type { Runtime } from "./runtime";
@@ -86,6 +87,12 @@ export abstract class Chore extends Request {
 			if (reason !== DONE) this.dueMs = nowMs + (this.backoffMs || REFUSED_PAUSE_MS);
 		}
 		this.ended(reason, call);
+	}
+
+	problem(): Finding | undefined {
+		// A chore that has not tried again in time is no longer needed.
+		if (this.refusal === DONE || this.runtime.nowMs > this.dueMs + REFUSED_PAUSE_MS_MAX + TIMEOUT_MS) return undefined;
+		return { code: "WRITE_REFUSED", name: this.details, text: reasonName(this.refusal) };
 	}
 
 	private warn(reason: number): void {

@@ -63,6 +63,8 @@ export interface Host {
 	readonly timeSocket?: TimeSocket;
 	/** Only on a computer: its own time, in milliseconds since 1970. */
 	systemTimeMs?(): number;
+	/** Only on a member. The runtime calls it about once a second, and it calls the function of problems/reporter.ts. */
+	lookForProblems?(): void;
 	/** Prints one line for the operator. */
 	print(line: string): void;
 	/** Asks for a turn of the node and of the runtime, soon after the caller has returned. */

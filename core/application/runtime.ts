@@ -1,6 +1,7 @@
 /** Runs everything that a program has started. The program's callbacks run only here, between two turns of the node. */
 
 import type { Network } from "../ports";
+import type { Finding } from "../wire/problems";
 import { Calls } from "./calls";
 import type { Host } from "./host";
 import type { Link } from "./member/link";
@@ -12,6 +13,8 @@ import type { View } from "./view";
 const IDLE_MS_MAX = 60_000;
 /** The longest time for which the end of a board or a process waits for the promise of an `onStop`. */
 const STOP_MS_MAX = 10_000;
+/** A member looks for problems in its first turn after each multiple of this time. */
+export const LOOK_MS = 1000;
 
 /** A watch, a campaign, or anything else that lasts. */
 export interface Activity {
@@ -23,6 +26,13 @@ export interface Activity {
 	readonly isPassive?: boolean;
 	/** True for a lease under which a job runs that is better off at a follower (core/replica/placement). */
 	readonly holdsJob?: boolean;
+	/**
+	 * Says what keeps its work from being done, for the cluster's list of problems. A member asks about once a second,
+	 * between two turns of the node. It must allocate nothing while it returns undefined.
+	 */
+	problem?(): Finding | undefined;
+	/** Only problems/reporter.ts has it. */
+	problemReport?(): Uint8Array;
 	/**
 	 * Does the work that is due.
 	 * @returns the latest time for its next turn, or Infinity
@@ -43,6 +53,8 @@ export class Runtime {
 	closings = 0;
 	/** Belongs to recipes/receipts.ts. Only a program with recipes pays for the field. */
 	declare receipts?: { readonly key: Uint8Array };
+	/** Belongs to problems/notebook.ts. Only a program with notes pays for the field. */
+	declare notes?: object[];
 	readonly activities: Activity[] = [];
 
 	constructor(host: Host) {
@@ -74,6 +86,11 @@ export class Runtime {
 	/** Begins the keys that this board keeps for itself. */
 	get prefix(): string {
 		return this.side.prefix;
+	}
+
+	/** Serves RECORD_PROBLEMS, from the last look. */
+	problemReport(): Uint8Array | undefined {
+		return this.activities.find((one) => one.problemReport)?.problemReport?.();
 	}
 
 	/** Opens a view of the keys with a prefix, or of those up to `to` exclusive. On a member it takes no memory. */
@@ -129,8 +146,10 @@ export class Runtime {
 	 */
 	turn(): number {
 		const { activities, calls, side } = this;
+		const lookMs = calls.nowMs - (calls.nowMs % LOOK_MS) + LOOK_MS;
 		calls.tick(this.nowMs);
 		side.beginTurn(calls, this.nowMs);
+		if (calls.nowMs >= lookMs) this.host.lookForProblems?.();
 		let dueMs = Infinity;
 		for (let at = 0; at < activities.length; at++) {
 			// Each reads the clock again, because a callback before it may have taken long.

@@ -25,9 +25,14 @@ export interface NodePorts {
 	readonly program?: { readonly failure?: ProgramState };
 	/**
 	 * The jobs of the program beside the node. With this hint, the node keeps elections short, and gives the leadership
-	 * away while it holds a job or has a bad link. It passes `jobReport` on to those who ask for RECORD_JOBS.
+	 * away while it holds a job or has a bad link. It passes `jobReport` on to those who ask for RECORD_JOBS,
+	 * and `problemReport` to those who ask for RECORD_PROBLEMS.
 	 */
-	readonly jobs?: { readonly holdsJob: boolean; jobReport?(): readonly number[] };
+	readonly jobs?: {
+		readonly holdsJob: boolean;
+		jobReport?(): readonly number[];
+		problemReport?(): Uint8Array | undefined;
+	};
 	/**
 	 * A board's second path to the other members, on which the node reports. With the hint `hasRouter`, which also answers
 	 * for the node's own slot, a leader without the router hands over to a member that has it.

@@ -22,6 +22,7 @@ import {
 	OPERATION_FOLLOWER_GET,
 	OPERATION_KEYS,
 	OPERATION_MEMBERS,
+	OPERATION_PROBLEMS,
 	OPERATION_REGISTER,
 	OPERATION_TIME,
 	OPERATION_TRANSFER,
@@ -46,6 +47,7 @@ import type { KeyOrders } from "./admin/key-orders";
 import { type AddressBook, Members } from "./admin/members";
 import { Answers, type LeaseEnds } from "./calls/answers";
 import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER, ORIGIN_SILENT } from "./calls/calls";
+import { answerProblems, type Relay } from "./calls/problem-relay";
 import { Queries } from "./calls/queries";
 import { PAGE_BYTES, type Responder } from "./calls/responder";
 import { answerTime } from "./calls/time-relay";
@@ -81,6 +83,8 @@ export class Requests {
 	/** These two belong to calls/time-relay.ts. */
 	declare timeStampMs?: number;
 	declare timeStampedMs?: number;
+	/** Belongs to calls/problem-relay.ts. */
+	declare relay?: Relay;
 	readonly reads: Queries;
 	readonly answers: Answers;
 	private readonly raft: Raft;
@@ -122,6 +126,7 @@ export class Requests {
 		else if (operation === OPERATION_UPDATE) answerFirmwareOrder(this.firmware, answers, bytes);
 		else if (operation === OPERATION_KEYS) answers.reply(this.changeKeys(bytes));
 		else if (operation === OPERATION_TIME) answerTime(this, this.raft, answers, bytes);
+		else if (operation === OPERATION_PROBLEMS) answerProblems(this, this.raft, answers, bytes);
 		else answers.refuse(BAD_REQUEST);
 	}
 

@@ -174,6 +174,8 @@ export const OPERATION_LEASES = 32;
 export const OPERATION_WATCH = 33;
 /** Asks the leader for the time of day. The first string is empty, or offers a time (core/wire/time.ts). */
 export const OPERATION_TIME = 34;
+/** Gives the leader a member's report, and asks for all reports (core/wire/problems.ts). The limit is the member's id. */
+export const OPERATION_PROBLEMS = 35;
 
 /**
  * Columns of RESPONSE [kind, nonce high, nonce low, request, reason u16, leader u8, term u32,

@@ -88,3 +88,9 @@ export const PROGRAM_LEFT_OUT = 5;
  * empty if there is no program, and from the releases before 0.5.0.
  */
 export const RECORD_JOBS = 0xfffe;
+
+/**
+ * RECORDS with this limit: the problems of the program beside the node, as the bytes of a report (problems.ts). The answer
+ * is empty if there are none, and from older firmware.
+ */
+export const RECORD_PROBLEMS = 0xfffd;

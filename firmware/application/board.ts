@@ -3,6 +3,7 @@ import config from "mc/config";
 import Timer from "timer";
 import type { Host, OutputDriver, TimeSocket } from "../../core/application/host";
 import type { ClusterOptions } from "../../core/application/options";
+import { lookForProblems } from "../../core/application/problems/reporter";
 import { Runtime } from "../../core/application/runtime";
 import { snapshotSectors } from "../../core/journal/medium/layout";
 import { READY } from "../../core/journal/status";
@@ -107,6 +108,10 @@ export class ApplicationBoard extends Board implements Host {
 	protected override turn(): void {
 		super.turn();
 		Timer.schedule(this.timer, this.runtime.turn(), REPEAT_MS);
+	}
+
+	lookForProblems(): void {
+		lookForProblems(this.runtime, this.crashes.failure);
 	}
 
 	print(text: string): void {

@@ -1,16 +1,16 @@
-/** Asks members whether their programs have failed, and words the answers as problems. */
-import { inert } from "../../firmware/board/text";
+/** Asks members for the problems of their programs, and words the answers as problems. */
+import { RECENT_FAILURE_MS } from "../../core/wire/problems";
 import type { BalsaClient } from "../../platform/node/client/client";
+import { readProblems } from "../../platform/node/client/problems";
 import { type ProgramFailure, readProgramFailure } from "../../platform/node/client/records";
 import type { Problem } from "./status-problems";
+import { oneLine, workProblems } from "./work-problems";
 
-/** A failure after which the program goes on is a problem for so long. */
-const RECENT_MS = 3_600_000;
 const ADVICE = "Correct the program, and send it with `balsa update` (docs/debugging.md)";
 
 /** @returns the error in one line that cannot steer a terminal */
 export function errorLine({ error }: ProgramFailure): string {
-	return inert(error.replace(/\s+/g, " "));
+	return oneLine(error);
 }
 
 export function programProblems(id: number, failure: ProgramFailure | null | undefined): Problem[] {
@@ -36,12 +36,18 @@ export function programProblems(id: number, failure: ProgramFailure | null | und
 			text: `the program of member ${id} has left a rejection uncaught within the last hour: ${error}. ${ADVICE}`,
 		},
 	];
-	return [...lasting, ...(failure.ageMs < RECENT_MS ? passing : [])]
+	return [...lasting, ...(failure.ageMs < RECENT_FAILURE_MS ? passing : [])]
 		.filter(({ name }) => name === failure.name)
 		.map((words) => ({ ...words, members: [id], isOfCluster: false, error }));
 }
 
+/** @returns the alarms, then the failed programs, and then the other problems of the work */
 export async function askPrograms(client: BalsaClient, ids: readonly number[], timeoutMs: number): Promise<Problem[]> {
-	const ask = async (id: number) => programProblems(id, await readProgramFailure(client.connection, id, timeoutMs));
-	return (await Promise.all(ids.map(ask))).flat();
+	const { connection } = client;
+	const askFailure = async (id: number) => programProblems(id, await readProgramFailure(connection, id, timeoutMs));
+	const askWork = async (id: number) => [id, await readProblems(connection, id, timeoutMs)] as const;
+	const [failures, reports] = await Promise.all([Promise.all(ids.map(askFailure)), Promise.all(ids.map(askWork))]);
+	const work = workProblems(new Map(reports));
+	const isAlarm = ({ name }: Problem) => name === "ALARM";
+	return [...work.filter(isAlarm), ...failures.flat(), ...work.filter((problem) => !isAlarm(problem))];
 }

@@ -36,7 +36,9 @@ function namesOf({ journal, memberRole, refusal, role, stepDownReason }: Status)
 export function memberJson(member: Endpoint, answer: StatusAnswer, problems: readonly Problem[]): object {
 	const where = { id: member.id, address: `${member.address}:${member.port}` };
 	const own = problems.filter(({ members }) => members.includes(member.id));
-	const names = own.map(({ name }) => name);
+	const names = [...new Set(own.map(({ name }) => name))];
+	const work = own.filter(({ subject }) => subject !== undefined);
+	const workProblems = work.map(({ detail, name, subject }) => ({ code: name, name: subject, text: detail }));
 	const programError = own.find(({ error }) => error !== undefined)?.error;
 	const { reason, status } = answer;
 	if (status === undefined) return { ...where, error: reasonName(reason), problems: names };
@@ -46,6 +48,7 @@ export function memberJson(member: Endpoint, answer: StatusAnswer, problems: rea
 		...namesOf(status),
 		problems: names,
 		...(programError !== undefined && { programError }),
+		...(workProblems.length > 0 && { workProblems }),
 	};
 }
 

@@ -19,6 +19,10 @@ export interface Problem {
 	readonly isOfCluster: boolean;
 	/** Only for a failed program: its error, which `text` also has. */
 	readonly error?: string;
+	/** Only for a problem of the work: the name of its alarm, job, queue or budget. `text` also has it. */
+	readonly subject?: string;
+	/** Likewise: the program's own words, such as the text of an alarm or the error of a job. */
+	readonly detail?: string;
 }
 
 /** A member that was asked, and its status. */
@@ -155,6 +159,18 @@ function noLeader(members: readonly Heard[], asked: number): Problem {
 		isOfCluster: true,
 		text: `no member that answers leads or hears a leader (${members.length} of ${asked} answer). An election takes some seconds; if this lasts, bring back a majority of the voters. If it is gone for good: docs/recovery.md`,
 	};
+}
+
+/** @returns one problem for all members that do not answer, or none */
+export function silenceProblems(asked: readonly Asked[]): Problem[] {
+	const silent = asked.filter((one) => !hasAnswered(one)).map(({ id }) => id);
+	const problem = {
+		name: "NO_ANSWER",
+		members: silent,
+		isOfCluster: false,
+		text: `check the power, the network and the key of member ${silent.join(" and ")} (docs/operate.md)`,
+	};
+	return silent.length > 0 ? [problem] : [];
 }
 
 /**

@@ -15,7 +15,7 @@ import type { Target } from "../connect/target";
 import { leaderOf, pathNotes, takesNothing } from "./path-notes";
 import { askPrograms } from "./program-problems";
 import { type SpareReports, spareProblems, spareReportOf } from "./spare-report";
-import { HEARD_MS, type Problem, problemsOf } from "./status-problems";
+import { HEARD_MS, type Problem, problemsOf, silenceProblems } from "./status-problems";
 
 /** Time limit for a question to a node that does not run. */
 const SILENT_MS = 1000;
@@ -35,7 +35,7 @@ export interface Survey {
 	/** What the leader says of the members. */
 	readonly peers: readonly Peer[];
 	readonly isFull: boolean;
-	/** The failures of the members' programs. */
+	/** The problems of the members' programs and of their work. */
 	readonly programs?: readonly Problem[];
 	readonly spare?: SpareReports;
 }
@@ -144,12 +144,5 @@ export function allProblems({ isFull, leader, peers, programs = [], rows, spare 
 			asked.filter(({ status }) => status !== undefined && status["witness"] !== 1).map(({ id }) => id),
 			`the store is full, with ${led["keys"]} keys in ${led["liveBytes"]} bytes, so it may refuse new keys, longer values, locks and elections: save them with \`balsa backup\`, then delete keys (docs/store.md)`,
 		);
-	const silent = asked.filter(({ status }) => status === undefined).map(({ id }) => id);
-	if (silent.length > 0)
-		add(
-			"NO_ANSWER",
-			silent,
-			`check the power, the network and the key of member ${silent.join(" and ")} (docs/operate.md)`,
-		);
-	return problems;
+	return [...problems, ...silenceProblems(asked)];
 }

@@ -73,6 +73,7 @@ committed entries in its state, so nothing serves while it is away.
 Members that --cluster does not name are listed last, and are asked at the addresses that the other members use for them.
 A line below the table names each problem, such as a silent member (NO_ANSWER) or a full store (NO_SPACE).
 A program that has failed is such a problem too (PROGRAM_CRASHED and others). In JSON, its error is "programError".
+So is an alarm of the program, and work that is not being done (JOB_FAILS and others). In JSON, see "workProblems".
 If boards have the spare path, a line says that it works, or names the problem NO_SPARE_PATH. In JSON, see "sparePath".
 A node whose flash is blank or damaged does not act as a member. It reports the reason, and answers no other request.
 The exit code is 1 if no member answers, no member leads (NO_LEADER), two members lead one term (TWO_LEADERS), or members

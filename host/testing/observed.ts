@@ -93,6 +93,7 @@ export function observedRecipes(real: typeof recipes, observer: Observer): typeo
 			const told = onChange ? { ...options, onChange: watched(observer, "onChange of lastKnown", onChange) } : options;
 			return real.lastKnown(cluster, prefix, told);
 		},
+		problems: (cluster, onChange) => real.problems(cluster, watched(observer, "the callback of problems", onChange)),
 		timeOfDay(cluster, options) {
 			observer.onTimeOfDay();
 			return real.timeOfDay(cluster, options);

@@ -1,5 +1,6 @@
 /** A counter that gathers pulses in one number, and adds that number to its key at an interval. */
 import { CALLBACK_COUNTER } from "../../text/thrown";
+import type { Finding } from "../../wire/problems";
 import type { Cluster } from "../cluster";
 import { type CallOptions, checkCall, checkOptions, checkRange, type Data, keyFrom, textOf } from "../data";
 import { CLOSED, ClusterError, guarded } from "../errors";
@@ -80,6 +81,13 @@ class Gatherer implements Activity, PulseCounter {
 		this.hurry();
 	}
 
+	problem(): Finding | undefined {
+		const { failure } = this;
+		if (!failure) return undefined;
+		const text = failure instanceof ClusterError ? failure.code : String(failure);
+		return { code: "WRITE_REFUSED", name: this.subject, text };
+	}
+
 	/** Asks for a write of all pulses so far. A write that is under way may lack the latest. */
 	private hurry(): number {
 		this.wantedWrites = this.writes + (this.dueMs === Infinity ? 2 : 1);
@@ -91,7 +99,6 @@ class Gatherer implements Activity, PulseCounter {
 		if (this.isOver || this.dueMs === Infinity) return Infinity;
 		if (nowMs < this.dueMs && this.writes >= this.wantedWrites) return this.dueMs;
 		this.dueMs = Infinity;
-		this.failure = undefined;
 		if (this.pending === 0) this.end(nowMs, true);
 		else this.begin(nowMs);
 		return this.dueMs;
@@ -125,6 +132,7 @@ class Gatherer implements Activity, PulseCounter {
 	}
 
 	private end(beganMs: number, hasSucceeded: boolean): void {
+		if (hasSucceeded) this.failure = undefined;
 		this.pauseMs = Math.max(this.intervalMs, hasSucceeded ? 0 : Math.min(2 * this.pauseMs, BACKOFF_MS_MAX));
 		this.dueMs = beganMs + this.pauseMs;
 		this.writes++;

@@ -22,6 +22,8 @@ import {
 } from "../data";
 import { TTL_SECONDS_MAX } from "../expiry";
 import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "../lease";
+import { AsideItems } from "../problems/aside";
+import { keepNote, placeOfNote } from "../problems/notebook";
 import { rejecting } from "../promised";
 import type { Activity, Runtime } from "../runtime";
 import { Draft } from "../transaction";
@@ -140,6 +142,9 @@ export class Queue {
 		this.#capacity = options.capacity ?? Math.min(CAPACITY, limits.keys);
 		checkRange(this.#seconds, "seconds", SECONDS_MIN, SECONDS_MAX);
 		checkRange(this.#capacity, "capacity", 1, limits.keys);
+		const { runtime } = receipts;
+		const aside = new AsideItems(runtime, this.#taker.name, this.#taker.prefix);
+		if (placeOfNote(runtime, aside.code, aside.name) < 0) keepNote(runtime, aside);
 	}
 
 	/**

@@ -7,6 +7,7 @@ import { keyOf, sortable } from "../../client/recipes/names";
 import { TARGET_MOD_REVISION } from "../../program";
 import { textOf, valueAs } from "../data";
 import { ClusterError } from "../errors";
+import { keepNote, Told } from "../problems/notebook";
 import { Draft } from "../transaction";
 import { type Entry, NO_STATE, type View } from "../view";
 import type { Wait } from "../waiting";
@@ -19,6 +20,8 @@ import type { Receipts } from "./receipts";
 const PAUSE_MS = 500;
 /** The pause after the store had no room for a claim. It is longer, because each such refusal wears the flash. */
 const FULL_PAUSE_MS = 10_000;
+/** A refusal stays a problem for so long after the next attempt is due. */
+const ATTEMPT_MS = 5000;
 export const EXPIRED = "has expired";
 
 export type AnyClaim = Claim<string | Uint8Array>;
@@ -37,6 +40,12 @@ export class Taker {
 	/** The name of the queue. */
 	get name(): string {
 		return textOf(this.prefix).slice(0, -1);
+	}
+
+	/** Lists a refusal as a problem, until the attempt after the pause has had its time. */
+	noteRefusal(text: string, pauseMs: number): void {
+		const { runtime } = this.receipts;
+		keepNote(runtime, new Told("WRITE_REFUSED", `the queue ${this.name}`, text, runtime.nowMs + pauseMs + ATTEMPT_MS));
 	}
 
 	async take(wait: Wait, terms: Terms): Promise<AnyClaim> {
@@ -59,6 +68,7 @@ export class Taker {
 					if (code !== "NO_SPACE" && code !== "LEASE_NOT_FOUND" && code !== "TOO_MANY_OPERATIONS") throw error;
 					const isFull = code !== "LEASE_NOT_FOUND";
 					if (isFull && !hasWarned) runtime.host.print(`take waits for room in the cluster: ${code}`);
+					if (isFull) this.noteRefusal(code, FULL_PAUSE_MS);
 					hasWarned ||= isFull;
 					await wait.pause(isFull ? FULL_PAUSE_MS : PAUSE_MS);
 				}

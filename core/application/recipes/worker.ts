@@ -48,7 +48,9 @@ export class Worker implements Activity {
 			try {
 				await this.work(await this.taker.take(wait, this.terms), wait.subject);
 			} catch (error) {
-				if (!this.aborted) report(runtime, CALLBACK_WORK, wait.subject, error);
+				if (this.aborted) break;
+				report(runtime, CALLBACK_WORK, wait.subject, error);
+				this.taker.noteRefusal(String(error), REFUSED_PAUSE_MS);
 				await wait.pause(REFUSED_PAUSE_MS).catch(() => {});
 			}
 		}

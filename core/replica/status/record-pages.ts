@@ -1,5 +1,5 @@
 /** Writes the answers to METRICS and RECORDS (core/wire/records.ts) into the responder's page. */
-import { NO_ROOM, writeIntegers } from "../../bytes";
+import { copy, NO_ROOM, writeIntegers } from "../../bytes";
 import { REGIONS } from "../../journal/medium/medium";
 import { eraseCycles } from "../../journal/wear";
 import { GAUGE_COLLECTION_MICROSECONDS, GAUGE_HEAP_FREE_MIN, GAUGE_RESET_REASON } from "../../ports";
@@ -22,6 +22,7 @@ import {
 	METRIC_WATCHES,
 	PAGE_ROWS,
 	RECORD_JOBS,
+	RECORD_PROBLEMS,
 	RECORD_PROGRAM,
 	RING_EVENTS,
 	RINGS,
@@ -126,6 +127,13 @@ function writeAll(responder: Responder, integers: readonly number[]): number {
 	return at;
 }
 
+/** @returns bytes of the page */
+function writeProblems({ ports }: StatusRow, { page }: Responder): number {
+	const report = ports.jobs?.problemReport?.();
+	if (report !== undefined) copy(page, 0, report, 0, report.length);
+	return report?.length ?? 0;
+}
+
 /**
  * Writes the answer to RECORDS: a page of one ring's rows, newest first.
  * @param limit of the request: the ring in the high byte, and how many rows to skip in the low byte
@@ -138,6 +146,7 @@ export function writeRecords(
 	limit: number,
 ): number {
 	if (limit === RECORD_PROGRAM) return writeProgramFailure(status, responder);
+	if (limit === RECORD_PROBLEMS) return writeProblems(status, responder);
 	if (limit === RECORD_JOBS) return writeAll(responder, status.ports.jobs?.jobReport?.() ?? []);
 	const { request } = responder;
 	const ring = limit >> 8;

@@ -1,16 +1,18 @@
 /** The cluster's numbers in the form of Prometheus. Each request asks the members, so the gateway keeps nothing. */
 import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
+import { READY } from "../../../core/journal/status";
 import { LEADER } from "../../../core/raft/data/role";
 import { DONE } from "../../../core/reasons";
 import { LATENCY_BUCKETS_MS, METRIC_COMMIT_TIME } from "../../../core/wire/records";
 import type { NodeMetrics } from "../../../platform/node/client/records";
-import { type Asked, problemsOf } from "../../admin/status-problems";
+import { askPrograms } from "../../admin/program-problems";
+import { type Asked, type Problem, problemsOf, silenceProblems } from "../../admin/status-problems";
 import type { Backend } from "../backend";
 import { NODE_METRICS } from "./metric-names";
 import { whyNotReady } from "./readiness";
 import { commitsOf, type Row, SAMPLE_METRICS, sampleOf } from "./sample-names";
 
-type Member = Asked & { readonly metrics: NodeMetrics | undefined };
+type Member = Asked & { readonly metrics: NodeMetrics | undefined; readonly programs: readonly Problem[] };
 
 /** For numbers of the gateway's own process. */
 const PREFIX = "balsa_gateway_";
@@ -35,9 +37,14 @@ function tellNodes(registry: Registry, members: readonly Member[]): void {
 	for (const { help, name, of } of NODE_METRICS) ofEach(name, help, ({ status }) => (status ? [[{}, of(status)]] : []));
 	for (const [name, [help, of]] of Object.entries(SAMPLE_METRICS))
 		ofEach(name, help, ({ metrics }) => (metrics ? of(metrics) : []));
-	const problems = problemsOf(members);
+	const problems = [
+		...problemsOf(members),
+		...members.flatMap(({ programs }) => programs),
+		...silenceProblems(members),
+	];
+	const namesAt = (id: number) => new Set(problems.filter((one) => one.members.includes(id)).map(({ name }) => name));
 	ofEach("problem", "1 for each problem that `balsa status` would name, at the members that it concerns.", ({ id }) =>
-		problems.filter((problem) => problem.members.includes(id)).map(({ name }) => [{ problem: name }, 1]),
+		[...namesAt(id)].map((name) => [{ problem: name }, 1]),
 	);
 }
 
@@ -87,9 +94,12 @@ export class Metrics {
 	}
 
 	async #ask(id: number, timeoutMs: number): Promise<Member> {
-		const metrics = await this.#backend.client.metrics(id, timeoutMs);
+		const { client } = this.#backend;
+		const metrics = await client.metrics(id, timeoutMs);
 		// An older firmware has only a status, and a narrow path may carry only that.
-		return { id, metrics, status: (metrics ?? (await this.#backend.client.status(id, timeoutMs / 3))).status };
+		const { status } = metrics ?? (await client.status(id, timeoutMs / 3));
+		const programs = metrics?.status["journal"] === READY ? await askPrograms(client, [id], timeoutMs / 3) : [];
+		return { id, metrics, programs, status };
 	}
 
 	async #tellLeases(registry: Registry, timeoutMs: number): Promise<void> {

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Cluster } from "../../../core/application/cluster";
 import type { Host, OutputDriver } from "../../../core/application/host";
 import { type ClusterOptions, checkClusterOptions } from "../../../core/application/options";
+import { lookForProblems } from "../../../core/application/problems/reporter";
 import { Runtime } from "../../../core/application/runtime";
 import { TIMEOUT_MS } from "../../../core/client/timing";
 import type { Limits } from "../../../core/limits";
@@ -41,6 +42,7 @@ export class NodeHost implements Host {
 	/** Rejects as `BalsaMember.open` does. */
 	readonly opened: Promise<BalsaMember>;
 	readonly #alarm = new Alarm(() => this.wake());
+	readonly #program: Program;
 	#member: BalsaMember | null = null;
 	#hasEnded = false;
 
@@ -52,6 +54,7 @@ export class NodeHost implements Host {
 		this.limits = profileOfFile(path).limits;
 		this.print = print;
 		this.note = new NoteFile(path);
+		this.#program = program;
 		this.opened = this.#open(options, program);
 	}
 
@@ -61,6 +64,10 @@ export class NodeHost implements Host {
 
 	systemTimeMs(): number {
 		return Date.now();
+	}
+
+	lookForProblems(): void {
+		if (!this.#hasEnded) lookForProblems(this.runtime, this.#program.failure);
 	}
 
 	wake(): void {

@@ -165,6 +165,29 @@ describe("an application on Node.js", () => {
 		await served.ended;
 	});
 
+	it("tells `balsa status` of a job that cannot start, of items that are set aside, and of an alarm", async () => {
+		const served = serveText(`import { alarm, Queue } from "balsa/recipes";
+			const cluster = new Cluster();
+			const fail = () => { throw new Error("dry"); };
+			cluster.lead("well", { onStart: fail, onStop() {} });
+			const beds = new Queue(cluster, "beds");
+			beds.work(fail, { tries: 1 });
+			beds.push("bed 3");
+			alarm(cluster, "cellar", "41 °C\\n\\x1b[2J");`);
+		let status = await balsa("status");
+		while (!/JOB_FAILS.*\nITEMS|ITEMS.*\nJOB_FAILS/.test(status.out) || status.code !== 0)
+			status = await balsa("status");
+		assert.match(status.out, /^ALARM: cellar: 41 °C \\x1b\[2J \(raised on member 1\)$/m);
+		assert.match(status.out, /^JOB_FAILS: the job well keeps failing to start on member 1: Error: dry/m);
+		assert.match(status.out, /^ITEMS_SET_ASIDE: the queue beds has 1 item set aside/m);
+		const [failed, healthy] = JSON.parse((await balsa("status", "--json")).out);
+		assert.deepEqual(failed.problems, ["ALARM", "ITEMS_SET_ASIDE", "JOB_FAILS"]);
+		assert.deepEqual(failed.workProblems[2], { code: "JOB_FAILS", name: "well", text: "Error: dry" });
+		assert.deepEqual([healthy.problems, healthy.workProblems], [[], undefined]);
+		process.emit("SIGTERM");
+		await served.ended;
+	});
+
 	it("refuses a program that cannot run", async () => {
 		for (const [text, refusal] of [
 			['import "wifi";', /BAD_PROGRAM: .*"wifi".*program for Node.js/s],

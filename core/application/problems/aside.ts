@@ -1,0 +1,52 @@
+/** Counts the items of a queue that are set aside. It goes by the store, so a restart does not end the problem. */
+import { ASIDE, isAside } from "../../client/keys";
+import { keyOf } from "../../client/recipes/names";
+import type { Finding } from "../../wire/problems";
+import type { Runtime } from "../runtime";
+import { NO_STATE } from "../view";
+import type { Note } from "./notebook";
+
+/** Bounds the work of one count. */
+const COUNT_MAX = 32;
+
+export class AsideItems implements Note {
+	readonly name: string;
+	private readonly runtime: Runtime;
+	private readonly prefix: Uint8Array;
+	/** The revision for which `finding` holds. */
+	private revision = NO_STATE;
+	private finding: Finding | undefined = undefined;
+
+	/** @param prefix the name of the queue and a slash */
+	constructor(runtime: Runtime, name: string, prefix: Uint8Array) {
+		this.runtime = runtime;
+		this.name = name;
+		this.prefix = keyOf(prefix, ASIDE);
+	}
+
+	get code(): "ITEMS_SET_ASIDE" {
+		return "ITEMS_SET_ASIDE";
+	}
+
+	get untilMs(): number {
+		return Infinity;
+	}
+
+	problem(): Finding | undefined {
+		const view = this.runtime.view(this.prefix);
+		const { revision } = view;
+		if (revision === NO_STATE || revision === this.revision) return this.finding;
+		if (!view.isUnchanged?.(this.prefix, this.revision)) this.count();
+		this.revision = revision;
+		return this.finding;
+	}
+
+	private count(): void {
+		const { code, name, prefix, runtime } = this;
+		const queue = prefix.subarray(0, -ASIDE.length);
+		let count = 0;
+		for (const { key } of runtime.view(prefix).entries(prefix)) if (isAside(key, queue) && ++count > COUNT_MAX) break;
+		const text = count === 1 ? "1 item" : count > COUNT_MAX ? `more than ${COUNT_MAX} items` : `${count} items`;
+		this.finding = count === 0 ? undefined : { code, name, text };
+	}
+}

@@ -1,0 +1,98 @@
+/** The problems of a job: it keeps failing to start, or it runs without a majority. */
+import { EXCLUDING, isWaiter } from "../../client/keys";
+import { keyOf } from "../../client/recipes/names";
+import type { Finding } from "../../wire/problems";
+import type { Campaign } from "../campaign";
+import { textOf } from "../data";
+import type { LoneCampaign } from "../lone-campaign";
+import type { Runtime } from "../runtime";
+import { keepNote, type Note, notesOf, placeOfNote } from "./notebook";
+
+/** A job counts as running when one board has held it for this much longer than a failed start has taken. */
+const RUNS_MS = 10_000;
+/** One failure is no problem, because a board may decline a job by throwing. */
+const FAILURES_MIN = 2;
+
+function errorText(thrown: unknown): string {
+	try {
+		return String(thrown);
+	} catch {
+		return "an object";
+	}
+}
+
+/**
+ * Follows a job that has failed on this board. The board's count of failures ends only when the job starts well here, so
+ * this class forgives the failures once any board has run the job for a while.
+ */
+class FailedJob implements Note {
+	readonly code = "JOB_FAILS";
+	readonly name: string;
+	readonly campaign: Campaign;
+	private readonly runtime: Runtime;
+	private forgiven = 0;
+	/** The queue position of the job's holder, and since when the board has seen it there. */
+	private holder = 0;
+	private heldSinceMs = 0;
+	/** The latest start on this board that a look has seen, and how long the latest such start took to fail. */
+	private startedMs = 0;
+	private failedAfterMs = 0;
+
+	constructor(runtime: Runtime, campaign: Campaign) {
+		this.runtime = runtime;
+		this.campaign = campaign;
+		this.name = textOf(campaign.name);
+	}
+
+	get untilMs(): number {
+		return this.campaign.isOver || !this.campaign.failure ? 0 : Infinity;
+	}
+
+	problem(): Finding | undefined {
+		const { failure, startedMs } = this.campaign;
+		if (!failure) return undefined;
+		if (this.startedMs > 0 && failure.atMs >= this.startedMs) this.failedAfterMs = failure.atMs - this.startedMs;
+		this.startedMs = startedMs;
+		// The count begins again if the job has started well between two looks.
+		if (failure.count < this.forgiven) this.forgiven = 0;
+		if (failure.count > this.forgiven && this.hasRun(failure.atMs)) this.forgiven = failure.count;
+		if (failure.count < this.forgiven + FAILURES_MIN) return undefined;
+		return { code: this.code, name: this.name, text: errorText(failure.error) };
+	}
+
+	private hasRun(failedMs: number): boolean {
+		const { nowMs } = this.runtime;
+		const holder = this.firstWaiter();
+		if (holder !== this.holder || holder === 0) this.heldSinceMs = nowMs;
+		this.holder = holder;
+		const sinceMs = Math.max(this.startedMs || this.heldSinceMs, failedMs);
+		return nowMs >= sinceMs + this.failedAfterMs + RUNS_MS;
+	}
+
+	/** @returns 0 if there is none. The holders of a share do not count, because each of them has a load of its own */
+	private firstWaiter(): number {
+		const { campaign, runtime } = this;
+		// Without a leader, the copy may show a holder that has stopped long ago.
+		if (!runtime.calls.link.hasLeader) return 0;
+		const prefix = keyOf(campaign.name, `/${EXCLUDING}00`);
+		const view = runtime.view(prefix);
+		let first = 0;
+		for (const entry of view.entries(prefix))
+			if (isWaiter(entry, view) && (first === 0 || entry.createRevision < first)) first = entry.createRevision;
+		return first;
+	}
+}
+
+/** Begins to follow a job that has failed. */
+export function noteFailure(runtime: Runtime, campaign: Campaign): void {
+	for (let at = 0, notes = notesOf(runtime); at < notes.length; at++)
+		if ((notes[at] as FailedJob).campaign === campaign) return;
+	const note = new FailedJob(runtime, campaign);
+	// Of two campaigns with one name, one is followed at a time.
+	if (placeOfNote(runtime, note.code, note.name) < 0) keepNote(runtime, note);
+}
+
+export function loneProblem({ isAlone, name, startedMs, token }: LoneCampaign): Finding | undefined {
+	if (!isAlone || startedMs === 0 || token > 0) return undefined;
+	return { code: "JOB_WITHOUT_MAJORITY", name: textOf(name), text: "other boards may run the job too" };
+}

@@ -1,0 +1,55 @@
+/** Finds the problems that a member knows by itself. While there are none, it allocates nothing. */
+import { type Finding, RECENT_FAILURE_MS } from "../../wire/problems";
+import { PROGRAM_ENDED, PROGRAM_ERROR } from "../../wire/records";
+import type { Campaign } from "../campaign";
+import type { LoneCampaign } from "../lone-campaign";
+import type { Runtime } from "../runtime";
+import { loneProblem, noteFailure } from "./jobs";
+import type { Note } from "./notebook";
+
+/** What the supervisor knows, as `ProgramState` of core/replica/node-ports.ts. */
+export interface ProgramFailure {
+	readonly kind: number;
+	readonly error: string;
+	readonly atMs: number;
+}
+
+/** By the PROGRAM constants, from PROGRAM_ERROR on. */
+const PROGRAM_CODES = Object.freeze(["PROGRAM_ERROR", "PROGRAM_CRASHED", "PROGRAM_ENDED", "PROGRAM_LEFT_OUT"] as const);
+export const NONE: readonly never[] = Object.freeze([]);
+
+function programProblem({ atMs, error, kind }: ProgramFailure, nowMs: number): Finding | undefined {
+	const isOver = kind < PROGRAM_ERROR || (kind < PROGRAM_ENDED && nowMs >= atMs + RECENT_FAILURE_MS);
+	return isOver ? undefined : { code: PROGRAM_CODES[kind - PROGRAM_ERROR], name: "", text: error };
+}
+
+/** Adds a finding, unless the list has one with its code and name. Alarms come first. */
+function plus(found: readonly Finding[], one: Finding | undefined): readonly Finding[] {
+	if (one === undefined) return found;
+	let alarms = 0;
+	for (let at = 0; at < found.length; at++) {
+		if (found[at].code === one.code && found[at].name === one.name) return found;
+		if (found[at].code === "ALARM") alarms++;
+	}
+	const longer = found.slice();
+	longer.splice(one.code === "ALARM" ? alarms : found.length, 0, one);
+	return longer;
+}
+
+export function ownProblems(runtime: Runtime, failure: ProgramFailure | undefined): readonly Finding[] {
+	const { activities, nowMs } = runtime;
+	let found = plus(NONE, failure && programProblem(failure, nowMs));
+	for (let at = 0; at < activities.length; at++) {
+		// Fields tell the jobs from other activities, because `instanceof` takes XS 2,000 instructions.
+		const job = activities[at] as LoneCampaign;
+		if (job.startedMs !== undefined && job.failure) noteFailure(runtime, job as Campaign);
+		if (job.isAlone) found = plus(found, loneProblem(job));
+		found = plus(found, activities[at].problem?.());
+	}
+	const notes = runtime.notes as Note[] | undefined;
+	for (let at = 0; notes !== undefined && at < notes.length; at++) {
+		if (nowMs < notes[at].untilMs) found = plus(found, notes[at].problem());
+		else notes.splice(at--, 1);
+	}
+	return found;
+}

@@ -1,0 +1,176 @@
+/** Alarms, the cluster's list of problems, and a pin that shows whether that list is empty. */
+import { bytesOf } from "../../client/recipes/names";
+import { CALLBACK_WATCH } from "../../text/thrown";
+import { Cluster } from "../cluster";
+import { checkOptions } from "../data";
+import { guarded } from "../errors";
+import type { OutputDriver } from "../host";
+import { keepNote, NOTES_MAX, notesOf, placeOfNote, Told } from "../problems/notebook";
+import { type Problem, Reporter } from "../problems/reporter";
+import { type Activity, LOOK_MS, type Runtime } from "../runtime";
+
+const NAME_BYTES_MAX = 32;
+const TEXT_LENGTH_MAX = 120;
+/** A contact opens this long after the program's last turn. Erasing flash blocks a board for much less. */
+const HOLD_MS = 5000;
+
+function memberRuntime(cluster: Cluster, verb: string): Runtime {
+	const runtime = Cluster.runtimeOf(cluster, verb, false);
+	if (!runtime.side.isMember)
+		throw new TypeError(`${verb} works only on a member; a client can put a key that a member watches`);
+	return runtime;
+}
+
+abstract class Follower implements Activity {
+	isOver = false;
+	protected readonly runtime: Runtime;
+	protected readonly reporter: Reporter;
+
+	constructor(runtime: Runtime) {
+		this.runtime = runtime;
+		this.reporter = Reporter.of(runtime);
+		this.reporter.followers++;
+	}
+
+	abstract turn(nowMs: number): number;
+
+	close(): void {
+		if (!this.isOver) this.reporter.followers--;
+		this.isOver = true;
+	}
+}
+
+class Listener extends Follower {
+	private readonly onChange: (list: readonly Problem[]) => unknown;
+	private shown: readonly Problem[] | undefined = undefined;
+
+	constructor(runtime: Runtime, onChange: (list: readonly Problem[]) => unknown) {
+		super(runtime);
+		this.onChange = onChange;
+	}
+
+	turn(): number {
+		const { list } = this.reporter;
+		if (!this.isOver && list !== undefined && list !== this.shown) this.show(list);
+		return Infinity;
+	}
+
+	private show(list: readonly Problem[]): void {
+		this.shown = list;
+		guarded(this.runtime, CALLBACK_WATCH, "the callback of problems", () => this.onChange(list));
+	}
+}
+
+class Contact extends Follower {
+	readonly pin: number;
+	private readonly driver: OutputDriver;
+	/** When the pin's deadline must be moved on; 0 while the pin is off. */
+	private renewMs = 0;
+
+	constructor(runtime: Runtime, driver: OutputDriver, pin: number) {
+		super(runtime);
+		this.driver = driver;
+		this.pin = pin;
+	}
+
+	turn(nowMs: number): number {
+		if (this.isOver || this.reporter.list?.length !== 0) this.switchOff();
+		else if (nowMs >= this.renewMs) {
+			this.renewMs = nowMs + LOOK_MS;
+			// After a missed deadline, the pin stays off until it has been driven with 0.
+			if (!this.driver.drive(this.pin, nowMs + HOLD_MS)) this.switchOff();
+		}
+		return Infinity;
+	}
+
+	private switchOff(): void {
+		if (this.renewMs !== 0) this.driver.drive(this.pin, 0);
+		this.renewMs = 0;
+	}
+
+	override close(): void {
+		super.close();
+		this.switchOff();
+	}
+}
+
+/**
+ * Raises or clears an alarm of this board. `balsa status`, the page, MQTT and `problems` show it, and it opens each
+ * `faultContact`. The call needs no majority and writes nothing to flash, so call it with each reading of your sensor. A
+ * restart clears the board's alarms.
+ * @param name 1 to 32 bytes. Each board has its own alarms, and up to 16 at once
+ * @param text says what is wrong, in up to 120 bytes. The rest is cut off. `undefined` clears the alarm
+ * @example
+ * import { alarm } from "balsa/recipes";
+ *
+ * const celsius = 41;
+ * alarm(cluster, "cellar", celsius > 35 ? "too warm" : undefined);
+ */
+export function alarm(cluster: Cluster, name: string, text: string | undefined): void {
+	const runtime = memberRuntime(cluster, "alarm");
+	if (typeof name !== "string") throw new TypeError("alarm needs a name as its second argument");
+	if (text !== undefined && typeof text !== "string")
+		throw new TypeError("the text of an alarm must be a string, or undefined to clear the alarm");
+	const notes = notesOf(runtime);
+	const at = placeOfNote(runtime, "ALARM", name);
+	const short = text !== undefined && text.length > TEXT_LENGTH_MAX ? text.slice(0, TEXT_LENGTH_MAX) : text;
+	if (at < 0 && short !== undefined) raise(runtime, name, short);
+	else if (at < 0) return;
+	else if (short === undefined) notes.splice(at, 1);
+	else (notes[at] as Told).text = short;
+}
+
+function raise(runtime: Runtime, name: string, text: string): void {
+	if (name === "" || bytesOf(name).length > NAME_BYTES_MAX)
+		throw new RangeError(`the name of an alarm must have 1 to ${NAME_BYTES_MAX} bytes`);
+	if (notesOf(runtime).filter(({ code }) => code === "ALARM").length >= NOTES_MAX)
+		throw new RangeError(`a board has at most ${NOTES_MAX} alarms at once; put what varies into the text`);
+	keepNote(runtime, new Told("ALARM", name, text));
+	// The reporter keeps the turns coming while the cluster rests.
+	Reporter.of(runtime);
+}
+
+/**
+ * Follows the problems of the whole cluster: alarms, silent members, failed programs, jobs that cannot start, and more
+ * (docs/debugging.md). A board that cannot reach a leader lists its own problems and `NO_MAJORITY`.
+ * @param onChange gets the whole list, alarms first: as soon as the board knows it, and then after each change
+ * @returns an object whose `close()` ends the calls
+ * @example
+ * import { problems } from "balsa/recipes";
+ *
+ * problems(cluster, (list) => {
+ * 	for (const { board, code, name, text } of list) trace(`board ${board}: ${code} ${name}: ${text}\n`);
+ * });
+ */
+export function problems(cluster: Cluster, onChange: (list: readonly Problem[]) => unknown): { close(): void } {
+	const runtime = memberRuntime(cluster, "problems");
+	if (typeof onChange !== "function") throw new TypeError("problems needs a function as its second argument");
+	return runtime.begin(new Listener(runtime, onChange));
+}
+
+/**
+ * Drives a pin that is on only while the list of `problems` is empty. A timer below the JavaScript engine switches it off
+ * if the program hangs. An election, or a planned restart of another board, does not switch it off.
+ * @param pin must not be an output of a job
+ * @param options with `activeLow`, the pin is low while it is on, and high otherwise
+ * @returns an object whose `close()` switches the pin off for good
+ * @example
+ * import { faultContact } from "balsa/recipes";
+ *
+ * faultContact(cluster, 5); // The relay at pin 5 drops out when anything is wrong.
+ */
+export function faultContact(
+	cluster: Cluster,
+	pin: number,
+	options: { readonly activeLow?: boolean } = {},
+): { close(): void } {
+	const runtime = memberRuntime(cluster, "faultContact");
+	const driver = runtime.host.outputs;
+	if (!driver) throw new TypeError("faultContact needs the pins of a board; in a process, use problems");
+	if (!(Number.isInteger(pin) && pin >= 0)) throw new TypeError("faultContact needs the number of a pin, such as 5");
+	checkOptions(options, { activeLow: "boolean" });
+	if (runtime.activities.some((one) => one instanceof Contact && one.pin === pin && !one.isOver))
+		throw new Error(`pin ${pin} is a fault contact already; call faultContact once, at the start of the program`);
+	driver.open(pin, options.activeLow ? 1 : 0);
+	return runtime.begin(new Contact(runtime, driver, pin));
+}

@@ -1,0 +1,88 @@
+/**
+ * The leader passes the problems of each member's program on to the others (core/application/problems/reporter.ts), and
+ * adds which members are silent. It keeps the reports in RAM, and the node itself never goes by them.
+ */
+import { compare, copy } from "../../bytes";
+import { NOBODY } from "../../configuration";
+import { LEADER } from "../../raft/data/role";
+import type { Raft } from "../../raft/raft";
+import { BAD_REQUEST, DONE } from "../../reasons";
+import { REQUEST_LIMIT } from "../../wire/client-messages";
+import { MEMBER_HEAD_BYTES, MEMBER_KNOWN, MEMBER_SILENT, MEMBER_UNSURE, RELAYED_BYTES_MAX } from "../../wire/problems";
+import type { Answers } from "./answers";
+import { PAGE_BYTES } from "./responder";
+
+/** A member repeats its report every two seconds. After a restart without problems, it sends none. */
+const REPORT_LIFE_MS = 12_000;
+/** How long a new leader waits for the reports. */
+const SETTLING_MS = 10_000;
+/** A member that has missed so many milliseconds of heartbeats may be unable to repeat its report. */
+const UNSURE_MS = 2000;
+/** Longer than a planned restart takes, including the search for the access point. */
+const SILENT_MS = 20_000;
+
+interface Report {
+	readonly id: number;
+	readonly bytes: Uint8Array;
+	atMs: number;
+}
+
+/** What a leader has gathered in one term. */
+export interface Relay {
+	readonly term: number;
+	readonly sinceMs: number;
+	/** By slot. */
+	readonly reports: (Report | undefined)[];
+}
+
+/** @param kept gets its field with the first request, so that other nodes spend no RAM on it */
+export function answerProblems(kept: { relay?: Relay }, raft: Raft, answers: Answers, bytes: Uint8Array): void {
+	const { fields, length, offset } = answers.request;
+	if (raft.role !== LEADER) return answers.refuse(answers.whyNotLeader());
+	const id = fields[REQUEST_LIMIT];
+	const slot = id === 0 ? NOBODY : raft.configuration.slotOf(id);
+	if (slot === NOBODY || length > RELAYED_BYTES_MAX) return answers.refuse(BAD_REQUEST);
+	if (kept.relay?.term !== raft.term) kept.relay = { term: raft.term, sinceMs: raft.nowMs, reports: [] };
+	const { relay } = kept;
+	const known = relay.reports[slot];
+	if (known?.id === id && compare(known.bytes, 0, known.bytes.length, bytes, offset, length) === 0)
+		known.atMs = raft.nowMs;
+	else relay.reports[slot] = { id, bytes: new Uint8Array(bytes.subarray(offset, offset + length)), atMs: raft.nowMs };
+	answers.reply(DONE, writeMembers(relay, raft, answers.responder.page));
+}
+
+/** @returns the bytes of a member's report, unless that has expired */
+function reportOf({ reports }: Relay, raft: Raft, slot: number): Uint8Array | undefined {
+	const report = reports[slot];
+	return report?.id === raft.configuration.ids[slot] && raft.nowMs < report.atMs + REPORT_LIFE_MS
+		? report.bytes
+		: undefined;
+}
+
+function stateOf(relay: Relay, raft: Raft, slot: number): number {
+	const silentMs = slot === raft.self ? 0 : raft.nowMs - raft.progress.contactMs[slot];
+	if (silentMs >= SILENT_MS) return MEMBER_SILENT;
+	const isUnsure = silentMs >= UNSURE_MS || raft.nowMs < relay.sinceMs + SETTLING_MS;
+	return isUnsure && reportOf(relay, raft, slot) === undefined ? MEMBER_UNSURE : MEMBER_KNOWN;
+}
+
+/** @returns bytes of the page, which the members with problems share equally */
+function writeMembers(relay: Relay, raft: Raft, page: Uint8Array): number {
+	const { count, ids } = raft.configuration;
+	let troubled = 0;
+	for (let slot = 0; slot < count; slot++) if (reportOf(relay, raft, slot)?.length) troubled++;
+	const room = Math.floor((PAGE_BYTES - count * MEMBER_HEAD_BYTES) / Math.max(troubled, 1));
+	let at = 0;
+	for (let slot = 0; slot < count; slot++) {
+		if (ids[slot] === 0) continue;
+		const report = reportOf(relay, raft, slot);
+		const length = Math.min(report?.length ?? 0, room);
+		page[at] = ids[slot];
+		page[at + 1] = stateOf(relay, raft, slot);
+		page[at + 2] = length >> 8;
+		page[at + 3] = length;
+		if (report) copy(page, at + MEMBER_HEAD_BYTES, report, 0, length);
+		at += MEMBER_HEAD_BYTES + length;
+	}
+	return at;
+}

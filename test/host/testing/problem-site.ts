@@ -1,0 +1,84 @@
+/** Simulated boards whose programs follow the list of problems, and drive a fault contact. */
+import type { Cluster } from "../../../core/application/cluster";
+import type * as Recipes from "../../../core/application/recipes/all";
+import { LEADER } from "../../../core/raft/data/role";
+import type { Board } from "../../../host/testing/board";
+import { Boards, type BoardsOptions } from "../../../host/testing/boards";
+import type { Timers } from "../../../platform/simulated/timers";
+
+export const CONTACT = 5;
+/** Each problem reaches each list within this time. */
+const REACH_MS = 30_000;
+
+export type Kit = typeof Recipes & { readonly cluster: Cluster; readonly Timer: Timers };
+
+export class ProblemSite {
+	boards!: Boards;
+	/** What each board runs at its boots, after it has begun to follow the list. */
+	main: (kit: Kit, board: Board) => unknown = () => {};
+	/** The boards that do not follow the list. */
+	readonly deaf = new Set<number>();
+	/** Each list that each board has got in its present boot. */
+	readonly lists = new Map<Board, (readonly Recipes.Problem[])[]>();
+	readonly #kits = new Map<Board, Kit>();
+
+	static async start(options: Partial<BoardsOptions> = {}, prepare = (_: ProblemSite): unknown => 0) {
+		const site = new ProblemSite();
+		prepare(site);
+		site.boards = await Boards.start({
+			program: new URL("./problems.program.js", import.meta.url),
+			key: false,
+			modules: { behaviour: (board) => (kit: Kit) => site.#boot(kit, board) },
+			expectedErrors: /planted|NO_SPACE|is full/,
+			...options,
+		});
+		await site.boards.until(({ all }) => all.every((board) => site.#kits.get(board)?.cluster.isReady));
+		return site;
+	}
+
+	#boot(kit: Kit, board: Board): unknown {
+		const lists: (readonly Recipes.Problem[])[] = [];
+		this.#kits.set(board, kit);
+		this.lists.set(board, lists);
+		if (!this.deaf.has(board.id)) {
+			kit.problems(kit.cluster, (list) => lists.push(list));
+			kit.faultContact(kit.cluster, CONTACT);
+		}
+		return this.main(kit, board);
+	}
+
+	get leader(): Board {
+		return this.boards.all.find((board) => board.member?.raft.role === LEADER) as Board;
+	}
+
+	/** @returns the board's list, as in "ALARM cellar at 2" */
+	listOf(board: Board): string | undefined {
+		const list = this.lists.get(board)?.at(-1);
+		return list?.map(({ board, code, name }) => `${code} ${name && `${name} `}at ${board}`).join(", ");
+	}
+
+	/** Runs a function in a turn of a board. */
+	on<Result>(board: Board, act: (kit: Kit) => Result | Promise<Result>): Promise<Result> {
+		const kit = this.#kits.get(board) as Kit;
+		return this.boards.wait(new Promise((resolve) => kit.Timer.set(() => resolve((async () => act(kit))()))));
+	}
+
+	/** Waits until the list of each of these boards fits, and its contact agrees with the list. */
+	async shows(wanted: string | RegExp, boards = this.boards.all, withinMs = REACH_MS): Promise<void> {
+		const fits = (board: Board) => {
+			const list = this.listOf(board);
+			const isWanted = typeof wanted === "string" ? list === wanted : wanted.test(list ?? "");
+			return isWanted && board.pin(CONTACT) === (list === "" ? 1 : 0);
+		};
+		if (await this.boards.pass(() => boards.every(fits), withinMs)) return;
+		const found = boards.map((board) => `${board.id} has "${this.listOf(board)}" and pin ${board.pin(CONTACT)}`);
+		throw new Error(`expected "${wanted}", but ${found.join("; ")}`);
+	}
+
+	/** Restarts a board as an update does. */
+	async restart(board: Board): Promise<void> {
+		const { boots } = board;
+		board.type("restart");
+		await this.boards.until(() => board.boots > boots);
+	}
+}
