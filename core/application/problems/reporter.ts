@@ -58,11 +58,11 @@ function problemOf(board: number, { code, name, text }: Finding): Problem {
 
 export class Reporter extends Request implements Activity {
 	isOver = false;
-	/** How many activities of the program follow the list. */
-	followers = 0;
 	/** The cluster's problems. Each change makes a new array. It is undefined until the board knows anything. */
 	list: readonly Problem[] | undefined = undefined;
 	private readonly runtime: Runtime;
+	/** How many activities of the program follow the list. */
+	private followers = 0;
 	private own: readonly Finding[] = NONE;
 	private hasLooked = false;
 	private report = new Uint8Array(0);
@@ -76,6 +76,7 @@ export class Reporter extends Request implements Activity {
 	private isStale = false;
 	/** When a leader has answered last; at first, when the reporter began. */
 	private answeredMs: number;
+	/** Undefined until a leader has answered, or the time for that is over. */
 	private hasMajority: boolean | undefined = undefined;
 	/** When to ask the leader; Infinity while a request is under way. */
 	private dueMs = 0;
@@ -119,15 +120,27 @@ export class Reporter extends Request implements Activity {
 		this.runtime.host.wake();
 	}
 
+	/** Counts one more follower. The first one waits for the next answer, because answers were not read until now. */
+	follow(): void {
+		if (this.followers++ > 0) return;
+		this.list = undefined;
+		this.forgetOthers(undefined);
+	}
+
+	unfollow(): void {
+		this.followers--;
+	}
+
 	close(): void {
 		this.isOver = true;
 	}
 
 	turn(nowMs: number): number {
 		const { calls } = this.runtime;
-		if (this.followers === 0 && this.own.length === 0 && this.delivered === this.report) this.close();
+		const hasNothingToTell = this.hasLooked && this.own.length === 0 && this.delivered === this.report;
+		if (hasNothingToTell && this.followers === 0) this.close();
 		if (this.isOver) return Infinity;
-		if (this.hasMajority !== false && nowMs >= this.answeredMs + NO_MAJORITY_MS) this.loseMajority();
+		if (this.hasMajority !== false && nowMs >= this.answeredMs + NO_MAJORITY_MS) this.forgetOthers(false);
 		if (this.isStale && this.hasLooked && this.followers > 0) this.makeList();
 		const isDue = nowMs >= this.dueMs || (this.report !== this.sent && this.dueMs < Infinity);
 		if (isDue && this.hasLooked && calls.link.hasLeader) {
@@ -139,8 +152,8 @@ export class Reporter extends Request implements Activity {
 	}
 
 	/** What the board has heard of the others is too old to show. */
-	private loseMajority(): void {
-		this.hasMajority = false;
+	private forgetOthers(hasMajority: false | undefined): void {
+		this.hasMajority = hasMajority;
 		this.answer = new Uint8Array(0);
 		this.others = NONE;
 		this.isStale = true;

@@ -29,13 +29,13 @@ abstract class Follower implements Activity {
 	constructor(runtime: Runtime) {
 		this.runtime = runtime;
 		this.reporter = Reporter.of(runtime);
-		this.reporter.followers++;
+		this.reporter.follow();
 	}
 
 	abstract turn(nowMs: number): number;
 
 	close(): void {
-		if (!this.isOver) this.reporter.followers--;
+		if (!this.isOver) this.reporter.unfollow();
 		this.isOver = true;
 	}
 }
@@ -115,9 +115,8 @@ export function alarm(cluster: Cluster, name: string, text: string | undefined):
 	const at = placeOfNote(runtime, "ALARM", name);
 	const short = text !== undefined && text.length > TEXT_LENGTH_MAX ? text.slice(0, TEXT_LENGTH_MAX) : text;
 	if (at < 0 && short !== undefined) raise(runtime, name, short);
-	else if (at < 0) return;
-	else if (short === undefined) notes.splice(at, 1);
-	else (notes[at] as Told).text = short;
+	else if (short !== undefined) (notes[at] as Told).text = short;
+	else if (at >= 0) notes.splice(at, 1);
 }
 
 function raise(runtime: Runtime, name: string, text: string): void {

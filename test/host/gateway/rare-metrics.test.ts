@@ -4,6 +4,7 @@ import { createSocket } from "node:dgram";
 import { mock } from "node:test";
 import { DATAGRAM_BYTES } from "../../../core/limits";
 import { COLUMNS_MAX, VOTE_RESPONSE } from "../../../core/raft/data/messages";
+import { encodeReport } from "../../../core/text/problem-report";
 import { Codec } from "../../../core/wire/codec";
 import { pause, waitFor } from "../../../host/emulator/expect";
 import { NodeClock } from "../../../platform/node/drivers/clock";
@@ -67,6 +68,13 @@ describe("the gateway's metrics", () => {
 			frame.beginTo(bytes, 2, 1);
 			const socket = createSocket("udp4");
 			socket.send(bytes, 0, frame.seal(bytes, end, frame.memberSeed), served.cluster.port(2), () => socket.close());
+		}));
+
+	it("show an alarm of a member's program", () =>
+		provoke('problem(?=.*"ALARM")', () => {
+			const report = encodeReport([{ code: "ALARM", name: "cellar", text: "too warm" }], 100);
+			const ports = served.cluster.members.get(1)?.replica?.status.ports ?? assert.fail();
+			Object.assign(ports, { jobs: { holdsJob: false, problemReport: () => report } });
 		}));
 
 	it("show after an hour how long the flash lasts", () =>

@@ -3,6 +3,7 @@
  * whole day, and BALSA_SEED chooses another seed.
  */
 import assert from "node:assert/strict";
+import { OPERATION_PROBLEMS, REQUEST_OPERATION } from "../../../core/wire/client-messages";
 import type { Board } from "../../../host/testing/board";
 import { Random } from "../../../sim/random";
 import { CONTACT, type Kit, ProblemSite } from "./problem-site";
@@ -205,6 +206,37 @@ describe("the list of problems and the fault contacts", () => {
 		board.pause(12_000);
 		await boards.until(() => board.pin(CONTACT) === 0, 5100);
 		await s.shows("", others, 10_000);
+	});
+
+	it("begin with the others' problems on a board that follows only later, although its callback throws", async () => {
+		const { boards, id, others, sick, site: s } = await site();
+		await s.on(others[0], ({ alarm, cluster }) => alarm(cluster, "cellar", "too warm"));
+		await s.on(sick, ({ alarm, cluster }) => alarm(cluster, "door", "open"));
+		await s.shows(new RegExp(`door at ${id}`), others);
+		const lengths: number[] = [];
+		await s.on(sick, ({ alarm, cluster, problems }) => {
+			alarm(cluster, "door", undefined);
+			problems(cluster, (list) => lengths.push(list.length) && planted());
+		});
+		await boards.advance(6000);
+		assert.deepEqual([lengths.includes(0), lengths.at(-1)], [false, 1]);
+	});
+
+	it("have only a board's own problems while the leader does not know the operation", async () => {
+		const s = await ProblemSite.start({ seed });
+		const { leader } = s;
+		const requests = leader.member?.requests ?? assert.fail();
+		const receive = requests.receive.bind(requests);
+		requests.receive = (bytes) => {
+			const { fields } = requests.answers.request;
+			if (fields[REQUEST_OPERATION] === OPERATION_PROBLEMS) fields[REQUEST_OPERATION] = 99;
+			receive(bytes);
+		};
+		const [sick, other] = s.boards.all.filter((board) => board !== leader);
+		await s.on(sick, ({ alarm, cluster }) => alarm(cluster, "cellar", "too warm"));
+		await s.boards.advance(20_000);
+		await s.shows(`ALARM cellar at ${sick.id}`, [sick], 0);
+		await s.shows("", [other], 0);
 	});
 
 	it("cost no request while no program follows the list and all is well", async () => {

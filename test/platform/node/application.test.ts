@@ -165,27 +165,41 @@ describe("an application on Node.js", () => {
 		await served.ended;
 	});
 
-	it("tells `balsa status` of a job that cannot start, of items that are set aside, and of an alarm", async () => {
-		const served = serveText(`import { alarm, Queue } from "balsa/recipes";
+	/** Runs a program until `balsa status` has a leader and the pattern. @returns that text, and the JSON of two members */
+	async function statusWith(pattern: RegExp, program: string) {
+		const served = serveText(program);
+		const endMs = performance.now() + 40_000;
+		let { code, out } = await balsa("status");
+		while (!(code === 0 && pattern.test(out)) && performance.now() < endMs) ({ code, out } = await balsa("status"));
+		const [own, other] = JSON.parse((await balsa("status", "--json")).out);
+		process.emit("SIGTERM");
+		await served.ended;
+		assert.match(out, pattern);
+		assert.deepEqual([code, other.problems, other.workProblems], [0, [], undefined]);
+		return { out, own };
+	}
+
+	it("tells `balsa status` of a job that cannot start, and of items that are set aside", async () => {
+		const { out, own } = await statusWith(
+			/^ITEMS_SET_ASIDE: the queue beds has 1 item set aside.*\nJOB_FAILS/m,
+			`import { Queue } from "balsa/recipes";
 			const cluster = new Cluster();
 			const fail = () => { throw new Error("dry"); };
 			cluster.lead("well", { onStart: fail, onStop() {} });
 			const beds = new Queue(cluster, "beds");
 			beds.work(fail, { tries: 1 });
-			beds.push("bed 3");
-			alarm(cluster, "cellar", "41 °C\\n\\x1b[2J");`);
-		let status = await balsa("status");
-		while (!/JOB_FAILS.*\nITEMS|ITEMS.*\nJOB_FAILS/.test(status.out) || status.code !== 0)
-			status = await balsa("status");
-		assert.match(status.out, /^ALARM: cellar: 41 °C \\x1b\[2J \(raised on member 1\)$/m);
-		assert.match(status.out, /^JOB_FAILS: the job well keeps failing to start on member 1: Error: dry/m);
-		assert.match(status.out, /^ITEMS_SET_ASIDE: the queue beds has 1 item set aside/m);
-		const [failed, healthy] = JSON.parse((await balsa("status", "--json")).out);
-		assert.deepEqual(failed.problems, ["ALARM", "ITEMS_SET_ASIDE", "JOB_FAILS"]);
-		assert.deepEqual(failed.workProblems[2], { code: "JOB_FAILS", name: "well", text: "Error: dry" });
-		assert.deepEqual([healthy.problems, healthy.workProblems], [[], undefined]);
-		process.emit("SIGTERM");
-		await served.ended;
+			beds.push("bed 3");`,
+		);
+		assert.match(out, /^JOB_FAILS: the job well keeps failing to start on member 1: Error: dry/m);
+		assert.deepEqual(own.problems, ["ITEMS_SET_ASIDE", "JOB_FAILS"]);
+		assert.deepEqual(own.workProblems[1], { code: "JOB_FAILS", name: "well", text: "Error: dry" });
+	});
+
+	it("tells `balsa status` of an alarm, in text that cannot steer a terminal", async () => {
+		await statusWith(
+			/^ALARM: cellar: 41 °C \\x1b\[2J \(raised on member 1\)$/m,
+			'import { alarm } from "balsa/recipes"; alarm(new Cluster(), "cellar", "41 °C\\n\\x1b[2J");',
+		);
 	});
 
 	it("refuses a program that cannot run", async () => {
