@@ -24,10 +24,14 @@ export class Health {
 	async ask(): Promise<BoardHealth[]> {
 		const found = await survey(this.#client, this.#target, TIMEOUT_MS);
 		const problems = allProblems(found);
+		const asked = found.rows.map(({ member }) => member.id);
+		// A problem that names none of the boards must not get lost, so all of them have it.
+		const has = (id: number, members: readonly number[]) =>
+			members.includes(id) || !members.some((one) => asked.includes(one));
 		const boards = found.rows.map(({ answer: { status }, member: { id } }) => ({
 			id,
 			role: status === undefined ? "silent" : roleOf(status["role"], status["memberRole"]),
-			problems: problems.filter(({ members }) => members.includes(id)).map(({ isOfCluster, members, ...rest }) => rest),
+			problems: problems.filter(({ members }) => has(id, members)).map(({ isOfCluster, members, ...rest }) => rest),
 		}));
 		// Only a leader knows for certain that a member was removed.
 		const missed = found.leader === 0 ? this.#ids.filter((id) => boards.every((board) => board.id !== id)) : [];

@@ -90,14 +90,41 @@ export interface KeysReply {
 	readonly mayWrite: boolean;
 }
 
+/** A problem of the list that `balsa status` prints. */
+export interface BoardProblem {
+	readonly name: string;
+	/** What has happened, and what to do. */
+	readonly text: string;
+	/** What a failed program has thrown. */
+	readonly error?: string;
+	/** Only for a problem of the work: the name of its alarm, job, queue or budget, and the program's own words. */
+	readonly subject?: string;
+	readonly detail?: string;
+}
+
 export interface BoardHealth {
 	readonly id: number;
 	/** Its name in the entities file. */
 	readonly name?: string | undefined;
 	/** Its role in Raft, or "silent". */
 	readonly role: string;
-	/** Empty for a healthy board. Each text says what to do, and `error` is what a failed program has thrown. */
-	readonly problems: readonly { readonly name: string; readonly text: string; readonly error?: string }[];
+	/** Empty for a healthy board. */
+	readonly problems: readonly BoardProblem[];
+}
+
+export type ListedProblem = BoardProblem & { readonly boards: readonly BoardHealth[] };
+
+export const isAlarm = ({ name }: BoardProblem) => name === "ALARM";
+
+/** @returns each problem once, with the boards that have it. Alarms come first */
+export function problemsAmong(boards: readonly BoardHealth[]): ListedProblem[] {
+	const list = new Map<string, ListedProblem>();
+	for (const board of boards)
+		for (const problem of board.problems) {
+			const words = JSON.stringify(problem);
+			list.set(words, { ...problem, boards: [...(list.get(words)?.boards ?? []), board] });
+		}
+	return [...list.values()].sort((a, b) => Number(isAlarm(b)) - Number(isAlarm(a)));
 }
 
 /** The answer to `GET /boards`. */

@@ -86,6 +86,26 @@ export class Discovery {
 		});
 	}
 
+	/** The texts of problems are only ever the data of a template, so Home Assistant does not evaluate them. */
+	problems(): Message[] {
+		const { problems, status } = this.#topics;
+		const common = { state_topic: problems, availability: [{ topic: status }] };
+		return [
+			this.#message("binary_sensor", "problems", {
+				...common,
+				name: "Problems",
+				device_class: "problem",
+				value_template: "{{ 'ON' if value_json.problems else 'OFF' }}",
+				json_attributes_topic: problems,
+			}),
+			this.#message("sensor", "first-problem", {
+				...common,
+				name: "First problem",
+				value_template: "{{ value_json.first }}",
+			}),
+		];
+	}
+
 	#message(component: string, object: string, fields: object): Message {
 		const { base, cluster, id, status } = this.#topics;
 		const config = {

@@ -3,7 +3,7 @@
 import { isHidden, spelledLease } from "../../core/client/keys";
 import type { Pair, WatchEvent } from "../../platform/node/client/client";
 import { jobsOf, type Leases } from "../entities/jobs";
-import type { BoardHealth, Entity } from "../entities/model";
+import { type BoardHealth, type Entity, problemsAmong } from "../entities/model";
 import type { Discovery, Message } from "./discovery";
 import type { Retained } from "./retained";
 import type { Topics } from "./topics";
@@ -13,6 +13,21 @@ import type { Topics } from "./topics";
  * because a program may give each of its locks a new name.
  */
 const VACANT_JOBS_MAX = 64;
+/** Home Assistant refuses a longer state. */
+const STATE_CHARACTERS_MAX = 255;
+
+/** `name` and `text` mean what they mean in a program's own list of problems. */
+function listOf(boards: readonly BoardHealth[]): object {
+	const problems = problemsAmong(boards).map((problem) => ({
+		code: problem.name,
+		boards: problem.boards.map(({ id }) => id),
+		name: problem.subject,
+		text: problem.detail ?? problem.error,
+		message: problem.text,
+	}));
+	const first = problems.length === 0 ? "No problem" : `${problems[0].code}: ${problems[0].message}`;
+	return { first: [...first].slice(0, STATE_CHARACTERS_MAX).join(""), problems };
+}
 
 export class Publisher {
 	readonly #retained: Retained;
@@ -87,7 +102,7 @@ export class Publisher {
 			const health = {
 				isHealthy: problems.length === 0,
 				role,
-				problems: problems.map((each) => each.name),
+				problems: [...new Set(problems.map((each) => each.name))],
 				error,
 				name,
 			};
@@ -96,7 +111,11 @@ export class Publisher {
 				...(this.#discovery ? [this.#discovery.board(id)] : []),
 			];
 		});
-		this.#retained.replace("boards", messages);
+		this.#retained.replace("boards", [
+			...messages,
+			[this.#topics.problems, JSON.stringify(listOf(boards))],
+			...(this.#discovery?.problems() ?? []),
+		]);
 	}
 
 	/** @returns the key's topic */

@@ -41,6 +41,8 @@ export class Topics {
 	readonly status: string;
 	/** Whether the cluster serves, so that the topics of keys and jobs are current. */
 	readonly cluster: string;
+	/** The list of problems. */
+	readonly problems: string;
 	/** Where a new bridge asks whether another one runs. */
 	readonly bridge: string;
 	/** What each command topic begins with. */
@@ -53,9 +55,10 @@ export class Topics {
 		this.id = `balsa-${idOf(Buffer.from(base))}`;
 		this.status = `${base}/status`;
 		this.cluster = `${base}/cluster`;
+		this.problems = `${base}/problems`;
 		this.bridge = `${base}/bridge`;
 		this.commands = `${base}/set/`;
-		this.retained = [this.status, this.cluster, `${base}/state/#`, `${base}/lead/#`, `${base}/board/+`];
+		this.retained = [this.status, this.cluster, this.problems, `${base}/state/#`, `${base}/lead/#`, `${base}/board/+`];
 	}
 
 	state(key: Uint8Array): string {

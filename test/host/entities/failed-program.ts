@@ -1,3 +1,5 @@
+import { encodeReport } from "../../../core/text/problem-report";
+import { type Finding, RECORD_BYTES_MAX } from "../../../core/wire/problems";
 import { BalsaMember } from "../../../platform/node/member/member";
 import type { HostCluster } from "../cli/host-cluster";
 
@@ -14,4 +16,10 @@ export async function withProgram(cluster: HostCluster, id: number): Promise<(ki
 	});
 	cluster.members.set(id, member);
 	return (kind, error) => Object.assign(program, { failure: kind && { kind, error, atMs: 0 } });
+}
+
+/** Makes a member report these problems of its work, as its program would. */
+export function report(cluster: HostCluster, id: number, ...findings: Finding[]): void {
+	const jobs = { holdsJob: false, problemReport: () => encodeReport(findings, RECORD_BYTES_MAX) };
+	Object.assign(cluster.members.get(id)!.replica.status.ports, { jobs });
 }

@@ -131,7 +131,7 @@ const PUMP = ["--entities", "examples/pump/entities.json"];
 		await serving(broker.url, ...PUMP);
 		await seeAll("balsa/state/old", {});
 		await seeAll("balsa/lead/#", { "balsa/lead/fan": "nobody", "balsa/lead/pump": "nobody" });
-		assert.equal(await count("homeassistant/sensor/#"), 2);
+		for (const job of ["fan", "pump"]) assert.equal(await count(`homeassistant/sensor/+/lead-${job}/#`), 1);
 		await broker.publish("balsa/lead/fan", "", true);
 		await seeAll("homeassistant/sensor/+/lead-fan/#", {});
 	});

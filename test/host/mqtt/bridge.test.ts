@@ -11,6 +11,7 @@ import { BalsaClient, type Data } from "../../../platform/node/client/client";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
 import { Program } from "../../boards/program";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
+import { report } from "../entities/failed-program";
 import { putWaiter } from "../entities/waiter";
 import { HAS_MOSQUITTO, Mosquitto, passwordFile } from "./mosquitto";
 
@@ -164,7 +165,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 	it("announces the boards, the job and the declared keys to Home Assistant", async () => {
 		await putWaiter(client, "pump", "board 1");
 		const ask = () => broker.retained("homeassistant/#");
-		const found = await waitFor("9 entities", WAIT_MS, ask, (seen) => Object.keys(seen).length === 9, JSON.stringify);
+		const found = await waitFor("11 entities", WAIT_MS, ask, (seen) => Object.keys(seen).length === 11, JSON.stringify);
 		const check = (component: string, object: string, fields: object) =>
 			assert.deepEqual(JSON.parse(found[`homeassistant/${component}/balsa-balsa/${object}/config`]), {
 				unique_id: `balsa-balsa-${object}`,
@@ -213,6 +214,28 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 			value_template: "{{ 'OFF' if value_json.isHealthy else 'ON' }}",
 			availability: [{ topic: "balsa/status" }],
 		});
+	});
+
+	it("publishes the list of problems with the alarms first, until their causes end", async () => {
+		report(cluster, 1, { code: "JOB_FAILS", name: "pump", text: "Error: dry" });
+		for (const id of [2, 3]) report(cluster, id, { code: "ALARM", name: "tank", text: 'is "hot"' });
+		const ask = async () => JSON.parse((await broker.retained("balsa/problems"))["balsa/problems"] ?? "{}");
+		const { first, problems } = await waitFor(
+			"both",
+			WAIT_MS,
+			ask,
+			(list) => list.problems?.length === 2 && list.problems[0].boards.length === 2,
+		);
+		assert.match(first, /^ALARM: tank: is "hot"/);
+		assert.deepEqual(
+			problems.map(({ message, ...rest }: { message: string }) => rest),
+			[
+				{ code: "ALARM", boards: [2, 3], name: "tank", text: 'is "hot"' },
+				{ code: "JOB_FAILS", boards: [1], name: "pump", text: "Error: dry" },
+			],
+		);
+		for (const id of IDS) report(cluster, id);
+		await seeOne("balsa/problems", '{"first":"No problem","problems":[]}');
 	});
 
 	it("repairs what another client publishes on its topics", async () => {

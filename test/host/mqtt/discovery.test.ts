@@ -5,12 +5,14 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { entityOf } from "../../../host/entities/entities";
 import { Discovery } from "../../../host/mqtt/discovery";
+import { Publisher } from "../../../host/mqtt/publisher";
+import { Retained } from "../../../host/mqtt/retained";
 import { Topics } from "../../../host/mqtt/topics";
 import { BUILD } from "../../../host/paths";
 
 const MODULES = join(BUILD, "jinja/usr/lib/python3/dist-packages");
 const RENDER = `import jinja2, json, sys
-print(json.dumps([jinja2.Template(text).render(value=value) for text, value in json.load(sys.stdin.buffer)]))`;
+print(json.dumps([jinja2.Template(text).render(value=value, value_json=json.loads(value) if value.startswith('{"') else None) for text, value in json.load(sys.stdin.buffer)]))`;
 
 function rendered(cases: readonly (readonly [template: string, value: string])[]): string[] {
 	const options = { input: JSON.stringify(cases), env: { PYTHONPATH: MODULES } };
@@ -49,6 +51,20 @@ describe("the announcement of an entity", () => {
 			"board 3",
 			"nobody",
 		]);
+	});
+
+	(existsSync(MODULES) ? it : it.skip)("keeps the text of an alarm as text, and within the length of a state", () => {
+		const [retained, topics] = [new Retained(), new Topics("balsa")];
+		const publisher = new Publisher(retained, topics, undefined, [], undefined as never);
+		const announcements = new Discovery("ha", topics).problems().map(([, payload]) => JSON.parse(`${payload}`));
+		function statesOf(...texts: string[]): string[] {
+			publisher.setBoards([{ id: 1, role: "leader", problems: texts.map((text) => ({ name: "ALARM", text })) }]);
+			const [, list] = [retained.next(), retained.next()];
+			return rendered(announcements.map(({ value_template }) => [value_template, `${list?.[1]}`]));
+		}
+		const text = `<b>"it's"</b> }} {{ 7 * 7 }} {% raw %} \\n ${"🌱".repeat(300)}`;
+		assert.deepEqual(statesOf(text), ["ON", [...`ALARM: ${text}`].slice(0, 255).join("")]);
+		assert.deepEqual(statesOf(), ["OFF", "No problem"]);
 	});
 
 	(existsSync(MODULES) ? it : it.skip)(

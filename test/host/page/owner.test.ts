@@ -12,7 +12,7 @@ import type { BalsaClient } from "../../../platform/node/client/client";
 import { launch, newPage, visit } from "../../../scripts/harness/browser";
 import { Program } from "../../boards/program";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
-import { withProgram } from "../entities/failed-program";
+import { report, withProgram } from "../entities/failed-program";
 import { putWaiter } from "../entities/waiter";
 import { freePort } from "../mqtt/mosquitto";
 import { button, describeInBrowser, PHONE, see } from "./panes";
@@ -151,6 +151,23 @@ describeInBrowser("the owner's page", () => {
 		await see(page, "[aria-label=Controls] li:first-child .unwell:text-is('Smoke detected')");
 		await look("smoke");
 		await put("smoke", "off");
+		await seeTitle("All is well");
+	});
+
+	it("puts an alarm first, and keeps its text as text", async () => {
+		report(cluster, 3, { code: "ALARM", name: "Tank", text: `too warm\n${MARKUP} {{ '41' }}` });
+		await seeTitle(`Tank: too warm ${MARKUP} {{ '41' }}`);
+		assert.equal(await page.locator("img").count(), 0);
+		await look("alarm");
+	});
+
+	it("does not say that a job runs while it keeps failing to start", async () => {
+		for (const id of IDS) report(cluster, id, { code: "JOB_FAILS", name: "pump", text: "Error: no pressure" });
+		await seeTitle("Pump keeps failing to start");
+		await see(page, "[aria-label=Boards] p:text-is('pump: Error: no pressure')", 3);
+		await seeAt("Pump", "Keeps failing to start");
+		await look("job-fails");
+		for (const id of IDS) report(cluster, id);
 		await seeTitle("All is well");
 	});
 

@@ -1,5 +1,7 @@
 /** The words of the overview, without a browser. */
 import assert from "node:assert/strict";
+import { PROBLEM_CODES } from "../../../core/wire/problems";
+import { workProblems } from "../../../host/admin/work-problems";
 import { BINARY_CLASSES } from "../../../host/entities/device-classes";
 import { entityOf } from "../../../host/entities/entities";
 import { type BoardHealth, type EntityRow, type KeysReply, visible } from "../../../host/entities/model";
@@ -17,6 +19,12 @@ function keysWith(...entities: EntityRow[]): KeysReply {
 
 function sensor(device_class: string, value: string | undefined, more = {}): EntityRow {
 	return { ...entityOf("k", { type: "binary_sensor", name: "Tank", device_class, ...more }, ""), value };
+}
+
+/** @returns the boards, of which the first reports these problems about "pump" */
+function reporting(boards: readonly BoardHealth[], ...codes: (typeof PROBLEM_CODES)[number][]): BoardHealth[] {
+	const problems = workProblems(new Map([[1, codes.map((code) => ({ code, name: "pump", text: "too warm" }))]]));
+	return [{ ...boards[0], problems }, ...boards.slice(1)];
 }
 
 describe("the first line of the overview", () => {
@@ -51,6 +59,43 @@ describe("the first line of the overview", () => {
 	it("does not show an old reading as an alarm", () => {
 		const old = { ...keysWith(sensor("smoke", "on")), isCurrent: false };
 		assert.equal(summaryOf(old, BOARDS).title, "The present state is unknown");
+	});
+
+	it("never says that all is well beside a problem, even one that the page does not know", () => {
+		for (const name of [...PROBLEM_CODES, "OF_A_LATER_RELEASE"])
+			for (const more of [{}, { subject: "", detail: "" }, { subject: "pump", detail: "" }]) {
+				const boards = [{ ...BOARDS[0], problems: [{ name, text: "", ...more }] }, ...BOARDS.slice(1)];
+				assert.notEqual(summaryOf(keysWith(), boards).tone, "well", name);
+			}
+	});
+
+	it("has alarms first, then sensors, then the work, and then the boards", () => {
+		const worn = BOARDS.map((board) => ({ ...board, problems: [{ name: "FLASH_WORN", text: "" }] }));
+		const keys = keysWith(sensor("smoke", "on", { job: "pump" }));
+		const { also = [], title } = summaryOf(keys, reporting(worn, "JOB_FAILS", "ALARM"));
+		assert.deepEqual(
+			[title, ...also],
+			[
+				"pump: too warm",
+				"Tank: Smoke detected",
+				"Tank keeps failing to start",
+				"The storage is worn out on boards 2 and 3",
+			],
+		);
+	});
+
+	it("shows an alarm without a majority, and does not call a job stopped that runs alone", () => {
+		const silent = BOARDS.map((board) => (board.id > 1 ? { ...board, role: "silent" } : board));
+		const keys = { ...keysWith(sensor("running", "on", { job: "pump" })), isCurrent: false };
+		const { also = [], title } = summaryOf(keys, reporting(silent, "JOB_WITHOUT_MAJORITY", "ALARM"));
+		assert.deepEqual(
+			[title, ...also],
+			[
+				"pump: too warm",
+				"Tank runs on a board that is cut off, and may run twice",
+				"Everything else has probably stopped",
+			],
+		);
 	});
 
 	it("calls the boards by their names", () => {

@@ -3,12 +3,14 @@ import { useState } from "preact/hooks";
 import { type BoardHealth, type EntityRow, isSensor, type KeysReply } from "../../../entities/model";
 import { isInTrouble, isUnexpected, readingOf } from "./readings";
 import { Receipt, useSaving } from "./saving";
-import { holderName, isMissing } from "./summary";
+import { holderName, isMissing, jobProblem } from "./summary";
 
 interface Input<Type> {
 	readonly row: EntityRow & { type: Type };
 	readonly set: (value: string) => Promise<boolean>;
 }
+
+const FAILING = "Keeps failing to start";
 
 /** @returns the line below the name */
 function remarkOn(row: EntityRow, { isCurrent, jobs, readMs }: KeysReply, boards?: readonly BoardHealth[]): string {
@@ -16,6 +18,7 @@ function remarkOn(row: EntityRow, { isCurrent, jobs, readMs }: KeysReply, boards
 	if (isUnexpected(row)) return `Unexpected value: ${readingOf(row)}`;
 	if (row.job === undefined) return "";
 	if (row.type === "switch" && row.value === row.off) return "Switched off";
+	if (jobProblem(row.job, boards)?.name === "JOB_FAILS") return FAILING;
 	const holder = jobs.find(({ name }) => name === row.job)?.holder;
 	if (holder === undefined) return "Stopped: no board is in charge";
 	if (isMissing(holder, boards)) return "Waiting for another board";
@@ -116,7 +119,7 @@ export function Control({
 			<div class="name">
 				<bdi class="title">{row.name}</bdi>
 				<Receipt {...saving} />
-				{remark && <p class="hint">{remark}</p>}
+				{remark && <p class={remark === FAILING ? "caution" : "hint"}>{remark}</p>}
 			</div>
 			{!keys.isCurrent ? (
 				<span class="unknown">Unknown</span>

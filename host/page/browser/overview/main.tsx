@@ -1,12 +1,12 @@
 /** The overview: whether all is well, the controls, and the health of the boards. The raw keys are one step away. */
 import { type ComponentChildren, render } from "preact";
-import { type BoardHealth, type BoardsReply, type KeysReply, visible } from "../../../entities/model";
+import { type BoardHealth, type BoardsReply, type KeysReply, problemsAmong, visible } from "../../../entities/model";
 import { Control } from "./controls";
 import { Inputs } from "./inputs";
 import { Keys } from "./keys";
 import { isInTrouble } from "./readings";
 import { BOARDS, KEYS, TOKEN } from "./server";
-import { holderName, isMissing, type Summary, stateOf, summaryOf } from "./summary";
+import { holderName, isMissing, jobProblem, type Summary, stateOf, summaryOf, withAlarms } from "./summary";
 
 const DRAW_MS = 500;
 const MARKS = {
@@ -46,8 +46,8 @@ function Headline({ keys, summary: { advice, also, title, tone } }: { summary: S
 				<path d={MARKS[tone]} />
 			</svg>
 			<h1>{title}</h1>
-			{also?.map((line) => (
-				<p key={line} class="also">
+			{also?.map((line, at) => (
+				<p key={at} class="also">
 					{line}
 				</p>
 			))}
@@ -69,7 +69,7 @@ function Jobs({ boards, keys }: { keys: KeysReply; boards: readonly BoardHealth[
 				{jobs.map(({ holder, name, waiting }) => (
 					<li key={name}>
 						<bdi class="name">{visible(name)}</bdi>
-						{keys.isCurrent && !isMissing(holder, boards) ? (
+						{keys.isCurrent && !isMissing(holder, boards) && !jobProblem(name, boards) ? (
 							<>
 								<bdi class="value">{holderName(holder, boards) || "unnamed"}</bdi>
 								<span class="hint">{waiting} waiting</span>
@@ -102,14 +102,16 @@ function Boards({ boards, isCurrent, outputs }: BoardsReply & { isCurrent: boole
 						<>
 							<span class="hint">{outputs?.[board.id]?.map((output) => `${output} is on`).join(", ")}</span>
 							<span class={board.problems.length === 0 ? "well" : "unwell"}>{stateOf(board)}</span>
-							{board.problems.map(
-								({ error, name }) =>
-									error && (
-										<p key={name} class="hint">
-											{error}
+							{board.problems.map(({ detail, error, subject, text }) => {
+								const words = error ?? [subject, detail].filter(Boolean).join(": ");
+								return (
+									words && (
+										<p key={text} class="hint">
+											{words}
 										</p>
-									),
-							)}
+									)
+								);
+							})}
 						</>
 					) : (
 						<span class="unknown">Unknown</span>
@@ -122,7 +124,7 @@ function Boards({ boards, isCurrent, outputs }: BoardsReply & { isCurrent: boole
 
 /** The problems in the words of `balsa status`. */
 function Problems({ boards = [], note }: { boards: readonly BoardHealth[] | undefined; note: string }) {
-	const texts = boards.flatMap(({ problems }) => problems.map(({ name, text }) => `${name}: ${text}`));
+	const texts = problemsAmong(boards).map(({ name, text }) => `${name}: ${text}`);
 	const lines = [...new Set([...texts, note])].filter((line) => line !== "");
 	if (lines.length === 0) return null;
 	return (
@@ -141,7 +143,9 @@ function summarize(keys: KeysReply | undefined, boards: readonly BoardHealth[] |
 	// The server has not found any board yet.
 	if (KEYS.status === 503) return summaryOf(keys, []);
 	if (KEYS.status !== 200) return CUT_OFF;
-	return boards === undefined ? ASKING : summaryOf(keys, boards);
+	if (boards !== undefined) return summaryOf(keys, boards);
+	// Bad news does not wait for the other answer.
+	return withAlarms(ASKING, keys, BOARDS.isFresh ? BOARDS.reply?.boards : undefined);
 }
 
 function Overview() {

@@ -1,15 +1,39 @@
 /** Says in everyday words whether all is well, and what has stopped if not. */
-import { type BoardHealth, type KeysReply, visible } from "../../../entities/model";
+import {
+	type BoardHealth,
+	type BoardProblem,
+	isAlarm,
+	type KeysReply,
+	type ListedProblem,
+	problemsAmong,
+	visible,
+} from "../../../entities/model";
 import { isBlind, isInTrouble, isUnexpected, readingOf } from "./readings";
 
 export interface Summary {
 	readonly tone: "well" | "warning" | "alarm" | "unknown";
 	readonly title: string;
-	/** What else is wrong, if the title is an alarm. */
+	/** What else is wrong, if the title is an alarm or a problem of the work. */
 	readonly also?: readonly string[];
 	readonly advice: string;
 }
 
+interface Work {
+	readonly job: string;
+	/** What people call the job. */
+	readonly name: string;
+	readonly holder: string | undefined;
+}
+
+/** By the name of a problem of the work: what is wrong with its job, queue or budget, and with the board that reports it. */
+const WORK_PROBLEMS: Readonly<Record<string, readonly [title: string, state: string]>> = {
+	ALARM: ["", "alarm"],
+	JOB_FAILS: ["keeps failing to start", "job fails to start"],
+	JOB_WITHOUT_MAJORITY: ["runs on a board that is cut off, and may run twice", "runs a job alone"],
+	ITEMS_SET_ASIDE: ["has work that could not be done", "work is left undone"],
+	WRITE_REFUSED: ["cannot store its data", "cannot store data"],
+	SHARE_TOTAL: ["has no valid limit", "has no valid limit"],
+};
 /** By the name of a problem: what is wrong with the boards that it names. The most urgent comes first. */
 const PROBLEMS: Readonly<Record<string, readonly [title: string, state: string]>> = {
 	PROGRAM_LEFT_OUT: ["The program does not run on", "program does not run"],
@@ -29,6 +53,7 @@ const ALSO_MAX = 4;
 
 const listed = (words: readonly string[]) => new Intl.ListFormat("en-GB").format(words);
 const has = (things: readonly unknown[]) => (things.length === 1 ? "has" : "have");
+const isOfWork = ({ subject }: BoardProblem) => subject !== undefined;
 const isSilent = ({ role }: BoardHealth) => role === "silent";
 
 function named(boards: readonly BoardHealth[]): string {
@@ -43,7 +68,11 @@ export function holderName(holder: string, boards: readonly BoardHealth[] = []):
 
 /** @returns a few words on the health of a board */
 export function stateOf({ problems }: BoardHealth): string {
-	return [...new Set(problems.map(({ name }) => PROBLEMS[name]?.[1] ?? "needs attention"))].join(", ") || "healthy";
+	return (
+		[...new Set(problems.map(({ name }) => (PROBLEMS[name] ?? WORK_PROBLEMS[name])?.[1] ?? "needs attention"))].join(
+			", ",
+		) || "healthy"
+	);
 }
 
 /** @returns true if the label is that of a silent board. Such a board stays the holder until its lease runs out */
@@ -51,19 +80,34 @@ export function isMissing(holder: string, boards: readonly BoardHealth[] = []): 
 	return boards.some((board) => isSilent(board) && holder === `board ${board.id}`);
 }
 
-/** @returns each job that is held or declared, with the name of its first entity */
-function workOf({ entities, jobs }: KeysReply): { name: string; holder: string | undefined }[] {
+/** @returns the problem that says more about a job than its holder does */
+export function jobProblem(job: string, boards: readonly BoardHealth[] = []): BoardProblem | undefined {
+	return boards
+		.flatMap(({ problems }) => problems)
+		.find(({ name, subject }) => subject === job && name.startsWith("JOB_"));
+}
+
+/** @returns the name of the job's first entity, or else its own */
+function jobName(job: string, keys: KeysReply | undefined): string {
+	return keys?.entities.find((entity) => entity.job === job)?.name ?? `“${visible(job)}”`;
+}
+
+/** @returns each job that is held or declared */
+function workOf(keys: KeysReply | undefined): Work[] {
+	const { entities = [], jobs = [] } = keys ?? {};
 	const names = new Set([...entities.flatMap(({ job }) => job ?? []), ...jobs.map(({ name }) => name)]);
 	return Array.from(names, (job) => ({
-		name: entities.find((entity) => entity.job === job)?.name ?? `“${visible(job)}”`,
+		job,
+		name: jobName(job, keys),
 		holder: jobs.find(({ name }) => name === job)?.holder,
 	}));
 }
 
 /** The page cannot tell a dead board from one that it cannot reach, so it never says for certain that the work has stopped. */
-function outage(keys: KeysReply | undefined, boards: readonly BoardHealth[]): Summary {
-	const names = keys === undefined ? [] : workOf(keys).map(({ name }) => name);
-	const work = names.length === 0 || names.length > 3 ? "Everything has" : `${listed(names)} ${has(names)}`;
+function outage(jobs: readonly Work[], boards: readonly BoardHealth[], isAnyAlone: boolean): Summary {
+	const names = jobs.map(({ name }) => name);
+	const everything = isAnyAlone ? "Everything else has" : "Everything has";
+	const work = names.length === 0 || names.length > 3 ? everything : `${listed(names)} ${has(names)}`;
 	const silent = boards.filter(isSilent);
 	if (silent.length === boards.length)
 		return {
@@ -97,10 +141,10 @@ function troubleOf(boards: readonly BoardHealth[]): Summary | undefined {
 	return { tone: "warning", title: `Something is wrong with ${named(unwell)}`, advice: ASK_FOR_HELP };
 }
 
-function workSummary(keys: KeysReply | undefined, boards: readonly BoardHealth[]): Summary {
-	if (!keys?.isCurrent) return outage(keys, boards);
+/** The summary while the cluster serves. */
+function service(keys: KeysReply, work: readonly Work[], boards: readonly BoardHealth[]): Summary {
 	const trouble = troubleOf(boards);
-	const stopped = workOf(keys).filter(({ holder }) => holder === undefined || isMissing(holder, boards));
+	const stopped = work.filter(({ holder }) => holder === undefined || isMissing(holder, boards));
 	if (stopped.length > 0) {
 		const how = stopped.some(({ holder }) => holder !== undefined) ? "probably stopped" : "stopped";
 		const title = `${listed(stopped.map(({ name }) => name))} ${has(stopped)} ${how}`;
@@ -118,13 +162,38 @@ function workSummary(keys: KeysReply | undefined, boards: readonly BoardHealth[]
 	return { tone: "well", title: "All is well", advice };
 }
 
-/** Alarms come first, and what else is wrong follows them. @param boards their present health */
-export function summaryOf(keys: KeysReply | undefined, boards: readonly BoardHealth[]): Summary {
-	const work = workSummary(keys, boards);
+/** @returns the line for a problem of the work, or for an alarm */
+function lineOf({ boards, detail, name, subject = "" }: ListedProblem, keys: KeysReply | undefined): string {
+	if (name === "ALARM") return detail ? `${subject}: ${detail}` : subject;
+	return `${jobName(subject, keys)} ${WORK_PROBLEMS[name]?.[0] ?? `has a problem on ${named(boards)}`}`;
+}
+
+/** Puts the program's alarms, the sensors that report trouble, and the problems of the work before the rest. */
+export function withAlarms(rest: Summary, keys: KeysReply | undefined, boards: readonly BoardHealth[] = []): Summary {
+	const problems = problemsAmong(boards).filter(isOfWork);
+	const [alarms, others] = [problems.filter(isAlarm), problems.filter((problem) => !isAlarm(problem))];
 	const sensors = keys?.isCurrent ? keys.entities.filter(isInTrouble) : [];
-	const [title, ...others] = sensors.map((row) => `${row.name}: ${readingOf(row)}`);
-	if (title === undefined) return work;
+	const [title, ...more] = [
+		...alarms.map((problem) => lineOf(problem, keys)),
+		...sensors.map((row) => `${row.name}: ${readingOf(row)}`),
+		...new Set(others.map((problem) => lineOf(problem, keys))),
+	];
+	if (title === undefined) return rest;
+	const isUrgent = alarms.length + sensors.length > 0 || others.some(({ name }) => name === "JOB_FAILS");
+	const tone = isUrgent || rest.tone === "alarm" ? "alarm" : "warning";
 	const also =
-		others.length > ALSO_MAX ? [...others.slice(0, ALSO_MAX - 1), `and ${others.length - ALSO_MAX + 1} more`] : others;
-	return { tone: "alarm", title, also: work.tone === "well" ? also : [...also, work.title], advice: work.advice };
+		more.length > ALSO_MAX ? [...more.slice(0, ALSO_MAX - 1), `and ${more.length - ALSO_MAX + 1} more`] : more;
+	if (rest.tone !== "well") return { tone, title, also: [...also, rest.title], advice: rest.advice };
+	const reporters = boards.filter((board) => board.problems.some(isAlarm));
+	const source = reporters.length > 0 ? `The alarm comes from ${named(reporters)}.` : rest.advice;
+	return { tone, title, also, advice: others.length > 0 ? ASK_FOR_HELP : source };
+}
+
+/** @param boards their present health */
+export function summaryOf(keys: KeysReply | undefined, boards: readonly BoardHealth[]): Summary {
+	const machines = boards.map((board) => ({ ...board, problems: board.problems.filter((one) => !isOfWork(one)) }));
+	const work = workOf(keys).filter(({ job }) => jobProblem(job, boards) === undefined);
+	const isAnyAlone = boards.some(({ problems }) => problems.some(({ name }) => name === "JOB_WITHOUT_MAJORITY"));
+	const rest = keys?.isCurrent ? service(keys, work, machines) : outage(work, machines, isAnyAlone);
+	return withAlarms(rest, keys, boards);
 }
