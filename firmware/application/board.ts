@@ -14,14 +14,15 @@ import type { Replica } from "../../core/replica/replica";
 import { between, type Slices } from "../../core/slices";
 import { DeviceClock } from "../../platform/moddable/clock";
 import { DeviceEntropy } from "../../platform/moddable/entropy";
-import { outputDrive, outputOpen } from "../../platform/moddable/natives";
+import { chipName, outputDrive, outputOpen } from "../../platform/moddable/natives";
 import { Board } from "../board/board";
+import { consolePinNote } from "../board/console-pins";
 import { firstBoot } from "../board/first-boot";
 import { parseIdentity } from "../board/identity";
 import { checkJournalVersion, followReturn, journalOwner, WIPING } from "../board/journal-owner";
 import { NEW_BOARD } from "../board/settings";
 import { messageOf } from "../board/text";
-import { marked, memberSupervisor, timeSocketOf } from "./chip";
+import { CHIP, marked, memberSupervisor, timeSocketOf } from "./chip";
 import { firmwareBeside } from "./firmware";
 import type { Supervisor } from "./supervisor";
 
@@ -29,7 +30,14 @@ import type { Supervisor } from "./supervisor";
 const REPEAT_MS = 60_000;
 /** The key of `Host.note` among the settings. */
 const NOTE = "leases";
-const OUTPUTS = Object.freeze({ open: outputOpen, drive: outputDrive });
+const OUTPUTS = Object.freeze({ open: openOutput, drive: outputDrive });
+
+/** The note comes first, because the console may be gone afterwards. */
+function openOutput(pin: number, offLevel: number): void {
+	const note = consolePinNote(chipName(), pin);
+	if (note !== "") CHIP.print(`note: ${note}`);
+	outputOpen(pin, offLevel);
+}
 
 export class ApplicationBoard extends Board implements Host {
 	/** A board takes another id only with a restart. */

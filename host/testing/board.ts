@@ -4,6 +4,7 @@ import { checkOptions } from "../../core/application/data";
 import type { Runtime } from "../../core/application/runtime";
 import type { Member } from "../../core/replica/member";
 import type { Supervisor } from "../../firmware/application/supervisor";
+import { consolePinNote } from "../../firmware/board/console-pins";
 import { SimulatedOutputs } from "../../platform/simulated/outputs";
 import { provided } from "../../platform/simulated/provided";
 import { type Connections, type I2CDevice, type SerialDevice, Wiring } from "../../platform/simulated/wiring";
@@ -47,6 +48,8 @@ export interface Bench {
 	readonly freeBytes: number;
 	/** True if the clock begins in 1970 at power-on, as on a chip. */
 	readonly isClockUnset: boolean;
+	/** The chip that the project names, such as "esp32c6"; "" if it names none. */
+	readonly chipName: string;
 	readonly usage: Usage;
 	readonly modules: readonly (readonly [name: string, make: (board: Board) => unknown])[];
 	readonly links: Map<Board | null, Link>;
@@ -134,6 +137,7 @@ export class Board implements Connections {
 			onJobOutput: (pin, offLevel) => bench.restLevels.set(pin, offLevel),
 			onMistake: (explanation) => bench.onCrash(new Error(`board ${id}: ${explanation}`)),
 		});
+		chip.name = bench.chipName;
 		chip.onOutput = (bytes) => this.#print(bytes.toString());
 		chip.callbackCount = () => this.#wiring.callbackCount;
 		chip.beforeBoot = () => {
@@ -374,7 +378,10 @@ export class Board implements Connections {
 	}
 
 	#write(pin: number, level: number): void {
-		this.#bench.usage.noteOutput(pin, level);
+		const { chipName, usage } = this.#bench;
+		const note = usage.outputs.has(pin) ? "" : consolePinNote(chipName, pin);
+		if (note !== "") usage.note(note);
+		usage.noteOutput(pin, level);
 		this.#writes.push({ dueMs: this.chip.turnMs, pin, level });
 		this.#showWrites();
 	}

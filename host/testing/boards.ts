@@ -154,8 +154,9 @@ async function programOf({ modules = {}, program }: BoardsOptions): Promise<Prog
 
 /** @returns the part of a bench that differs between members and clients */
 function firmwareOf(program: Program, profile: LibraryName, { date }: BoardsOptions) {
-	const isClockUnset = date === undefined && targetIn(dirname(program.path)) !== undefined;
-	return { profile, program, isClockUnset, freeBytes: freeBytesOf(program.path, profile) };
+	const chipName = targetIn(dirname(program.path))?.chip ?? "";
+	const isClockUnset = date === undefined && chipName !== "";
+	return { profile, program, chipName, isClockUnset, freeBytes: freeBytesOf(program.path, profile) };
 }
 
 /** Checks the options for the radio. @returns true if they ask for the realistic one */

@@ -1,6 +1,7 @@
 /* The outputs of an ESP32: those of a job go off at their deadline, and a restart releases all of them. */
 #include "xsmc.h"
 #include "xsHost.h"
+#include "mc.defines.h"
 #include "mc.xs.h"
 
 #include "driver/gpio.h"
@@ -19,7 +20,7 @@
 
 #define BIT_OF(PIN) ((uint64_t)1 << (PIN))
 
-/* The pins that can drive, without those of the flash, the PSRAM and a console on pins of the user's choice. */
+/* The pins that can drive, without those of the flash, the PSRAM, a console on pins of the user's choice, and the manifest's. */
 static uint64_t usable;
 static portMUX_TYPE lock = portMUX_INITIALIZER_UNLOCKED;
 
@@ -63,6 +64,14 @@ __attribute__((constructor)) static void releaseAtBoot(void)
 	usable &= ~BIT_OF(CONFIG_ESP_CONSOLE_UART_TX_GPIO);
 #elif defined(CONFIG_ESP_CONSOLE_UART_TX_GPIO)
 	usable &= ~BIT_OF(U0TXD_GPIO_NUM);
+#endif
+#ifdef MODDEF_BALSA_KEEPPINS
+	/* Such as the pin with which a board on a battery holds its own power. */
+	static const unsigned char kept[] = MODDEF_BALSA_KEEPPINS;
+
+	for (unsigned at = 0; at < sizeof(kept); at++)
+		if (kept[at] < OUTPUT_PINS)
+			usable &= ~BIT_OF(kept[at]);
 #endif
 	releaseAll();
 	esp_register_shutdown_handler(releaseAll);
@@ -125,7 +134,7 @@ static unsigned pinOf(xsMachine *the)
 	double pin = xsmcToNumber(xsArg(0));
 
 	if (!(pin >= 0 && pin < OUTPUT_PINS && isUsable((unsigned)pin)))
-		xsRangeError("this chip cannot drive that pin, or needs it for its flash or console; choose another");
+		xsRangeError("this chip cannot drive that pin, needs it for its flash or console, or keeps it by keepPins; choose another");
 	return (unsigned)pin;
 }
 

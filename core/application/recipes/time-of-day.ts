@@ -4,7 +4,7 @@ import { UTC_MS_MAX, UTC_MS_MIN } from "../../wire/time";
 import { Cluster } from "../cluster";
 import { type CallOptions, checkCall, checkOptions } from "../data";
 import { Keeper } from "../time/keeper";
-import { type LocalTime, Zone } from "../time/zone";
+import { type LocalTime, Zone, zoneNote } from "../time/zone";
 import { Wait } from "../waiting";
 
 const SERVER_LENGTH_MAX = 253;
@@ -108,7 +108,10 @@ export function timeOfDay(cluster: Cluster, options: TimeOfDayOptions = {}): Tim
 	if (server !== undefined && (server.length > SERVER_LENGTH_MAX || /[^\w.-]/.test(server)))
 		throw new RangeError('the option server must be a name or an IPv4 address without a port, such as "pool.ntp.org"');
 	// All calls share one keeper, so a call in `onStart` or in a timer leaks nothing.
-	const keeper = runtime.activities.find((one) => one instanceof Keeper) ?? runtime.begin(new Keeper(runtime));
+	const known = runtime.activities.find((one) => one instanceof Keeper);
+	const keeper = known ?? runtime.begin(new Keeper(runtime));
+	const note = known ? "" : zoneNote(options.zone ?? "");
+	if (note !== "") runtime.host.print(`note: ${note}`);
 	keeper.server = server ?? keeper.server;
 	return new ZonedClock(keeper, zone);
 }

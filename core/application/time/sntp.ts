@@ -22,6 +22,11 @@ const OFFLINE_MS = 500;
 /** RFC 4330 §10 allows one request in 15 s. */
 const PAUSE_MS_MIN = 15_000;
 const PAUSE_MS_MAX = 120_000;
+/** After a kiss-o'-death, the pause goes on doubling up to a day (RFC 4330 §8). */
+const REFUSED_PAUSE_MS_MAX = 86_400_000;
+const KISS_CODE_AT = 12;
+/** "DENY", "RSTR" and "RATE". Other codes, such as "INIT", only say that the server does not know the time yet. */
+const REFUSALS: readonly number[] = Object.freeze([0x44454e59, 0x52535452, 0x52415445]);
 
 export class Sntp {
 	/** When `step` has something to do. */
@@ -33,6 +38,7 @@ export class Sntp {
 	private nonce = 0;
 	private askedMs = -Infinity;
 	private pauseMs = 0;
+	private pauseMsMax = PAUSE_MS_MAX;
 
 	constructor(socket: TimeSocket, entropy: Entropy) {
 		this.socket = socket;
@@ -41,7 +47,7 @@ export class Sntp {
 
 	/** True once the server has been silent for some minutes. */
 	get isInVain(): boolean {
-		return this.pauseMs === PAUSE_MS_MAX;
+		return this.pauseMs >= PAUSE_MS_MAX;
 	}
 
 	/** @returns the time in milliseconds since 1970 if an answer has just come, and otherwise 0 */
@@ -52,7 +58,9 @@ export class Sntp {
 		if (nowMs >= this.askedMs + ANSWER_MS) return 0;
 		this.dueMs = nowMs + POLL_MS;
 		const utcMs = this.socket.receive(this.packet) ? this.read() : 0;
-		if (utcMs !== 0) this.pauseMs = 0;
+		if (utcMs === 0) return 0;
+		this.pauseMs = 0;
+		this.pauseMsMax = PAUSE_MS_MAX;
 		return utcMs;
 	}
 
@@ -64,7 +72,7 @@ export class Sntp {
 		this.dueMs = nowMs + OFFLINE_MS;
 		if (!this.socket.send(server, packet)) return;
 		this.askedMs = nowMs;
-		this.pauseMs = doubled(this.pauseMs, PAUSE_MS_MIN, PAUSE_MS_MAX);
+		this.pauseMs = doubled(this.pauseMs, PAUSE_MS_MIN, this.pauseMsMax);
 	}
 
 	/** Makes the checks of RFC 4330 §5. A router that has just restarted answers too, but does not know the time. */
@@ -74,6 +82,7 @@ export class Sntp {
 		const stratum = packet.getUint8(1);
 		const seconds = packet.getUint32(TRANSMIT_AT);
 		if (packet.getInt32(ORIGINATE_AT) !== this.nonce || (head & 7) !== MODE_SERVER) return 0;
+		if (stratum === 0 && REFUSALS.includes(packet.getUint32(KISS_CODE_AT))) this.pauseMsMax = REFUSED_PAUSE_MS_MAX;
 		if (head >> 6 === LEAP_UNSYNCHRONIZED || stratum === 0 || stratum > STRATUM_MAX || seconds === 0) return 0;
 		const fractionMs = Math.floor(packet.getUint32(TRANSMIT_AT + 4) / FRACTIONS_PER_MS);
 		const utcMs = 1000 * ((seconds - SECONDS_BEFORE_1970) >>> 0) + fractionMs;

@@ -18,6 +18,8 @@ export class Association {
 	isDeaf = false;
 	hasFixedAddress = false;
 	checksAddress = true;
+	/** How much later than usual this station notices that its access point is gone. */
+	lateMs = 0;
 	/** The scans of this boot. */
 	readonly scans = { short: 0, full: 0 };
 	private activity: Activity | null = null;
@@ -128,7 +130,7 @@ export class Association {
 
 	private *missBeacons(): Activity {
 		const [leastMs, mostMs] = this.air.timing.noticeMs ?? [0, 0];
-		yield this.air.random.between(leastMs, mostMs);
+		yield this.lateMs + this.air.random.between(leastMs, mostMs);
 		if (!this.isServed) this.report(IDLE);
 	}
 

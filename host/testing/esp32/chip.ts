@@ -28,6 +28,8 @@ export class Chip {
 	readonly nvs = new Map<string, string>();
 	/** The level of each pin. A pin that nothing drives is pulled up. */
 	readonly pins: number[] = [];
+	/** As ESP-IDF names the kind of chip. */
+	name = "esp32c3";
 	/** The values of the build. */
 	config: Record<string, string> = {};
 	/** Of the firmware that the next boot starts. */
@@ -287,7 +289,7 @@ export class Chip {
 			milliseconds: () => this.uptimeMs,
 			random32: () => this.random.next(),
 			macAddress: (target) => target.set(Buffer.from(this.mac, "hex")),
-			chipName: () => "esp32c3",
+			chipName: () => this.name,
 			restart: () => {
 				this.isRestarting = true;
 				this.cutPower();

@@ -29,6 +29,8 @@ export interface Setup extends Pick<BoardsOptions, "log"> {
 	readonly channel?: number;
 	/** The time between two writes of each board. By default the boards only renew their leases. */
 	readonly writeMs?: number;
+	/** How much later than the others one board notices the outage. The seed chooses the board. */
+	readonly lateMs?: number;
 }
 
 let programs: Promise<Programs> | undefined;
@@ -121,8 +123,9 @@ export class Site {
 }
 
 /** Switches the router off for a time. @param channel on which it returns; by default the same */
-export async function outage(setup: Setup, channel?: number, offMs = MINUTE_MS) {
+export async function outage({ lateMs = 0, ...setup }: Setup, channel?: number, offMs = MINUTE_MS) {
 	const site = await Site.start(setup);
+	site.boards.all[setup.seed % setup.boards].chip.radio.association.lateMs = lateMs;
 	site.boards.setWifi(false);
 	await site.pass(offMs);
 	const joinMs = await site.restore(channel);

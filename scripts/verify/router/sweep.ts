@@ -20,6 +20,7 @@ const CASES: Readonly<Record<string, Case>> = {
 	writes: { seeds: 100, unstopped: 0.98, run: (setup) => outage({ ...setup, writeMs: 1000 }) },
 	"new-channel": { seeds: 100, unstopped: 0.9, run: (setup) => outage(setup, otherChannel(setup.seed)) },
 	elsewhere: { seeds: 100, run: (setup) => outage({ ...setup, channel: otherChannel(setup.seed) }) },
+	late: { seeds: 20, run: (setup) => outage({ ...setup, channel: otherChannel(setup.seed), lateMs: 6000 }) },
 	blockage: { seeds: 20, unstopped: 0.95, run: blockage },
 	hour: { seeds: 3, run: (setup) => outage(setup, undefined, HOUR_MS) },
 	"power-cut": { seeds: 50, run: powerCut },

@@ -49,4 +49,18 @@ describe("the SNTP client", () => {
 		for (; nowMs < 400_000; nowMs = sntp.dueMs) sntp.step("time.test", nowMs);
 		assert.deepEqual(seconds, [10, 25, 55, 115, 235, 355]);
 	});
+
+	for (const [code, requests] of Object.entries({ DENY: 13, RSTR: 13, RATE: 13, INIT: 723 }))
+		it(`asks ${requests} times in the first day if the server answers with the kiss code ${code}`, () => {
+			let count = 0;
+			const receive = ({ buffer }: DataView) => {
+				const bytes = Buffer.from(buffer);
+				bytes.copy(bytes, 24, 40, 48);
+				bytes.writeUInt16BE(0xe400);
+				return bytes.write(code, 12) > 0;
+			};
+			const sntp = new Sntp({ send: () => ++count > 0, receive }, { random32: () => 1 });
+			for (let nowMs = 0; nowMs < 86_400_000; nowMs = sntp.dueMs) sntp.step("time.test", nowMs);
+			assert.equal(count, requests);
+		});
 });

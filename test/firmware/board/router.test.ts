@@ -39,6 +39,13 @@ describe("an outage of the router", () => {
 			assert.equal((await outage({ seed, boards: 5, writeMs: 1000 }, undefined, 10_000)).stoppedMs, 0);
 	});
 
+	it("stops the pump at most until a late board has come to the meeting channel, and a lease has passed", async () => {
+		const stops = [];
+		for (const seed of [1, 2, 3])
+			stops.push((await outage({ seed, boards: 3, channel: 11, lateMs: 6000 }, undefined, 20_000)).stoppedMs);
+		assert.ok(Math.max(...stops) > 0 && Math.max(...stops) < 6000, `${stops}`);
+	});
+
 	it("lets the pump start after a power cut, and move from a dead holder", async () => {
 		const { startMs, takeoverMs } = await powerCut(THREE);
 		assert.ok(startMs < 12_200 && takeoverMs < 12_200, `${startMs}, ${takeoverMs}`);

@@ -54,6 +54,33 @@ describe("a project that names its chip", () => {
 		assert.ok((await on(undefined, code)).all[0].lines.includes("6 2026"));
 	});
 
+	/** @returns the notes of a strict test, and the lines of the board's console that are notes */
+	async function notesOn(target: string, code: string): Promise<[string, string]> {
+		const [notes, { error }] = [[] as string[], console];
+		console.error = (text: string) => notes.push(text);
+		const { all } = await on(target, code, { strict: true }).finally(() => (console.error = error));
+		return [notes.join("\n"), all[0].lines.filter((line) => line.startsWith("note:")).join("\n")];
+	}
+
+	for (const [target, pin, danger] of [
+		[C6, 16, /pin 16 is the TX line of the serial console on an esp32c6/],
+		[C3, 20, /RX line/],
+		[C3, 19, /USB console/],
+		[C3, 4, /^$/],
+	] as const)
+		it(`gets ${danger} as its note for a job's output at pin ${pin} of ${target}`, async () => {
+			for (const notes of await notesOn(target, `new Cluster().lead("a").output(${pin});`)) assert.match(notes, danger);
+		});
+
+	it("gets a note in its report for a plain output at a pin of the console", async () =>
+		assert.match((await notesOn(S3, "Digital.write(43, 1);"))[0], /TX line/));
+
+	for (const [zone, meant] of Object.entries({ "UTC+1": /"<\+01>-1"/, "GMT-3:30": /"<-0330>3:30"/, "<+01>-1": /^$/ }))
+		it(`gets ${meant} as its note for the zone ${zone}`, async () => {
+			const code = `import { timeOfDay } from "balsa/recipes"; timeOfDay(new Cluster(), { zone: "${zone}" });`;
+			for (const notes of await notesOn(C6, code)) assert.match(notes, meant);
+		});
+
 	it("pulls an output up when it is closed, unless the test pulls it down", async () => {
 		const code = "new device.io.Digital({ pin: 4, mode: Digital.Output }).close();";
 		assert.equal((await on(C6, code)).high(4).length, 1);

@@ -65,6 +65,9 @@ const OUTPUTS: Parts = {
 	link: [],
 };
 
+/** What the SDK makes of `"defines": { "balsa": { "keepPins": [7, 99] } }`. */
+const KEEP_PINS = "-DMODDEF_BALSA_KEEPPINS={7, 99}";
+
 const CALLBACKS: Parts = {
 	sources: [join(DRIVERS, "callbacks.c"), join(HERE, "model/holders.c")],
 	modules: () => [
@@ -112,7 +115,7 @@ describeXs("the drivers of an ESP32", () => {
 	it("lose only a datagram if the cipher finds no memory, and count no garbage as used", () =>
 		run("memory", "undefined", MEMORY));
 	it("switch a job's outputs off at their deadline, and release all outputs at a restart and a boot", () =>
-		run("outputs", "undefined", OUTPUTS));
+		run("outputs", "undefined", OUTPUTS, KEEP_PINS));
 	it("keep that deadline in a build whose light sleep stops the tick", () =>
-		run("outputs", "undefined", OUTPUTS, "-DCONFIG_FREERTOS_USE_TICKLESS_IDLE"));
+		run("outputs", "undefined", OUTPUTS, KEEP_PINS, "-DCONFIG_FREERTOS_USE_TICKLESS_IDLE"));
 });

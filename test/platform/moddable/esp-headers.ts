@@ -18,12 +18,12 @@ const HEADERS = [
 	"soc/io_mux_reg.h",
 	"soc/uart_pins.h",
 	"esp_driver_usb_serial_jtag/include/driver/usb_serial_jtag.h",
+	"mc.defines.h",
 	"mc.xs.h",
 	"sdkconfig.h",
 	"xsHost.h",
 	...[
 		"attr",
-		"freertos_hooks",
 		"freertos_hooks",
 		"heap_caps",
 		"mac",

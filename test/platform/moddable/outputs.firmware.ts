@@ -1,4 +1,4 @@
-/** job-outputs.c over model/gpio.c, on a chip that has restarted with a pump at pin 4 and a PWM at pin 5. */
+/** job-outputs.c over model/gpio.c, on a chip that has restarted with a pump at pin 4 and a PWM at pin 5. Pin 7 holds its power. */
 import { outputDrive, outputOpen } from "../../../platform/moddable/natives";
 import { print } from "../../../platform/qemu/board";
 import { jumpTo, runUntil, shutDown, stateOf, wasLow } from "./model/gpio";
@@ -21,6 +21,7 @@ export default function main(): void {
 	const drive = (untilMs: number) => [outputDrive(4, untilMs), outputDrive(5, untilMs), ...loads()];
 	expect("the boot", loads(), "released,released");
 	expect("pins of the flash, and of no chip", [4, 14, 22, 2 ** 32 + 4].map(opens), "true,false,false,false");
+	expect("a pin that the manifest keeps", [stateOf(7), opens(7)], "high,false");
 	outputOpen(5, 1);
 	expect("opening", [...loads(), wasLow(5)], "low,high,false");
 	expect("the job", drive(3000), "true,true,high,low");
@@ -39,6 +40,6 @@ export default function main(): void {
 	expect("a late renewal before the timer", drive(2 ** 32 + 7000), "false,false,low,high");
 	shutDown();
 	expect("a restart", loads(), "released,released");
-	expect("button, flash and console", [9, 14, 21].map(stateOf), "pulled up,high,high");
+	expect("power, button, flash and console", [7, 9, 14, 21].map(stateOf), "high,pulled up,high,high");
 	print("done");
 }

@@ -15,6 +15,7 @@ static struct Pin {
 } pins[GPIO_NUM_MAX] = {
 	[4] = { PLAIN, true },
 	[5] = { { PIN_FUNC_GPIO, LEDC, .oe_ctrl_by_periph = true } },
+	[7] = { PLAIN, true },
 	[9] = { { PIN_FUNC_GPIO, SIG_GPIO_OUT_IDX, .pu = true } },
 	[14] = { PLAIN, true },
 	[21] = { { 0, SIG_GPIO_OUT_IDX, .oe = true }, true },
