@@ -19,6 +19,11 @@ const GROUPS = {
 		["bugs", scripts.bugs, "how often `tryFaults` finds typical mistakes of programs"],
 		["explore", scripts.explore, "Raft's invariants hold in every state of a small cluster"],
 		["fuzz", scripts.fuzz, "every decoder survives nearly valid bytes"],
+		[
+			"machines",
+			"node --import tsx test/machines/main.ts",
+			"outputs rest, ages are never too low, and a fair share holds its total",
+		],
 		["power-cuts", scripts["power-cuts"], "the journal survives a power cut at every flash operation"],
 		["pumps", scripts.pumps, "the pump example never runs two pumps, and replaces a dead one in time"],
 		["retries", scripts.retries, "no repeated write is applied twice"],

@@ -179,7 +179,7 @@ export class Campaign extends Chore implements Activity, Job {
 	/** The id of the lease to which `key` is attached. */
 	private keyLease = 0;
 	/** The create revision of `key`, which is its queue position and the token. 0 while the key must still be written. */
-	private position = 0;
+	protected position = 0;
 	/** `View.changes` at the last `look`; 0 if the board must look again. */
 	private lookedAt = 0;
 	protected isClosed = false;
@@ -210,6 +210,11 @@ export class Campaign extends Chore implements Activity, Job {
 
 	get isOver(): boolean {
 		return this.isClosed && !this.isStopping && !this.hasKey;
+	}
+
+	/** False once the program has called `close`. */
+	get isOpen(): boolean {
+		return !this.isClosed;
 	}
 
 	get isStopping(): boolean {
@@ -282,13 +287,13 @@ export class Campaign extends Chore implements Activity, Job {
 
 	output(pin: number, options = {}): Output {
 		const { activities } = this.runtime;
-		if (this.isClosed && !this.outputs?.find(pin)) throw new ClusterError(CLOSED, "output");
+		if (!this.isOpen && !this.outputs?.find(pin)) throw new ClusterError(CLOSED, "output");
 		if (!this.outputs) {
 			this.outputs = new Outputs(this.runtime);
 			if (this.state === HOLDING) this.outputs.begin(this.untilMs);
 		}
 		const owner = activities.find((one): one is Campaign => one instanceof Campaign && !!one.outputs?.find(pin));
-		if (owner && owner !== this && !owner.isClosed)
+		if (owner?.isOpen && owner !== this)
 			throw new Error(`pin ${pin} is an output of another job; close that job first, or choose another pin`);
 		const output = this.outputs.open(pin, options);
 		if (owner !== this) owner?.outputs?.forget(pin);

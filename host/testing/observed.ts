@@ -4,6 +4,7 @@ import type { Cluster } from "../../core/application/cluster";
 import { LEASE_SECONDS } from "../../core/application/lease";
 import type { ClusterOptions } from "../../core/application/options";
 import type * as recipes from "../../core/application/recipes/all";
+import { zoneNote } from "../../core/application/time/zone";
 import type { Transaction } from "../../core/application/transaction";
 
 /** The timeline shows this many characters of a value. */
@@ -71,6 +72,18 @@ function observedJob(observer: Observer, name: string, options: Partial<LeadOpti
 	return Object.assign(Object.create(options), options, callbacks);
 }
 
+/** @returns the options of `fairShare`, for which a board counts as a holder while its amount is above 0 */
+function observedAmounts(observer: Observer, name: string, options: recipes.FairShareOptions): typeof options {
+	if (typeof options?.onAmount !== "function") return options;
+	let isOn = false;
+	const onAmount = (amount: number) => {
+		if (amount > 0 !== isOn) observer.onLead(name, amount > 0 ? 1000 * (options.seconds ?? LEASE_SECONDS) : 0);
+		isOn = amount > 0;
+		return options.onAmount(amount);
+	};
+	return { ...options, onAmount: watched(observer, "onAmount", onAmount) };
+}
+
 /** @returns the module "balsa/recipes". Its writes need no observing, because they go through `Cluster.transaction` */
 export function observedRecipes(real: typeof recipes, observer: Observer): typeof recipes {
 	return {
@@ -96,8 +109,13 @@ export function observedRecipes(real: typeof recipes, observer: Observer): typeo
 		problems: (cluster, onChange) => real.problems(cluster, watched(observer, "the callback of problems", onChange)),
 		timeOfDay(cluster, options) {
 			observer.onTimeOfDay();
-			return real.timeOfDay(cluster, options);
+			const clock = real.timeOfDay(cluster, options);
+			const note = zoneNote(options?.zone ?? "");
+			if (note !== "") observer.onNote(note);
+			return clock;
 		},
+		fairShare: (cluster, name, options) =>
+			real.fairShare(cluster, name, observedAmounts(observer, String(name), options)),
 		share: (cluster, name, options) =>
 			real.share(cluster, name, observedJob(observer, String(name), options) as typeof options),
 	};

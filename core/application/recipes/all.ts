@@ -2,7 +2,9 @@
 
 export type { Problem } from "../problems/reporter";
 export type { LocalTime } from "../time/zone";
+export { ageOf } from "./age";
 export type { Item, ItemChanges } from "./claim";
+export { type FairShare, type FairShareOptions, fairShare } from "./fair-share";
 export { type LastKnown, type LastKnownOptions, lastKnown } from "./last-known";
 export { alarm, faultContact, problems } from "./problems";
 export { type PulseCounter, pulseCounter } from "./pulse-counter";

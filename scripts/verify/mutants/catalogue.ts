@@ -20,6 +20,7 @@ import { mutate } from "./edit";
 import { type Mutant, MutantDrift, rowOf } from "./mutant";
 import { APPLICATION_MUTANTS } from "./service/application";
 import { CLIENT_MUTANTS } from "./service/client";
+import { FAIR_SHARE_MUTANTS } from "./service/fair-share";
 import { HOST_MUTANTS } from "./service/hosts";
 import { LEASE_MUTANTS } from "./service/leases";
 import { RECIPE_MUTANTS } from "./service/recipes";
@@ -93,6 +94,7 @@ export const MUTANTS: readonly Mutant[] = [
 	...MOVE_MUTANTS,
 	...USER_MUTANTS,
 	...APPLICATION_MUTANTS,
+	...FAIR_SHARE_MUTANTS,
 	...WAIT_MUTANTS,
 ].sort((a, b) => rowOf(a) - rowOf(b) || a.id.localeCompare(b.id));
 

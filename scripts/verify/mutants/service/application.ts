@@ -16,7 +16,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		why: "a board that is cut off hears nothing",
 		edits: [
 			{ in: "Campaign.turn", find: "this.place === FIRST && nowMs < lease.untilMs", replace: "this.place === FIRST" },
-			{ in: "Campaign.turn", find: "nowMs >= this.untilMs", replace: "!isFirst" },
+			{ in: "Campaign.turn", find: "nowMs >= this.untilMs", replace: "this.place !== FIRST" },
 		],
 	},
 	{

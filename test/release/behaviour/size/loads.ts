@@ -192,6 +192,14 @@ const OF_RECIPES: Readonly<Record<string, Load>> = {
 			(share) => share.lower(10),
 		),
 	),
+	"fairShare in turns": repeated({ members: "0.5.0" }, async ({ cluster, delay, fairShare, name, stepMs }) => {
+		let mine!: ReturnType<typeof fairShare>;
+		await new Promise((onAmount) => (mine = fairShare(cluster, name, { total: 32, most: 10, onAmount })));
+		await delay(stepMs).finally(() => mine.close());
+	}),
+	ageOf: repeated({ members: "0.5.0" }, ({ ageOf, cluster, own }) =>
+		cluster.put(own, "1").then(() => void ageOf(cluster, own)),
+	),
 	lastKnown: load({ members: "0.3.0" }, (actor) =>
 		echo(actor, (see) => {
 			const known = actor.lastKnown(actor.cluster, `${actor.name}/`, { onChange: () => see(known.get(actor.own)) });

@@ -57,6 +57,9 @@ const take = (kit: Kit) => queueOf(kit).take();
 
 export const JOBS: Stories = {
 	...jobStories("a job", "0.2.0", ({ cluster }, options) => cluster.lead("pump", options)),
+	...jobStories("a job that may have many holders", "0.5.0", ({ cluster }, options) =>
+		cluster.lead("pump", { ...options, allowManyHoldersAfterMs: 30_000 }),
+	),
 	...jobStories("a budget", "0.3.0", ({ cluster, share }, options) =>
 		share(cluster, "fuse", { ...options, total: 32, amount: 16 }),
 	),

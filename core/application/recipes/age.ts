@@ -1,0 +1,74 @@
+/**
+ * The age of a value, without a timestamp in the store. Once a second the board asks the leader for its revision. A key
+ * with a higher revision than an answer was written after that question was sent:
+ *
+ *   sent at second   10   11   12   13
+ *   revision         40   40   43   43       a key of revision 42 is no older than second 11
+ */
+import type { Call } from "../../client/call";
+import type { Client } from "../../client/client";
+import { DRIFT_PER_MILLE } from "../../configuration";
+import { DONE, KEY_NOT_FOUND } from "../../reasons";
+import { Chore } from "../chore";
+import { Cluster } from "../cluster";
+import { type Data, keyFrom } from "../data";
+import type { Activity } from "../runtime";
+import { RevisionTimes } from "./revision-times";
+
+const PROBE_MS = 1000;
+
+class Ages extends Chore implements Activity {
+	isOver = false;
+	readonly times = new RevisionTimes();
+	/** A linearizable read of any key returns the leader's revision. */
+	private readonly probe = Uint8Array.of(1);
+
+	get isPassive(): boolean {
+		return true;
+	}
+
+	protected get subject(): string {
+		return "ageOf";
+	}
+
+	close(): void {
+		this.isOver = true;
+	}
+
+	turn(nowMs: number): number {
+		return this.isOver ? Infinity : this.attempt(nowMs);
+	}
+
+	begin(client: Client, call: number): number {
+		return client.get(call, this.probe, 0, this.probe.length);
+	}
+
+	protected ended(reason: number, call: Call | null): void {
+		if (call === null || (reason !== DONE && reason !== KEY_NOT_FOUND)) return;
+		this.times.note(call.revision, call.sentMs);
+		this.dueMs = call.sentMs + PROBE_MS;
+	}
+}
+
+/**
+ * Tells how long ago the value that `Cluster.get` returns was written. The result is never too low. It is at most a tenth
+ * and two seconds too high if this board reached the leader at the time of the write.
+ *
+ * The board begins to track ages at the first call, so make one call at the start of the program.
+ * @returns milliseconds; `Infinity` if the key is missing, or was written before this board began to track ages
+ * @example
+ * import { ageOf } from "balsa/recipes";
+ *
+ * await cluster.put("sensors/cellar", "12.5");
+ * const isFresh = ageOf(cluster, "sensors/cellar") < 60_000;
+ * trace(isFresh ? "fresh" : "unknown or old", "\n"); // unknown or old
+ */
+export function ageOf(cluster: Cluster, key: Data): number {
+	const runtime = Cluster.runtimeOf(cluster, "ageOf");
+	if (!runtime.side.isMember) throw new TypeError("ageOf needs a copy of the store, which only a member has");
+	const bytes = keyFrom(key, runtime.host.limits);
+	const { times } = runtime.activities.find((one) => one instanceof Ages) ?? runtime.begin(new Ages(runtime));
+	const afterMs = times.writtenAfterMs(runtime.side.local()?.find(bytes)?.modRevision ?? 0);
+	// The board's clock may run slow, and it rounds to milliseconds.
+	return Math.ceil(((runtime.nowMs + 1 - afterMs) * 1000) / (1000 - DRIFT_PER_MILLE));
+}

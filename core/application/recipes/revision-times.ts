@@ -1,0 +1,58 @@
+/**
+ * A table of marks, each of which says that the store had no higher revision at some time. Old marks are thinned out, so
+ * that a fixed table spans decades with the same relative error (an exponential histogram).
+ */
+
+/** The gap between two marks may grow to this share of its age. With a drift of 2 %, that stays below a tenth. */
+const GAP_SHARE = 0.075;
+/** Thinning leaves at most two marks for each such gap, which is 480 in ten years. */
+const MARKS = 512;
+/** In 32 bits, this unit lasts for 34 years. */
+const UNIT_MS = 250;
+const UINT32_MAX = 0xffffffff;
+
+export class RevisionTimes {
+	/** By mark, the oldest first. The revisions count from `base`. */
+	private readonly revisions = new Uint32Array(MARKS);
+	private readonly times = new Uint32Array(MARKS);
+	private count = 0;
+	private base = 0;
+
+	/** Notes that the store had no higher revision at this time. It allocates nothing. */
+	note(revision: number, timeMs: number): void {
+		const { revisions, times } = this;
+		const last = this.count === 0 ? Infinity : this.base + revisions[this.count - 1];
+		// A revision falls only if the cluster was restored.
+		if (revision < last || revision - this.base > UINT32_MAX) {
+			this.base = revision;
+			this.count = 0;
+		}
+		const time = Math.floor(timeMs / UNIT_MS);
+		if (this.count === MARKS) this.thin(time);
+		if (revision !== last) this.count++;
+		revisions[this.count - 1] = revision - this.base;
+		times[this.count - 1] = time;
+	}
+
+	/** @returns a time after which this revision was written; -Infinity if there is no such mark */
+	writtenAfterMs(revision: number): number {
+		let at = this.count - 1;
+		while (at >= 0 && this.base + this.revisions[at] >= revision) at--;
+		return at < 0 ? -Infinity : this.times[at] * UNIT_MS;
+	}
+
+	/** Drops each mark whose neighbours are close enough for their age. If that frees too little, the oldest one goes. */
+	private thin(now: number): void {
+		const { revisions, times } = this;
+		let kept = 1;
+		for (let at = 1; at < MARKS; at++) {
+			if (at < MARKS - 1 && times[at + 1] - times[kept - 1] <= GAP_SHARE * (now - times[at + 1])) continue;
+			revisions[kept] = revisions[at];
+			times[kept++] = times[at];
+		}
+		this.count = Math.min(kept, MARKS - 1);
+		if (kept < MARKS) return;
+		revisions.copyWithin(0, 1);
+		times.copyWithin(0, 1);
+	}
+}

@@ -1,0 +1,272 @@
+/** Each condition of core/application/recipes/fair-campaign.ts has a test here that notices its mutants. */
+import assert from "node:assert/strict";
+import { type FairShareOptions, fairShare, share } from "../../../core/application/recipes/all";
+import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame";
+import { withPins } from "./pins";
+import { elected, type Station } from "./plant";
+
+const SAFE = { 1: 6, 2: 6, 3: 6 };
+/** After this time, a load is no longer rising. */
+const RISEN_MS = 6000;
+
+async function site(common: Partial<FairShareOptions> = {}) {
+	const { leader, plant, second, third } = await elected();
+	const cars: ReturnType<typeof plug>[] = [];
+	function plug(station: Station, options: Partial<FairShareOptions> = {}) {
+		const isOn = withPins(plant, station);
+		const told: number[] = [];
+		const onAmount = (amount: number) => told.push(amount);
+		const mine = fairShare(station.cluster, "fuse", { total: 32, least: 6, onAmount, ...common, ...options });
+		mine.output(4).write(1);
+		const car = { mine, told, confirms: true, isOn: () => isOn(4) };
+		cars.push(car);
+		return car;
+	}
+	plant.onStep = () => {
+		for (const { confirms, mine } of cars) if (confirms) mine.confirm(mine.amount);
+	};
+	const amounts = () => cars.map(({ mine }) => mine.amount).join();
+	const reach = (expected: string, withinMs = 10_000) => plant.until(() => amounts() === expected, withinMs);
+	const setTotal = (value: string) => plant.wait(leader.cluster.put("fuse/total", value));
+	return { plant, leader, second, third, plug, amounts, reach, setTotal };
+}
+
+/** Two cars of 16 A each, of which the first is at a follower. */
+async function twoCars(common: Partial<FairShareOptions> = {}) {
+	const all = await site(common);
+	const [first, other] = [all.plug(all.second), all.plug(all.third)];
+	await all.plant.advance(3 * RISEN_MS);
+	return { ...all, first, other };
+}
+
+describe("fairShare", () => {
+	it("gives one, two and three cars 16, 16 and 10 A, and what one does not need to the others", async () => {
+		const { leader, plant, plug, reach, second, third } = await site({ most: 16 });
+		const first = plug(leader);
+		await reach("16");
+		plug(second);
+		await reach("16,16");
+		plug(third);
+		await reach("10,10,10");
+		first.mine.ask(6);
+		await reach("6,13,13");
+		first.mine.close();
+		await reach("0,16,16");
+		await plant.advance(1000);
+		const { revision } = leader.member.store;
+		await plant.advance(120_000);
+		assert.equal(leader.member.store.revision, revision, "a steady site writes");
+	});
+
+	it("lets boards wait in order if the least amounts do not fit", async () => {
+		const { leader, plug, reach, second, setTotal, third } = await site();
+		await setTotal("15");
+		const first = plug(leader, { least: 8 });
+		await reach("15");
+		plug(second, { least: 8 });
+		await reach("15,0");
+		await setTotal("15.9");
+		plug(third);
+		await assert.rejects(reach("9,0,6", 3000));
+		first.mine.close();
+		await reach("0,8,7");
+	});
+
+	it("leaves room for each safe amount, and reports a total below their sum", async () => {
+		const { leader, plug, reach, second, setTotal } = await site({ safe: SAFE, most: 16 });
+		plug(leader);
+		plug(second);
+		await reach("13,13");
+		for (const [value, message] of Object.entries({
+			"-3": /below the sum/,
+			"12 A": /is no number, so it counts as 18/,
+		})) {
+			await setTotal(value);
+			await reach("6,6");
+			assert.match(leader.lines.join(), message);
+			await setTotal(" 100\n");
+			await reach("13,13");
+		}
+	});
+
+	it("raises a board only after the other has confirmed that it uses less", async () => {
+		const { amounts, plant, plug, reach, second, third } = await site();
+		const first = plug(second);
+		await plant.advance(2 * RISEN_MS);
+		first.confirms = false;
+		plug(third);
+		await reach("16,0");
+		first.mine.confirm(17);
+		await plant.advance(4000);
+		assert.equal(amounts(), "16,0");
+		first.mine.confirm(16);
+		await reach("16,16", 500);
+	});
+
+	it("takes no confirmation from a load that may still be rising", async () => {
+		const { amounts, plant, plug, reach, second, third } = await site();
+		const first = plug(second);
+		await reach("32");
+		plug(third);
+		await plant.advance(5000);
+		assert.equal(amounts(), "16,0");
+		await reach("16,16", 1500);
+		assert.deepEqual(first.told, [32, 16]);
+	});
+
+	it("switches the outputs of a board off that does not confirm in time, and lets it ask again", async () => {
+		const { first, leader, plant, plug, reach, second } = await twoCars();
+		first.confirms = false;
+		plug(leader);
+		await reach("10,10,0");
+		await plant.advance(5900);
+		assert.ok(first.isOn());
+		await plant.advance(150);
+		assert.deepEqual([first.isOn(), first.told.at(-1)], [false, 0]);
+		assert.match(second.lines.join(), /not confirmed/);
+		await reach("10,10,10", 15_000);
+	});
+
+	it("switches the outputs off at once if onAmount throws, also on the Raft leader", async () => {
+		const { leader, plant, plug, reach, second } = await site();
+		let throws = false;
+		const first = plug(leader, { onAmount: () => assert.ok(!throws) });
+		await reach("32");
+		throws = true;
+		plug(second);
+		await reach("0,32", 1000);
+		assert.ok(!first.isOn());
+		throws = false;
+		await plant.advance(15_000);
+		await reach("16,16");
+	});
+
+	it("does not raise to a claim that its own write may be lowering", async () => {
+		const { amounts, plant, plug, reach, second, setTotal } = await site();
+		plug(second);
+		await plant.advance(2 * RISEN_MS);
+		plant.passes = ({ bytes, from }) => from !== second.id || bytes[SENDER_AT] !== CLIENT_ID;
+		await setTotal("16");
+		await plant.advance(500);
+		await setTotal("32");
+		await plant.advance(500);
+		assert.equal(amounts(), "16");
+		plant.heal();
+		await reach("32");
+	});
+
+	it("lowers a board that is cut off to its safe amount, and gives it the following time", async () => {
+		const { amounts, first, plant, reach, second } = await twoCars({ safe: SAFE });
+		plant.isolate(second);
+		await reach("6,13", 4100);
+		await plant.advance(6000);
+		assert.equal(amounts(), "6,13");
+		await reach("6,20", 2000);
+		await plant.advance(60_000);
+		assert.ok(first.isOn());
+		plant.heal();
+		await reach("13,13");
+	});
+
+	it("keeps the claim of a board that gets no answers until its load has followed", async () => {
+		const { amounts, first, plant, reach, second } = await twoCars();
+		first.confirms = false;
+		plant.dropAnswers(second);
+		await reach("0,16", 4100);
+		await plant.advance(5000);
+		assert.equal(amounts(), "0,16");
+	});
+
+	it("keeps the claim of a board that has restarted for the following time", async () => {
+		const { other, plant, second } = await twoCars();
+		second.boot();
+		await plant.advance(6000);
+		assert.equal(other.mine.amount, 16);
+		await plant.until(() => other.mine.amount === 32, 6000);
+	});
+
+	it("opens the outputs of a board that hangs before its amount goes to another", async () => {
+		const { first, other, plant, second } = await twoCars();
+		second.isRunning = false;
+		await plant.until(() => !first.isOn(), 10_100);
+		assert.equal(other.mine.amount, 16);
+	});
+
+	it("counts an older share, and keeps a younger one waiting", async () => {
+		const { leader, plant, plug, reach, second, third } = await site();
+		const older = share(leader.cluster, "fuse", { total: 32, amount: 20 });
+		await plant.until(() => older.token > 0);
+		const car = plug(second, { most: 16 });
+		await reach("12");
+		const younger = share(third.cluster, "fuse", { total: 32, amount: 1 });
+		older.close();
+		await reach("16");
+		assert.equal(younger.token, 0);
+		car.mine.close();
+		await plant.until(() => younger.token > 0, 7000);
+	});
+
+	it("follows a lower total within its lease, although renewals are answered and its copy stands still", async () => {
+		for (const phaseMs of [0, 300, 600]) {
+			const { first, plant, second, setTotal } = await twoCars();
+			await plant.advance(phaseMs);
+			plant.passes = ({ bytes, to }) => to !== second.id || bytes[RECEIVER_AT] === CLIENT_ID;
+			await setTotal("12");
+			await plant.until(() => first.mine.amount === 0, 4000);
+		}
+	});
+
+	it("takes only what the claims leave if it has missed a total", async () => {
+		const { first, other, plant, second, setTotal, third } = await twoCars();
+		const freeze = ({ runtime }: Station) => Object.assign(runtime, { turn: () => 0 });
+		const frozen = freeze(third);
+		await setTotal("11");
+		await plant.until(() => first.mine.amount + other.mine.amount === 27 || first.mine.amount === 0, 500);
+		freeze(second);
+		await setTotal("12");
+		await plant.advance(300);
+		Reflect.deleteProperty(frozen, "turn");
+		await plant.advance(100);
+		assert.ok(first.mine.amount + other.mine.amount <= 12, `${first.told} and ${other.told}`);
+	});
+
+	it("writes its claim three times a minute at most while the total changes each second", async () => {
+		const { leader, plant, setTotal } = await twoCars();
+		const { revision } = leader.member.store;
+		for (let second = 0; second < 1000; second++) {
+			await setTotal(String(12 + ((7 * second) % 20)));
+			await plant.advance(1000);
+		}
+		const claims = leader.member.store.revision - revision - 1000;
+		assert.ok(claims > 20 && claims <= 2 * (10 + plant.nowMs / 20_000), `${claims} writes`);
+	});
+
+	it("gives its safe amount to a board whose key finds no room in the store", async () => {
+		const { leader, plant, plug, reach, second } = await site({ safe: SAFE });
+		await assert.rejects(async () => {
+			for (let at = 0; ; at++) await plant.wait(leader.cluster.put(`filler${at}`, ""));
+		}, /NO_SPACE/);
+		plug(second);
+		await assert.rejects(reach("20", 2000));
+		await reach("6");
+		await plant.wait(leader.cluster.delete("filler0"));
+		await reach("20");
+	});
+
+	it("refuses settings that cannot work, with the reason", async () => {
+		const { leader, plug } = await site();
+		const other = (leader.id % 3) + 1;
+		for (const [options, message] of [
+			[{ safe: { 1: 16, 2: 16, 3: 16 } }, /add up to 48/],
+			[{ safe: { [leader.id]: 5 } }, /below its least amount of 6/],
+			[{ safe: { [other]: 30 } }, /leave board \d only 2/],
+			[{ safe: [6, 6, 6] }, /by member id/],
+			[{ most: 5 }, /most must be a whole number from 6 to 32/],
+			[{ followSeconds: 0.5 }, /followSeconds must be/],
+			[{ onAmount: undefined }, /needs the option onAmount/],
+		] as const)
+			assert.throws(() => plug(leader, options as never), message);
+		plug(leader, { safe: SAFE });
+		assert.throws(() => plug(leader, { safe: SAFE }), /only one safe amount/);
+	});
+});
