@@ -269,7 +269,7 @@ describe("the package", () => {
 
 	it("passes the tests of the examples with recipes and with clients, for one seed", async () => {
 		const env = { ...process.env, BALSA_SEED: "1" };
-		for (const name of ["chargers", "door", "sensor"])
+		for (const name of ["chargers", "door", "sensor", "sump"])
 			await run("node", [`node_modules/balsa/examples/${name}/main.test.mjs`], { cwd: folder, env });
 	});
 

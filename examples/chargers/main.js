@@ -1,28 +1,39 @@
-// Each board is a charger for a car. All hang on one fuse of 32 A, so a third car waits until another one leaves.
+// Each board is a charger for a car. All hang on one fuse of 32 A, which they divide fairly among the cars.
 import Cluster from "balsa";
-import { share } from "balsa/recipes";
-import Digital from "pins/digital";
+import { fairShare } from "balsa/recipes";
 import Timer from "timer";
 
-const FUSE_AMPERES = 32;
-const CAR_AMPERES = 16;
-const CONTACTOR_PIN = 4;
+const FUSE = {
+	total: 32,
+	least: 6,
+	most: 16,
+	// These three boards go on with 6 A each if the network fails.
+	safe: { 1: 6, 2: 6, 3: 6 },
+};
+/** The current at which the clamp's reading is largest. */
+const CLAMP_AMPERES = 40;
 
 export default function main() {
-	const plug = new Digital(0, Digital.InputPullUp);
+	const { Analog, Digital, PWM } = device.io;
+	const plug = new Digital({ pin: 0, mode: Digital.InputPullUp });
+	const clamp = new Analog({ pin: 1 });
+	const pilot = new PWM({ pin: 5, hz: 1000, resolution: 10 });
 	const cluster = new Cluster();
 
+	/** A car may draw 0.6 A for each percent of the pilot's duty cycle. A pilot that stays high offers nothing. */
+	const onAmount = (amperes) => pilot.write(amperes === 0 ? 1023 : Math.floor((1024 * amperes) / 60));
+
 	let mine;
+	let hadCar = false;
 	Timer.repeat(() => {
 		const hasCar = plug.read() === 0;
-		if (hasCar && !mine) {
-			mine = share(cluster, "fuse", { total: FUSE_AMPERES, amount: CAR_AMPERES });
-			// The contactor opens if this board is cut off or hangs, before the others give its share away.
-			mine.output(CONTACTOR_PIN).write(1);
+		if (hasCar && !hadCar) {
+			mine = fairShare(cluster, "fuse", { ...FUSE, onAmount });
+			// The contactor opens if the program hangs or the car does not follow, because the pilot would keep its level.
+			mine.output(4).write(1);
 		}
-		if (!hasCar && mine) {
-			mine.close();
-			mine = undefined;
-		}
+		if (!hasCar && hadCar) mine.close();
+		hadCar = hasCar;
+		mine?.confirm(Math.round((CLAMP_AMPERES * clamp.read()) / 4095));
 	}, 100);
 }

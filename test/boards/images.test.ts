@@ -10,8 +10,8 @@ import { BUILD, ROOT, VERSION } from "../../host/paths";
 import { addTools, BALSA, installPackage, PROJECTS, writeProject } from "../../scripts/build/package/projects";
 
 const MORE_ON_C6_BYTES = 43_776;
-/** By project: the pin that its program switches on. */
-const PINS = { "new-javascript": 4, "new-typescript": 4, chargers: 4, door: 4, greenhouse: 5 };
+/** By project: the pins that its program switches on. */
+const PINS = { "new-javascript": [4], "new-typescript": [4], chargers: [5, 4], door: [4], greenhouse: [5], sump: [4] };
 /** By example whose work the command does not show: what its board prints. Those with only the library need a journal. */
 const PRINTS = {
 	sensor: { line: /^chip: writes 1/m },
@@ -50,13 +50,13 @@ describe("the image for a chip", () => {
 	it("is run here for each project", () =>
 		assert.deepEqual(["pump", ...Object.keys({ ...PINS, ...PRINTS })].sort(), [...PROJECTS].sort()));
 
-	for (const [name, pin] of Object.entries(PINS))
+	for (const [name, pins] of Object.entries(PINS))
 		it(`of ${name} switches its output on, and keeps its memory`, () => {
 			const project = writeProject(folder, name);
 			const { status, stderr, stdout } = memory(project, "--json");
 			assert.equal(status, 0, stderr);
 			const { freeBytes, outputs, shrinksBytesPerHour }: Memory = JSON.parse(stdout);
-			assert.deepEqual([outputs, shrinksBytesPerHour], [[pin], 0]);
+			assert.deepEqual([outputs, shrinksBytesPerHour], [pins, 0]);
 			const freeOnC3 = freeBytes - (targetIn(project)?.chip === "esp32c6" ? MORE_ON_C6_BYTES : 0);
 			assert.ok(freeOnC3 > 8192 && freeOnC3 < 32_768, stdout);
 		});

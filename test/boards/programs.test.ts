@@ -1,6 +1,6 @@
-/** The door, the sensor and the chargers of examples/, unchanged, on emulated boards with a key. */
+/** The door, the sensor, the chargers and the sump of examples/, on emulated boards with a key. */
 import assert from "node:assert/strict";
-import { copyFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { main } from "../../host/cli/main";
@@ -9,6 +9,7 @@ import { statePath } from "../../host/emulator/state";
 import { Program } from "./program";
 
 const PATIENCE_MS = 60_000;
+const IO = ["./node_modules/balsa/manifest-io.json"];
 const DOOR = "examples/door/main.js";
 
 /** Writes the time and counts its boots, so it also closes its session. Its timer must not run while it sleeps. */
@@ -27,6 +28,13 @@ trace("boot ", await add(cluster, "boots"), "\\n");
 cluster.sleep(3000);
 Timer.set(() => trace("dreams\\n"), 1500);
 `;
+
+/** Lets the sump's boards also say how old the key of the last pump is. */
+const WITH_AGE = `import { ageOf } from "balsa/recipes";
+export default function withAge() {
+	main();
+	Timer.repeat(() => trace("age ", ageOf(globalThis.balsa, "sump/last"), "\\n"), 2000);
+}`;
 
 describe("the examples on emulated boards", () => {
 	let folder: string;
@@ -108,18 +116,21 @@ describe("the examples on emulated boards", () => {
 		assert.match(await balsa(`member replace 3 3 --timeout ${PATIENCE_MS}`), /3\.2 has replaced 3\.1/);
 	});
 
-	it("two chargers share the fuse, and a client board wakes from its sleep as from a reset", async () => {
+	it("three chargers share the fuse, and a client board wakes from its sleep as from a reset", async () => {
 		const [chargers, napper] = [join(folder, "chargers.js"), join(folder, "napper.js")];
 		copyFileSync("examples/chargers/main.js", chargers);
 		writeFileSync(napper, NAPPER);
 		// The client shares the time of day with the members, which needs level 4.
-		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ config: { clusterLevel: "4" } }));
+		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ include: IO, config: { clusterLevel: "4" } }));
 		await start("--app", chargers, "--client", napper);
 		for (const id of [1, 2, 3]) await balsa(`node pin ${id} 0 0`);
-		await launcher.until(() => high(2).length === 2);
-		const [leaving] = high(2);
-		await balsa(`node pin ${leaving} 0 1`);
-		await launcher.until(() => high(2).length === 2 && !high(2).includes(leaving));
+		const limitOf = (id: number) => {
+			const duty = [...launcher.output.matchAll(new RegExp(` board ${id}: pin 5 is ([\\d.]+)\n`, "g"))].at(-1)?.[1];
+			return high(3).includes(id) ? Math.round(60 * Number(duty)) : 0;
+		};
+		await launcher.until(() => `${[1, 2, 3].map(limitOf)}` === "10,10,10");
+		await balsa("node pin 2 0 1");
+		await launcher.until(() => `${[1, 2, 3].map(limitOf)}` === "13,0,13");
 
 		await launcher.until(/board 99: boot 2\n/);
 		const lines = Array.from(launcher.output.matchAll(/board 99: (.*)/g), ([, text]) => text);
@@ -134,6 +145,22 @@ describe("the examples on emulated boards", () => {
 
 		await balsa("put throw once");
 		await launcher.until(/no sensor.*board 99: sleeps for 1000 ms.*board 99: boot \d/s);
+	});
+
+	it("the sump's pump rests before it starts, and both run without a majority", async () => {
+		const sump = join(folder, "sump.js");
+		writeFileSync(sump, readFileSync("examples/sump/main.js", "utf8").replace("export default ", "") + WITH_AGE);
+		await start("--app", sump);
+		await launcher.until(/board 3: age Infinity/);
+		const wetMs = performance.now();
+		for (const id of [1, 2]) await balsa(`node pin ${id} 0 0`);
+		await launcher.until(() => high(1).length === 1);
+		assert.ok(performance.now() - wetMs > 5000);
+		await launcher.until(/board 3: age \d/);
+		for (const id of [3, 4, 5]) await balsa(`node kill ${id}`);
+		await launcher.until(() => high(2).length === 2);
+		await balsa("node start 3");
+		await launcher.until(() => high(2).length === 1);
 	});
 
 	it("refuses a client board for a cluster without a key", async () => {

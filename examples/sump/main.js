@@ -1,0 +1,37 @@
+// Two boards each have a pump and a float of their own, and take turns to empty one pit. A third board only votes.
+import Cluster from "balsa";
+import Digital from "pins/digital";
+import Timer from "timer";
+
+const BOARDS_WITH_PUMP = [1, 2];
+const REST_SECONDS = 5;
+/** A pump that has not lowered the water in this time gives way to the other. */
+const TURN_SECONDS = 60;
+/** The board that has pumped last asks so much later, so the other one is first. */
+const COURTESY_SECONDS = 3;
+
+export default function main() {
+	const cluster = new Cluster();
+	if (!BOARDS_WITH_PUMP.includes(cluster.id)) return;
+	const float = new Digital(0, Digital.InputPullUp);
+	const me = String(cluster.id);
+
+	let job;
+	let wetSeconds = 0;
+	let heldSeconds = 0;
+	Timer.repeat(() => {
+		wetSeconds = float.read() === 0 ? wetSeconds + 1 : 0;
+		// Without a majority there is no token, and no turn ends.
+		heldSeconds = job?.token ? heldSeconds + 1 : 0;
+		if (heldSeconds === REST_SECONDS) cluster.put("sump/last", me).catch(() => {});
+
+		if (job && (wetSeconds === 0 || heldSeconds > TURN_SECONDS)) {
+			job.close();
+			job = undefined;
+		} else if (!job && wetSeconds > (cluster.get("sump/last") === me ? COURTESY_SECONDS : 0)) {
+			// A flooded cellar is worse than two pumps at once.
+			job = cluster.lead("sump", { allowManyHoldersAfterMs: 15_000 });
+			job.output(4, { restMs: 1000 * REST_SECONDS }).write(1);
+		}
+	}, 1000);
+}

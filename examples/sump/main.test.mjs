@@ -1,0 +1,60 @@
+/** Runs main.js on simulated boards, with a pit that floods in five minutes unless a pump runs. */
+import assert from "node:assert/strict";
+import { it } from "node:test";
+import { Boards, tryFaults } from "balsa/testing";
+
+const [FLOAT, PUMP] = [0, 4];
+/** Levels, in the seconds of inflow that they stand for. */
+const [FLOAT_FALLS, FLOAT_RISES, FLOODED] = [20, 60, 300];
+const program = new URL("./main.js", import.meta.url);
+
+/** @param broken the ids of the boards whose pump moves no water, and whose float is stuck up or down */
+function pit({ pump, floatUp, floatDown } = {}) {
+	return (boards, stepMs) => {
+		const { notes } = boards;
+		const pumps = boards.high(PUMP).filter(({ id }) => id !== pump).length;
+		notes.level = Math.max(0, (notes.level ?? 50) + ((1 - 4 * pumps) * stepMs) / 1000);
+		notes.isWet = notes.level > (notes.isWet ? FLOAT_FALLS : FLOAT_RISES);
+		for (const board of boards.all)
+			board.setPin(FLOAT, board.id === floatUp || (notes.isWet && board.id !== floatDown) ? 0 : 1);
+	};
+}
+
+function rule(boards) {
+	const { all, notes, nowMs } = boards;
+	if (all.some((board) => board.isCutOff)) notes.faultMs = nowMs;
+	assert.ok((notes.level ?? 0) < FLOODED, "the cellar floods");
+	assert.ok(boards.high(PUMP).length <= 1 || nowMs < notes.faultMs + 15_000, "two pumps run");
+}
+
+it("lets the pumps alternate", async () => {
+	const boards = await Boards.start({ program, model: pit(), rule });
+	let last;
+	for (let cycle = 0; cycle < 4; cycle++) {
+		await boards.until(() => boards.high(PUMP).length === 1);
+		assert.notEqual(boards.high(PUMP)[0], last);
+		[last] = boards.high(PUMP);
+		await boards.until(() => boards.high(PUMP).length === 0);
+	}
+});
+
+it("lets each pump follow its float while there is no router, also after a power cut", async () => {
+	const boards = await Boards.start({ program, model: pit(), rule });
+	await boards.advance(10_000);
+	boards.setWifi(false);
+	for (const board of boards.all) board.powerOn();
+	for (const pumps of [2, 0, 2]) await boards.until(() => boards.high(PUMP).length === pumps);
+	boards.setWifi(true);
+	await boards.advance(120_000);
+});
+
+it("keeps the cellar dry with one board, if the other pump is broken and its board holds the job", async () => {
+	const boards = await Boards.start({ program, model: pit({ pump: 1 }), rule });
+	await boards.advance(10_000);
+	boards.split(boards.all[1]);
+	await boards.advance(400_000);
+});
+
+for (const broken of [{ pump: 1 }, { floatDown: 2 }, { pump: 2, floatUp: 2 }])
+	it(`keeps the cellar dry under random faults, with ${JSON.stringify(broken)} broken`, () =>
+		tryFaults({ program, seeds: 2, extraMs: 400_000, model: pit(broken), rule, strict: true }));
