@@ -4,7 +4,7 @@ import wiring from "./wiring";
 
 const ANSWER_MS = 200;
 
-// A program that asks for the time gets the clock of a chip, which begins in 1970 at each boot.
+// A program that asks for the time gets the clock of a chip, which begins in 1970 at power-on. Here it does so at each boot.
 setNowMs(0);
 
 export default class SNTP {
