@@ -1,6 +1,6 @@
 /** Each condition of core/application/recipes/fair-campaign.ts has a test here that notices its mutants. */
 import assert from "node:assert/strict";
-import { type FairShareOptions, fairShare, share } from "../../../core/application/recipes/all";
+import { type FairShare, type FairShareOptions, fairShare, share } from "../../../core/application/recipes/all";
 import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame";
 import { withPins } from "./pins";
 import { elected, type Station } from "./plant";
@@ -11,7 +11,7 @@ const RISEN_MS = 6000;
 
 async function site(common: Partial<FairShareOptions> = {}) {
 	const { leader, plant, second, third } = await elected();
-	const cars: ReturnType<typeof plug>[] = [];
+	const cars: { mine: FairShare; confirms: boolean }[] = [];
 	function plug(station: Station, options: Partial<FairShareOptions> = {}) {
 		const isOn = withPins(plant, station);
 		const told: number[] = [];
