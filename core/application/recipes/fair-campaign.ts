@@ -32,6 +32,7 @@ import { isSharing, SHARING } from "../../client/keys";
 import { keyOf } from "../../client/recipes/names";
 import { DONE } from "../../reasons";
 import { CALLBACK_START } from "../../text/thrown";
+import type { Finding } from "../../wire/problems";
 import { Campaign } from "../campaign";
 import { checkRange, textOf } from "../data";
 import { guarded } from "../errors";
@@ -58,7 +59,7 @@ export interface FairTerms {
 
 export class FairCampaign extends Campaign {
 	/** What is wrong with the total in the store; "" if nothing is. */
-	trouble = "";
+	private trouble = "";
 	private readonly terms: FairTerms;
 	private readonly load: Load;
 	/** An earlier share of this board with the same name, whose load may still use the safe amount. */
@@ -116,6 +117,10 @@ export class FairCampaign extends Campaign {
 		checkRange(most, "most", this.terms.least, this.terms.total);
 		this.most = most;
 		this.runtime.host.wake();
+	}
+
+	override problem(): Finding | undefined {
+		return this.trouble === "" ? super.problem() : { code: "SHARE_TOTAL", name: textOf(this.name), text: this.trouble };
 	}
 
 	override close(): void {

@@ -1,5 +1,6 @@
 /** Each condition of core/application/recipes/fair-campaign.ts has a test here that notices its mutants. */
 import assert from "node:assert/strict";
+import { ownProblems } from "../../../core/application/problems/own";
 import { type FairShare, type FairShareOptions, fairShare, share } from "../../../core/application/recipes/all";
 import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame";
 import { withPins } from "./pins";
@@ -84,8 +85,10 @@ describe("fairShare", () => {
 			await setTotal(value);
 			await reach("6,6");
 			assert.match(leader.lines.join(), message);
+			assert.match(JSON.stringify(ownProblems(leader.runtime, undefined)), /^\[\{"code":"SHARE_TOTAL","name":"fuse"/);
 			await setTotal(" 100\n");
 			await reach("13,13");
+			assert.deepEqual(ownProblems(leader.runtime, undefined), []);
 		}
 	});
 
