@@ -1,15 +1,18 @@
 /** Recognizes the keys that Balsa stores for itself (core/client/keys.ts), so that a person does not overwrite them. */
 import { isHidden, type Pair, spellingOf } from "../../core/client/keys";
 
-/** An item of a queue, its claim or its note. The digits are a revision that the store has had. */
-const OF_A_QUEUE = /\/(00[0-9a-f]{10})(\/taken|\/takes)?$/;
+/**
+ * The claim or the note of an item. The digits are a revision that the store has had. The item itself is the program's
+ * data, and a program may use its spelling for other keys.
+ */
+const OF_A_QUEUE = /\/(00[0-9a-f]{10})\/take[ns]$/;
 /** A value that fits each kind of receipt. */
 const RECEIPT = Buffer.from("~");
 const NO_LEASES = { hasLease: () => false };
 
 /**
  * Waiters are not recognized here, because that takes a question about their lease.
- * @param value undefined if the key does not exist. Then its spelling decides, because Balsa may create it at any time
+ * @param value undefined if the key does not exist. Then its spelling decides
  * @param revision one that the store has had since the key was created
  */
 export function isOwnKey(key: Pair["key"], value: Pair["value"] | undefined, revision: number): boolean {

@@ -1,6 +1,6 @@
 /** Writes the values that a person sets on the page or through MQTT: in their order, and soon or never. */
 
-import { spelledLease } from "../../core/client/keys";
+import { OWN_PREFIX, RECEIPTS, spelledLease, spellingOf } from "../../core/client/keys";
 import { BUSY, CONFLICT, DONE, KEY_NOT_FOUND } from "../../core/reasons";
 import type { BalsaClient, Comparison } from "../../platform/node/client/client";
 import { failureOf, refused } from "../terminal/exit";
@@ -103,9 +103,13 @@ export class Writer {
 		if (!isOwnKey(key, undefined, Infinity)) return;
 		const stored = await this.#client.get(key);
 		if (stored.reason !== DONE && stored.reason !== KEY_NOT_FOUND) throw failureOf(stored.reason);
-		const values = [value, stored.reason === DONE ? stored.value : undefined];
+		// A member may write its receipt at any time. Elsewhere, a program may use that spelling for a key of its own.
+		const isReserved = spellingOf(key).startsWith(OWN_PREFIX + RECEIPTS);
+		const values = stored.reason === DONE ? [value, stored.value] : isReserved ? [undefined] : [value];
 		if (values.some((each) => isOwnKey(key, each, stored.revision)))
-			throw refused("KEY_OF_BALSA: Balsa keeps a receipt, a queue or a client key under this key; choose another");
+			throw refused(
+				"KEY_OF_BALSA: Balsa keeps a receipt, the state of an item or a client key under this key; choose another",
+			);
 	}
 
 	async #write(write: Write): Promise<void> {

@@ -33,10 +33,10 @@ const WRITE_MS_MIN = 5000;
 
 const hexOf = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");
 
-/** @returns the bytes as text, if they are one line without control characters. A pasted tab must stay correctable */
+/** @returns the bytes as text, if they are one line without control characters. */
 function plainText(bytes: Uint8Array): string | undefined {
 	const text = textOf(bytes);
-	return text?.replaceAll("\\", "\\\\").replaceAll("\t", "\\t") === escaped(bytes) ? text : undefined;
+	return text?.replaceAll("\\", "\\\\") === escaped(bytes) ? text : undefined;
 }
 
 function shown(bytes: Uint8Array): string {

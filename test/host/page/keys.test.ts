@@ -44,13 +44,11 @@ describe("the keys of the overview", () => {
 			"balsa/receipt/4": "0a1b2c3d4e",
 			"a/receipt/c7": "?0a1b",
 			"receipt/t6": "~",
-			"jobs/000000000001": "item",
 			"jobs/000000000001/taken": "board 1",
 			"jobs/000000000001/takes": "1 takes,0:",
-			"jobs/aside/000000000002": "item",
 		};
 		for (const [key, value] of Object.entries(own)) await put(key, value);
-		const keys = [...Object.keys(own), "balsa/receipt/5", "a/receipt/t7", "jobs/000000000002/taken", "\0user"];
+		const keys = [...Object.keys(own), "balsa/receipt/5", "jobs/000000000002/taken", "\0user"];
 		const overview = overviewOf(keys, { type: "switch" });
 		const { revision } = await client.get("a");
 		for (const key of keys) {
@@ -64,13 +62,20 @@ describe("the keys of the overview", () => {
 		assert.equal((await client.get("a")).revision, revision);
 		assert.deepEqual(
 			(await overview.keys()).keys.map(({ fixed }) => fixed),
-			Array(3).fill("belongs to a queue"),
+			["belongs to a queue"],
 		);
 	});
 
 	it("are changed if they only look like Balsa's own", async () => {
 		await put("shop/receipt/c7", "on");
-		const keys = ["shop/receipt/c7", "shop/receipt/7", "lamp/0017f2a4cf12", "meter/202612291200/takes", "balsa/mode"];
+		const keys = [
+			"shop/receipt/c7",
+			"shop/receipt/c8",
+			"shop/receipt/7",
+			"log/000000000001",
+			"meter/202612291200/takes",
+			"balsa/mode",
+		];
 		const overview = overviewOf(keys, { type: "switch" });
 		for (const key of keys) await overview.set(key, "off", 0);
 		assert.deepEqual(new Set((await overview.keys()).entities.map(({ value }) => value)), new Set(["off"]));

@@ -133,8 +133,8 @@ describeInBrowser("the overview", () => {
 	it("shows a blank that is typed or stored, and lets a person take it away", async () => {
 		for (const [typed, shown] of [
 			["off ", "off␣"],
-			["off\t", "off\\t"],
 			["\u00a0off", "\\u{a0}off"],
+			["off\t", "off\\t"],
 		]) {
 			await button(page, "Change pump/mode").tap();
 			await page.getByLabel("New value").fill(typed);
@@ -143,6 +143,7 @@ describeInBrowser("the overview", () => {
 			await page.locator(".value").getByText(shown, { exact: true }).waitFor();
 			assert.equal(await get("pump/mode"), typed);
 		}
+		await put("pump/mode", "off");
 		await put("pump/mode ", "off");
 		await seeValue("pump/mode␣", "off");
 	});
