@@ -4,8 +4,10 @@
 export const OPENINGS_LEVEL = 3;
 /** From this level on, a lease may be shorter than two election timeouts (core/replica/kv/lease-clock.ts). */
 export const SHORT_LEASES_LEVEL = 4;
+/** From this level on, the leader passes the members' problems on (core/replica/calls/problem-relay.ts). */
+export const PROBLEMS_LEVEL = 5;
 /** The highest level that this build speaks. */
-export const HIGHEST_LEVEL = SHORT_LEASES_LEVEL;
+export const HIGHEST_LEVEL = PROBLEMS_LEVEL;
 
 /** The head of an empty array in CBOR. */
 const ARRAY = 0x80;

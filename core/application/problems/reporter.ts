@@ -11,7 +11,8 @@
 import { compare, copy } from "../../bytes";
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
-import { DONE } from "../../reasons";
+import { PROBLEMS_LEVEL } from "../../level";
+import { DONE, LEVEL_NOT_SPOKEN } from "../../reasons";
 import { decodeReport, encodeReport } from "../../text/problem-report";
 import { OPERATION_PROBLEMS } from "../../wire/client-messages";
 import {
@@ -183,8 +184,13 @@ export class Reporter extends Request implements Activity {
 	end(reason: number, call: Call | null): void {
 		const { nowMs } = this.runtime;
 		this.dueMs = (call?.sentMs ?? nowMs) + REPEAT_MS;
-		// A leader with older firmware refuses the request. The board then lists only what it knows itself.
-		if (call === null || (reason !== DONE && !isLasting(reason))) return;
+		// Below the level, the leader refuses the request. The board then lists only what it knows itself.
+		const isRefused = reason === LEVEL_NOT_SPOKEN || isLasting(reason);
+		if (call === null || (reason !== DONE && !isRefused)) return;
+		if (isRefused && this.followers > 0 && !this.hasMajority)
+			this.runtime.host.print(
+				`boards share their problems only from cluster level ${PROBLEMS_LEVEL} on; see \`balsa status\``,
+			);
 		this.answeredMs = nowMs;
 		this.delivered = this.sent;
 		this.isStale ||= !this.hasMajority;

@@ -4,9 +4,10 @@
  */
 import { compare, copy } from "../../bytes";
 import { NOBODY } from "../../configuration";
+import { PROBLEMS_LEVEL } from "../../level";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
-import { BAD_REQUEST, DONE } from "../../reasons";
+import { BAD_REQUEST, DONE, LEVEL_NOT_SPOKEN } from "../../reasons";
 import { REQUEST_LIMIT } from "../../wire/client-messages";
 import { MEMBER_HEAD_BYTES, MEMBER_KNOWN, MEMBER_SILENT, MEMBER_UNSURE, RELAYED_BYTES_MAX } from "../../wire/problems";
 import type { Answers } from "./answers";
@@ -39,6 +40,7 @@ export interface Relay {
 export function answerProblems(kept: { relay?: Relay }, raft: Raft, answers: Answers, bytes: Uint8Array): void {
 	const { fields, length, offset } = answers.request;
 	if (raft.role !== LEADER) return answers.refuse(answers.whyNotLeader());
+	if (raft.configuration.level < PROBLEMS_LEVEL) return answers.refuse(LEVEL_NOT_SPOKEN);
 	const id = fields[REQUEST_LIMIT];
 	const slot = id === 0 ? NOBODY : raft.configuration.slotOf(id);
 	if (slot === NOBODY || length > RELAYED_BYTES_MAX) return answers.refuse(BAD_REQUEST);

@@ -3,7 +3,6 @@
  * whole day, and BALSA_SEED chooses another seed.
  */
 import assert from "node:assert/strict";
-import { OPERATION_PROBLEMS, REQUEST_OPERATION } from "../../../core/wire/client-messages";
 import type { Board } from "../../../host/testing/board";
 import { Random } from "../../../sim/random";
 import { CONTACT, type Kit, ProblemSite } from "./problem-site";
@@ -222,21 +221,15 @@ describe("the list of problems and the fault contacts", () => {
 		assert.deepEqual([lengths.includes(0), lengths.at(-1)], [false, 1]);
 	});
 
-	it("have only a board's own problems while the leader does not know the operation", async () => {
-		const s = await ProblemSite.start({ seed });
-		const { leader } = s;
-		const requests = leader.member?.requests ?? assert.fail();
-		const receive = requests.receive.bind(requests);
-		requests.receive = (bytes) => {
-			const { fields } = requests.answers.request;
-			if (fields[REQUEST_OPERATION] === OPERATION_PROBLEMS) fields[REQUEST_OPERATION] = 99;
-			receive(bytes);
-		};
-		const [sick, other] = s.boards.all.filter((board) => board !== leader);
+	it("have only a board's own problems below level 5, and the board says so", async () => {
+		const atLevel4 = ({ chip }: Board) => Object.assign(chip.config, { clusterLevel: "4" });
+		const s = await ProblemSite.start({ seed, wire: atLevel4 });
+		const [sick, other] = s.boards.all;
 		await s.on(sick, ({ alarm, cluster }) => alarm(cluster, "cellar", "too warm"));
 		await s.boards.advance(20_000);
 		await s.shows(`ALARM cellar at ${sick.id}`, [sick], 0);
 		await s.shows("", [other], 0);
+		assert.equal(other.lines.filter((line) => line.includes("only from cluster level 5")).length, 1);
 	});
 
 	it("cost no request while no program follows the list and all is well", async () => {
