@@ -4,6 +4,7 @@ import type { Network } from "../ports";
 import type { Finding } from "../wire/problems";
 import { Calls } from "./calls";
 import type { Host } from "./host";
+import { jobReport } from "./member/job-report";
 import type { Link } from "./member/link";
 import { MemberSide } from "./member/side";
 import { RemoteSide } from "./remote/side";
@@ -81,6 +82,11 @@ export class Runtime {
 	get holdsJob(): boolean {
 		for (let at = 0; at < this.activities.length; at++) if (this.activities[at].holdsJob) return true;
 		return false;
+	}
+
+	/** The answer to RECORD_JOBS. */
+	jobReport(): number[] {
+		return jobReport(this.activities, this.nowMs);
 	}
 
 	/** Begins the keys that this board keeps for itself. */

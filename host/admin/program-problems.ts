@@ -9,7 +9,7 @@ import { oneLine, workProblems } from "./work-problems";
 const ADVICE = "Correct the program, and send it with `balsa update` (docs/debugging.md)";
 
 /** @returns the error in one line that cannot steer a terminal */
-export function errorLine({ error }: ProgramFailure): string {
+export function errorLine({ error }: Pick<ProgramFailure, "error">): string {
 	return oneLine(error);
 }
 

@@ -21,7 +21,10 @@ const PUMP = join(ROOT, "examples/pump/main.js");
 const PATIENCE_MS = 60_000;
 const WRITE_PAUSE_MS = 200;
 
-/** The pump with a sensor at pin 0, which pulls the pin down when the image does not work. */
+/**
+ * The pump with a sensor at pin 0, which pulls the pin down when the image does not work. While pin 2 is low its job cannot
+ * start, and while pin 3 is low the job crashes its holder.
+ */
 const NEXT_EDITION = `
 import Timer from "timer";
 import Digital from "pins/digital";
@@ -31,7 +34,13 @@ import { edition } from "./edition";
 const pump = new Digital(4, Digital.Output);
 const sensor = new Digital(0, Digital.InputPullUp);
 const cluster = new Cluster();
-cluster.lead("pump", { onStart: () => pump.write(1), onStop: () => pump.write(0) });
+const [valve, belt] = [2, 3].map((pin) => new Digital(pin, Digital.InputPullUp));
+function onStart() {
+	if (valve.read() === 0) throw new Error("the valve is stuck");
+	if (belt.read() === 0) Timer.set(() => belt.snap(), 1000);
+	pump.write(1);
+}
+cluster.lead("pump", { onStart, onStop: () => pump.write(0) });
 const timer = Timer.repeat(() => {
 	if (sensor.read() === 1) return;
 	Timer.clear(timer);
@@ -68,6 +77,8 @@ describe("the pump on five emulated boards", () => {
 	let client: BalsaClient;
 	let writer: Writer;
 	let writing: Promise<void>;
+	/** No board crashes after this place in the launcher's output. */
+	let calmFrom = 0;
 
 	/** @param hear gets each line of stderr */
 	async function balsa(words: string[], hear: (line: string) => void = () => {}) {
@@ -248,8 +259,43 @@ describe("the pump on five emulated boards", () => {
 		await done("node", "pin", id, 0, 1);
 	});
 
-	it("takes the changed program, one board after the other", async () => {
-		await done("update", join(folder, "main.js"), "--trial", 0);
+	/** Sends the changed program, whose job fails while this pin is low. The last board must return, and take the job. */
+	async function sendFailingJob(pin: number): Promise<string> {
+		for (const id of MEMBERS) await done("node", "pin", id, pin, 0);
+		const { code, text } = await balsa(["update", join(folder, "update.elf"), "--trial", "0"]);
+		assert.equal(code, 1, text);
+		const images = await done("update", join(folder, "application.elf"), "--check", "--json");
+		const old = [...images.matchAll(/"member":(\d),[^}]*"isCurrent":true/g)].map(([, id]) => Number(id));
+		assert.equal(old.length, 1, images);
+		assert.match(
+			text,
+			new RegExp(`stays on members ${MEMBERS.filter((id) => id !== old[0]).join(", ")}\\. .*the old file`),
+		);
+		await launcher.until(() => pumping() === old[0]);
+		for (const id of MEMBERS) await done("node", "pin", id, pin, 1);
+		return text;
+	}
+
+	it("says that the job has not been tried if only a waiting board is updated", async () => {
+		const holder = await pumpBut();
+		const [first] = MEMBERS.filter((id) => id !== holder);
+		const only = await done("update", join(folder, "update.elf"), "--trial", 0, "--only", first);
+		assert.match(only, /the job "pump" has not been tried with the new image, because a board without that image/);
+		assert.equal(pumping(), holder);
+	});
+
+	it("stops an update whose onStart throws, and the old image takes the job", async () => {
+		assert.match(await sendFailingJob(2), /ROLLED_BACK: the job "pump" fails .*Error: the valve is stuck/);
+	});
+
+	it("stops an update that crashes only while it holds the job, and the old image takes the job", async () => {
+		assert.doesNotMatch(launcher.output, /uncaught|engine: /);
+		assert.match(await sendFailingJob(3), /ROLLED_BACK: .*has crashed/);
+		calmFrom = launcher.output.length;
+	});
+
+	it("takes the changed program on the last board too, once its job runs", async () => {
+		assert.doesNotMatch(await done("update", join(folder, "main.js"), "--trial", 0), /although the job/);
 		for (const id of MEMBERS) {
 			await launcher.until(new RegExp(`board ${id}: edition 2 ü on ${id}\n`));
 			await launcher.until(new RegExp(`board ${id}: +at onMode \\(.*main\\.js:\\d+`));
@@ -270,7 +316,7 @@ describe("the pump on five emulated boards", () => {
 		writer.stop();
 		await writing;
 		await writer.check(client);
-		assert.doesNotMatch(launcher.output, /uncaught|engine: /);
+		assert.doesNotMatch(launcher.output.slice(calmFrom), /uncaught|engine: /);
 	});
 
 	it("stops an update whose program fails, unless told otherwise, and shows each failure in the status", async () => {

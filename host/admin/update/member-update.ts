@@ -1,6 +1,6 @@
 /**
- * Updates one member: drain, send, install, wait until it has caught up, confirm (docs/update.md). Each step starts from
- * what the member reports, so a second command continues where the first one stopped.
+ * Updates one member: drain, send, install, wait until it has caught up and the jobs run, confirm (docs/update.md). Each
+ * step starts from what the member reports, so a second command continues where the first one stopped.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { isVoting, ROLE_VOTER } from "../../../core/configuration";
@@ -21,6 +21,8 @@ import { type ProgramFailure, readProgramFailure } from "../../../platform/node/
 import { CommandFailure, EXIT_UNKNOWN, failureOf, refused } from "../../terminal/exit";
 import { errorLine } from "../program-problems";
 import { type Image, imageName } from "./image";
+import { ASK_MS } from "./job-site";
+import type { JobFinding, JobWatch } from "./job-watch";
 import { isMistake } from "./verdict";
 
 export interface UpdateOptions {
@@ -28,8 +30,10 @@ export interface UpdateOptions {
 	readonly timeoutMs: number;
 	/** How long a member that has caught up stays on trial, so that its application can declare the image unhealthy. */
 	readonly trialMs: number;
-	/** True to confirm an image although its program has ended with an error. */
+	/** True to confirm an image although its program has ended with an error, or a job fails with it. */
 	readonly acceptsErrors?: boolean;
+	/** Only for an image with a program. */
+	readonly jobs?: JobWatch;
 	/** Called with each stage, as text for people. */
 	readonly stage: (text: string) => void;
 }
@@ -40,9 +44,9 @@ const WINDOW_BYTES = 4096;
 /** How often the image may begin. A member that restarts has forgotten how much it had. */
 const BEGINNINGS_MAX = 3;
 const PROGRESS_PERCENT = 20;
-/** Time limit of one question, and the pause between two. */
-const ASK_MS = 1000;
+/** The pause between two questions. A look at the jobs asks every updated board, so it comes less often. */
 const LOOK_MS = 100;
+const JOBS_LOOK_MS = 400;
 /** A board ends its trial by itself a minute after its boot (platform/native/slots.h). The order to confirm must come first. */
 export const TRIAL_SECONDS_MAX = 45;
 
@@ -89,6 +93,7 @@ export class MemberUpdate {
 						CONFLICT,
 						`member ${this.#id} restarts again and again, or another update is under way. See \`balsa log\`, then repeat the command`,
 					);
+			await this.#options.jobs?.prepare();
 			await this.#awaitQuorum();
 			this.#options.stage("verifies and restarts");
 			// Without an answer the member may have restarted. The next question tells.
@@ -160,7 +165,7 @@ export class MemberUpdate {
 		this.#options.stage("catches up");
 		const isWell = await this.#untilPage((page) => this.#hasCaughtUp(this.#id, page));
 		if (!isWell) await this.#reject(this.#image.id);
-		else if (await this.#keepsImage(Math.min(this.#options.trialMs, latestMs - performance.now()))) {
+		else if (await this.#keepsImage(Math.min(latestMs, await this.#latestMs()))) {
 			const { reason } = await this.#order({ step: UPDATE_CONFIRM });
 			if (reason === NO_SPACE) throw this.#failure(reason);
 		}
@@ -169,21 +174,48 @@ export class MemberUpdate {
 		return slots;
 	}
 
+	/** The member counts its trial from its boot, which is long ago if it was slow to join, or if the command is repeated. */
+	async #latestMs(): Promise<number> {
+		const { status } = await this.#client.status(this.#id, ASK_MS);
+		return performance.now() + 1000 * TRIAL_SECONDS_MAX - (status?.["uptimeMs"] ?? 0);
+	}
+
 	/** @returns false as soon as the member has returned to its old image */
-	async #keepsImage(trialMs: number): Promise<boolean> {
-		if (trialMs > 0) this.#options.stage(`is on trial for ${Math.ceil(trialMs / 1000)} s`);
-		for (const endMs = performance.now() + trialMs; ; await pause(LOOK_MS)) {
+	async #keepsImage(latestMs: number): Promise<boolean> {
+		const { acceptsErrors, jobs, stage } = this.#options;
+		const trialMs = Math.min(this.#options.trialMs, latestMs - performance.now());
+		let isProlonged = false;
+		if (trialMs > 0) stage(`is on trial for ${Math.ceil(trialMs / 1000)} s`);
+		for (const endMs = performance.now() + trialMs; ; await pause(jobs ? JOBS_LOOK_MS : LOOK_MS)) {
+			const { fault, isOpen }: JobFinding = (await jobs?.look(performance.now() >= latestMs)) ?? { isOpen: false };
 			const failure = await readProgramFailure(this.#client.connection, this.#id, ASK_MS);
-			// This question comes second, so that a failure of the old image is not taken for one of the new.
+			// This question comes last, so that a failure of the old image is not taken for one of the new.
 			if ((await this.#booted()).running !== this.#image.id) return false;
-			if (failure?.name === "PROGRAM_ENDED" && isMistake(failure.error) && !this.#options.acceptsErrors)
+			if (failure?.name === "PROGRAM_ENDED" && isMistake(failure.error) && !acceptsErrors)
 				await this.#refuseProgram(failure);
+			if (fault !== undefined && !acceptsErrors) await this.#refuseJob(fault);
 			// A member that never answers ends its trial by itself.
 			if (failure === undefined || performance.now() < endMs) continue;
-			if (failure !== null)
-				this.#options.stage(`keeps the image, although its program has failed: ${errorLine(failure)}`);
-			return true;
+			// With `acceptsErrors` the board must not wait until it gets a job that crashes it, which would end its trial.
+			if (!isOpen || acceptsErrors) return this.#keep(failure, fault);
+			if (!isProlonged) stage("stays on trial, to see whether the jobs run with the new image");
+			isProlonged = true;
 		}
+	}
+
+	#keep(failure: ProgramFailure | null, fault: string | undefined): true {
+		const { jobs, stage } = this.#options;
+		if (failure !== null) stage(`keeps the image, although its program has failed: ${errorLine(failure)}`);
+		for (const text of fault === undefined ? (jobs?.untried() ?? []) : [fault])
+			stage(`keeps the image, although ${text}`);
+		return true;
+	}
+
+	async #refuseJob(fault: string): Promise<never> {
+		await this.#reject(this.#image.id);
+		throw refused(
+			`ROLLED_BACK: ${fault}. So member ${this.#id} returns to its old image. Correct the program, or keep it anyway with --accept-errors`,
+		);
 	}
 
 	async #refuseProgram(failure: ProgramFailure): Promise<never> {

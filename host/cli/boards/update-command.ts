@@ -1,18 +1,20 @@
 /** The command update: gives the boards of a running cluster another firmware, one after the other. */
 import { dirname } from "node:path";
 import type { Command } from "commander";
-import { PHASE_ON_TRIAL } from "../../../core/ports";
+import { PHASE_CONFIRMED, PHASE_ON_TRIAL } from "../../../core/ports";
 import { BAD_REQUEST, DONE, FORBIDDEN } from "../../../core/reasons";
 import { UPDATE_LOOK } from "../../../core/wire/client-messages";
 import type { BalsaClient } from "../../../platform/node/client/client";
 import type { Slots } from "../../../platform/node/client/firmware";
 import { readLimited } from "../../../platform/node/files/limited-file";
 import { hasApplication, type Image, imageName, imageOf } from "../../admin/update/image";
+import { ASK_MS, jobSiteOf } from "../../admin/update/job-site";
+import { JobWatch } from "../../admin/update/job-watch";
 import { MemberUpdate, TRIAL_SECONDS_MAX } from "../../admin/update/member-update";
 import { TRIAL_SECONDS } from "../../admin/update/verdict";
 import { addConnectionOptions, type JsonOptions, meetMembers, withClient } from "../../connect/connection";
 import { type Target, targetOf } from "../../connect/target";
-import { failureOf, refused, usage } from "../../terminal/exit";
+import { CommandFailure, failureOf, refused, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
 import { addId, integer } from "../../terminal/parse";
@@ -68,6 +70,23 @@ function lineOf(member: number, slots: Slots | undefined, image: Image, json = f
 	return `member ${member} runs ${running}${isOnTrial ? " on trial" : ""}${isCurrent ? "" : `, not ${imageName(image.id)}`}\n`;
 }
 
+/** @returns the members that keep the image already, also those that `--only` leaves out */
+async function keepersOf(client: BalsaClient, members: readonly number[], image: Image): Promise<Set<number>> {
+	const answers = await Promise.all(members.map((id) => client.update(id, { step: UPDATE_LOOK }, ASK_MS)));
+	const keeps = (slots?: Slots) => slots?.running === image.id && slots.phase === PHASE_CONFIRMED;
+	return new Set(members.filter((_, at) => keeps(answers[at].slots)));
+}
+
+/** A board that has confirmed an image cannot return by itself. */
+function withWayBack(error: unknown, updated: readonly number[]): unknown {
+	if (!(error instanceof CommandFailure) || !error.message.startsWith("ROLLED_BACK") || updated.length === 0)
+		return error;
+	const boards = updated.length === 1 ? `member ${updated[0]}` : `members ${updated.join(", ")}`;
+	return refused(
+		`${error.message}. The new image stays on ${boards}. To bring the old one back there, run \`balsa update\` with the old file`,
+	);
+}
+
 async function update(client: BalsaClient, image: Image, options: Options, output: Output): Promise<void> {
 	const timeout = Math.min(options.timeout, FIRST_MS);
 	const members = await meetMembers(client, { ...options, timeout });
@@ -90,11 +109,19 @@ async function update(client: BalsaClient, image: Image, options: Options, outpu
 		);
 	// The leader comes last: a bad image then costs no hand-over, and a good one only one.
 	const { leader } = await client.members(timeout);
-	const trialMs = 1000 * (options.trial ?? (hasApplication(image) ? TRIAL_SECONDS : 0));
+	boards.sort((a, b) => Number(a === leader) - Number(b === leader));
+	const keepers = await keepersOf(client, members, image);
+	const hasProgram = hasApplication(image);
+	const trialMs = 1000 * (options.trial ?? (hasProgram ? TRIAL_SECONDS : 0));
 	const rules = { timeoutMs: options.timeout, trialMs, acceptsErrors: options.acceptErrors === true };
-	for (const id of boards.sort((a, b) => Number(a === leader) - Number(b === leader))) {
+	const last = boards.filter((id) => !keepers.has(id)).at(-1);
+	for (const id of boards) {
 		const stage = (text: string) => output.error(`member ${id} ${text}`);
-		const slots = await new MemberUpdate(client, id, image, { ...rules, stage }).run();
+		const updated = members.filter((other) => other !== id && keepers.has(other));
+		const jobs = new JobWatch(jobSiteOf(client), { member: id, updated, isLast: id === last });
+		const member = new MemberUpdate(client, id, image, { ...rules, stage, ...(hasProgram && { jobs }) });
+		const slots = await member.run().catch((error) => Promise.reject(withWayBack(error, updated)));
+		keepers.add(id);
 		output.out(lineOf(id, slots, image, options.json));
 	}
 }
@@ -111,7 +138,10 @@ export function addUpdateCommand(balsa: Command, output: Output): void {
 			`how long the program may still call declareUnhealthy after its board has caught up (default: ${TRIAL_SECONDS} with an application, else 0)`,
 			integer(0, TRIAL_SECONDS_MAX),
 		)
-		.option("--accept-errors", "keep the image even if the program's async main function fails during the trial")
+		.option(
+			"--accept-errors",
+			"keep the image even if the program's async main function or a job fails during the trial",
+		)
 		.option("--check", "send nothing, and show which image each member runs")
 		.option("--json", "print a line of JSON for each member")
 		.description("Send firmware to one board after the other. A board that does not catch up returns to its old image.")

@@ -1,8 +1,9 @@
 /** Reads what a node records about itself: its metrics, and its ring buffers of events and writes (core/wire/records.ts). */
+import { JOB_FAILED, JOB_WELL } from "../../../core/application/member/job-report";
 import { askNode } from "../../../core/client/node-calls";
 import { DONE } from "../../../core/reasons";
 import { OPERATION_METRICS, OPERATION_RECORDS } from "../../../core/wire/client-messages";
-import { EVENT_ROWS, PAGE_ROWS, RECORD_PROGRAM, ROW_COLUMNS } from "../../../core/wire/records";
+import { EVENT_ROWS, PAGE_ROWS, RECORD_JOBS, RECORD_PROGRAM, ROW_COLUMNS } from "../../../core/wire/records";
 import { checkType, memberOf, wholeOf } from "../arguments";
 import { integersOf, named, rowsOf, type Status } from "./answers";
 import type { Connection } from "./connection";
@@ -55,6 +56,36 @@ function programFailureOf([kind, age = 0, ...codes]: readonly number[]): Program
 	return { name: `PROGRAM_${FAILURE_NAMES[kind] ?? "ERROR"}`, error, ageMs: Math.floor(age / 1000) };
 }
 
+/** One member's part in a job or a share (core/application/member/job-report.ts). */
+export interface JobState {
+	readonly name: Buffer;
+	/** The id of the lease that the member's key in the queue spells; 0 before it has had a key. */
+	readonly lease: number;
+	/** For how long the job has run on the member; 0 while it does not run there. */
+	readonly runningMs: number;
+	/** The last failure of `onStart`, unless it has succeeded since. */
+	readonly failure?: {
+		/** False with `keepOnError`, and for an error that comes from an outage. */
+		readonly isMistake: boolean;
+		readonly error: string;
+		readonly ageMs: number;
+	};
+}
+
+export function jobStatesOf(report: readonly number[]): JobState[] {
+	const rest = [...report];
+	const jobs: JobState[] = [];
+	while (rest.length > 0) {
+		const [lease, runningMs, kind, ageMs, nameBytes] = rest.splice(0, 5);
+		const name = Buffer.from(rest.splice(0, nameBytes));
+		const length = rest.shift();
+		if (length === undefined) break;
+		const failure = { isMistake: kind === JOB_FAILED, error: String.fromCharCode(...rest.splice(0, length)), ageMs };
+		jobs.push({ name, lease, runningMs, ...(kind !== JOB_WELL && { failure }) });
+	}
+	return jobs;
+}
+
 /** @returns undefined if the member does not answer */
 async function ask(connection: Connection, member: number, operation: number, limit: number, timeoutMs?: number) {
 	const { integers } = await connection.call(
@@ -83,6 +114,15 @@ export async function readMetrics(
 export async function readProgramFailure(connection: Connection, member: number, timeoutMs?: number) {
 	const integers = await ask(connection, member, OPERATION_RECORDS, RECORD_PROGRAM, timeoutMs);
 	return integers && programFailureOf(integers);
+}
+
+/**
+ * Asks a member for the jobs of its program. A member without a program, or with firmware that cannot tell, has none.
+ * @returns undefined if the member does not answer
+ */
+export async function readJobs(connection: Connection, member: number, timeoutMs?: number) {
+	const integers = await ask(connection, member, OPERATION_RECORDS, RECORD_JOBS, timeoutMs);
+	return integers && jobStatesOf(integers);
 }
 
 async function readPage(connection: Connection, member: number, ring: number, skip: number, timeoutMs?: number) {

@@ -1,0 +1,75 @@
+/**
+ * The answer to RECORD_JOBS, from which `balsa update` learns whether the jobs run on a new image. It is a list of
+ * integers, with these for each call of `lead` or `share` that is still open:
+ *
+ *   lease     the id of the lease that the board's key in the job's queue spells; 0 before it has had a key
+ *   running   1 + the milliseconds for which the job has run on this board; 0 while it does not run here
+ *   failure   a JOB constant below
+ *   age       the milliseconds since that failure
+ *   name      the number of its bytes, and the bytes
+ *   error     the number of its UTF-16 code units, and the code units
+ *
+ * Only a request allocates the list. A reader ignores a job that the end of the datagram has cut short.
+ */
+import { spelledLease } from "../../client/keys";
+
+export const JOB_WELL = 0;
+/** `onStart` has failed, and has not succeeded since. */
+export const JOB_FAILED = 1;
+/** Likewise, but the job has `keepOnError`, or the error comes from an outage. */
+const JOB_EXCUSED = 2;
+
+/** No further job begins after so many integers, because each of them takes 16 bytes of a board's heap. */
+const INTEGERS_MAX = 256;
+/** The errors of all jobs share this length. */
+const ERRORS_LENGTH_MAX = 100;
+/** These codes are not `isPassing`, but a restart or an outage can cause them too. */
+const INTERRUPTIONS: readonly unknown[] = Object.freeze(["CLOSED", "CANCELLED", "LEASE_NOT_FOUND"]);
+
+/** A `Campaign`. An import of that class, or of `ClusterError`, would close a cycle through the runtime. */
+interface Job {
+	readonly name: Uint8Array;
+	readonly key: Uint8Array;
+	readonly options: { readonly keepOnError?: boolean };
+	readonly startedMs: number;
+	readonly failure?: { readonly error: unknown; readonly atMs: number };
+}
+
+function isJob(activity: object): activity is Job {
+	return "startedMs" in activity && "key" in activity && "name" in activity;
+}
+
+function isOutage(thrown: unknown): boolean {
+	const { code, isPassing, name } = Object(thrown);
+	return name === "ClusterError" && (isPassing || INTERRUPTIONS.includes(code));
+}
+
+function failureOf({ failure, options }: Job): number {
+	if (!failure) return JOB_WELL;
+	const { error } = failure;
+	return options.keepOnError || isOutage(error) || isOutage(Object(error).cause) ? JOB_EXCUSED : JOB_FAILED;
+}
+
+/** Not every object can become a string. */
+function textOf(thrown: unknown): string {
+	if (thrown instanceof Error) return `${thrown.name}: ${thrown.message}`;
+	return typeof thrown === "object" ? "an object" : String(thrown);
+}
+
+export function jobReport(activities: readonly object[], nowMs: number): number[] {
+	const report: number[] = [];
+	let room = ERRORS_LENGTH_MAX;
+	for (const job of activities) {
+		if (!isJob(job) || report.length >= INTEGERS_MAX) continue;
+		const { failure, key, name, startedMs } = job;
+		const kind = failureOf(job);
+		const error = kind === JOB_FAILED ? textOf(failure?.error).slice(0, room) : "";
+		room -= error.length;
+		report.push(key === name ? 0 : spelledLease(key), startedMs === 0 ? 0 : 1 + nowMs - startedMs);
+		report.push(kind, failure ? nowMs - failure.atMs : 0, name.length);
+		for (let at = 0; at < name.length; at++) report.push(name[at]);
+		report.push(error.length);
+		for (let at = 0; at < error.length; at++) report.push(error.charCodeAt(at));
+	}
+	return report;
+}

@@ -1,0 +1,67 @@
+/** What an update reads to follow the jobs. */
+import { spelledLease, WAITER_BYTES } from "../../../core/client/keys";
+import { DONE } from "../../../core/reasons";
+import { METRIC_RESET_REASON } from "../../../core/wire/records";
+import type { BalsaClient } from "../../../platform/node/client/client";
+import { withPrefix } from "../../../platform/node/client/data";
+import {
+	type JobState,
+	type ProgramFailure,
+	readJobs,
+	readProgramFailure,
+} from "../../../platform/node/client/records";
+
+/** Time limit of one question. */
+export const ASK_MS = 1000;
+
+/** A key in the queue of a job. */
+export interface Waiter {
+	readonly name: Buffer;
+	readonly lease: number;
+}
+
+export interface JobSite {
+	nowMs(): number;
+	/** @returns undefined if the member does not answer */
+	jobsOf(id: number): Promise<readonly JobState[] | undefined>;
+	failureOf(id: number): Promise<ProgramFailure | null | undefined>;
+	/** @returns the member's time since its boot, and the index of that boot's cause in RESETS */
+	bootOf(id: number): Promise<{ readonly uptimeMs: number; readonly reason: number } | undefined>;
+	/**
+	 * Reads the queues from the store, which also shows old images, clients and processes.
+	 * @param name of a job; all jobs if it is left out
+	 * @returns nothing if the store cannot be read
+	 */
+	waiters(name?: Buffer): Promise<readonly Waiter[]>;
+}
+
+export function waitersAmong(keys: readonly Uint8Array[]): Waiter[] {
+	return keys
+		.map((key) => ({ name: Buffer.from(key.subarray(0, -WAITER_BYTES)), lease: spelledLease(key) }))
+		.filter(({ lease }) => lease !== 0);
+}
+
+export function jobSiteOf(client: BalsaClient): JobSite {
+	const keysOf = async (from: Uint8Array, to: Uint8Array) => {
+		const { pairs, reason } = await client.range(from, to, { keysOnly: true }, ASK_MS);
+		return reason === DONE ? pairs.map(({ key }) => key) : [];
+	};
+	return {
+		nowMs: () => performance.now(),
+		jobsOf: (id) => readJobs(client.connection, id, ASK_MS),
+		failureOf: (id) => readProgramFailure(client.connection, id, ASK_MS),
+		async bootOf(id) {
+			const metrics = await client.metrics(id, ASK_MS);
+			const reason = metrics?.samples.find(([metric]) => metric === METRIC_RESET_REASON)?.[2] ?? 0;
+			return metrics && { uptimeMs: metrics.status["uptimeMs"], reason };
+		},
+		async waiters(name) {
+			// A zero byte begins the records of client keys.
+			if (name === undefined) return waitersAmong(await keysOf(Uint8Array.of(1), new Uint8Array()));
+			// Two ranges, because any number of the program's own keys may lie between them.
+			const prefixes = ["/r00", "/w00"].map((end) => Buffer.concat([name, Buffer.from(end)]));
+			const keys = await Promise.all(prefixes.map((prefix) => keysOf(...withPrefix(prefix))));
+			return waitersAmong(keys.flat()).filter((waiter) => waiter.name.equals(name));
+		},
+	};
+}
