@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { readState, statePath } from "../../host/emulator/state";
 import { membersIn, Program } from "./program";
 
-const START = ["--import", "tsx", "scripts/start/start.ts"];
+const START = ["scripts/build/run-bundled.mjs", "scripts/start/start.ts"];
 const READY = /^Ready after/m;
 
 describe("npm start", () => {
