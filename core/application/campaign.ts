@@ -290,14 +290,20 @@ export class Campaign extends Chore implements Activity, Job {
 		if (!this.isOpen && !this.outputs?.find(pin)) throw new ClusterError(CLOSED, "output");
 		if (!this.outputs) {
 			this.outputs = new Outputs(this.runtime);
-			if (this.state === HOLDING) this.outputs.begin(this.untilMs);
+			if (this.state === HOLDING) this.outputs.untilMs = this.untilMs;
 		}
-		const owner = activities.find((one): one is Campaign => one instanceof Campaign && !!one.outputs?.find(pin));
-		if (owner?.isOpen && owner !== this)
+		const user = activities.find((one) => one !== this && one.usesPin?.(pin));
+		if (user instanceof Campaign)
 			throw new Error(`pin ${pin} is an output of another job; close that job first, or choose another pin`);
+		if (user) throw new Error(`pin ${pin} is a fault contact; choose another pin`);
+		const owner = activities.find((one): one is Campaign => one instanceof Campaign && !!one.outputs?.find(pin));
 		const output = this.outputs.open(pin, options);
 		if (owner !== this) owner?.outputs?.forget(pin);
 		return output;
+	}
+
+	usesPin(pin: number): boolean {
+		return this.isOpen && this.outputs?.find(pin) !== undefined;
 	}
 
 	close(): void {
@@ -421,7 +427,7 @@ export class Campaign extends Chore implements Activity, Job {
 		this.setToken(token);
 		if (this.outputs) {
 			// The remembered levels apply only in the next turn, so that `onStart` and the watches can correct them first.
-			this.outputs.begin(this.untilMs);
+			this.outputs.begin(this.untilMs, token > 0);
 			this.runtime.host.wake();
 		}
 		this.announce(token);

@@ -65,6 +65,10 @@ class JobOutput implements Output {
 	/** Begins a rest. */
 	rest(): void {}
 
+	cut(driver: OutputDriver): void {
+		driver.drive(this.pin, 0);
+	}
+
 	/** @returns as `OutputDriver.drive` */
 	drive(driver: OutputDriver, untilMs: number): boolean {
 		return driver.drive(this.pin, this.isWanted ? untilMs : 0);
@@ -95,6 +99,11 @@ class RestingOutput extends JobOutput {
 	override rest(): void {
 		this.isOn = false;
 		this.endMs = this.outputs.runtime.nowMs + Math.ceil((this.lengthMs * (1000 + DRIFT_PER_MILLE)) / 1000) + 2;
+	}
+
+	override cut(driver: OutputDriver): void {
+		super.cut(driver);
+		if (this.isOn) this.rest();
 	}
 
 	override drive(driver: OutputDriver, untilMs: number): boolean {
@@ -129,10 +138,13 @@ export class Outputs {
 		return firstMs;
 	}
 
-	/** The job starts. Another board may have had the outputs on until now. */
-	begin(untilMs: number): void {
+	/**
+	 * The job starts.
+	 * @param takesOver true if another board may have had the outputs on until now. Otherwise only their own rest counts
+	 */
+	begin(untilMs: number, takesOver: boolean): void {
 		this.untilMs = untilMs;
-		for (let at = 0; at < this.all.length; at++) this.all[at].rest();
+		if (takesOver) for (let at = 0; at < this.all.length; at++) this.all[at].rest();
 	}
 
 	find(pin: number): JobOutput | undefined {
@@ -174,7 +186,7 @@ export class Outputs {
 	/** Switches all pins off until the job starts again. */
 	cut(): void {
 		if (this.untilMs === 0) return;
-		for (let at = 0; at < this.all.length; at++) this.driver.drive(this.all[at].pin, 0);
+		for (let at = 0; at < this.all.length; at++) this.all[at].cut(this.driver);
 		this.untilMs = 0;
 	}
 

@@ -32,6 +32,8 @@ export interface Activity {
 	 * between two turns of the node. It must allocate nothing while it returns undefined.
 	 */
 	problem?(): Finding | undefined;
+	/** @returns true if it drives this pin, so that nothing else may open it */
+	usesPin?(pin: number): boolean;
 	/** Only problems/reporter.ts has it. */
 	problemReport?(): Uint8Array;
 	/**

@@ -51,8 +51,8 @@ class Ages extends Chore implements Activity {
 }
 
 /**
- * Tells how long ago the value that `Cluster.get` returns was written. The result is never too low. It is at most a tenth
- * and two seconds too high if this board reached the leader at the time of the write.
+ * Tells how long ago the value that `Cluster.get` returns was written. The result is never too low. It is too high by at
+ * most 10 % plus 2 s if this board reached the leader at the time of the write.
  *
  * The board begins to track ages at the first call, so make one call at the start of the program.
  * @returns milliseconds; `Infinity` if the key is missing, or was written before this board began to track ages

@@ -43,6 +43,8 @@ import { Load } from "./load";
 
 /** The outputs' deadline moves on this often. */
 const TURN_MS = 250;
+/** After running for so long, a board that has failed begins with the shortest backoff again. */
+const PROVEN_MS = 600_000;
 /** A board may write its claim so many times in a row, and then once in WRITE_MS. A late write only delays a raise. */
 const WRITES_AT_ONCE = 10;
 const WRITE_MS = 20_000;
@@ -175,7 +177,9 @@ export class FairCampaign extends Campaign {
 		else if (view.reach(lease.revision)) this.trustedUntilMs = lease.untilMs;
 		if (!isFirst) this.fair = this.granted = this.seenChanges = 0;
 		else if (view.reach(this.position) && view.changes !== this.seenChanges) this.review(view, nowMs);
-		load.settle(nowMs);
+		// A start proves nothing, because a board that never confirms starts well each time.
+		const isProven = load.settle(nowMs) || (this.startedMs > 0 && nowMs >= this.startedMs + PROVEN_MS);
+		if (isProven) this.succeed();
 		if (nowMs >= load.confirmByMs) this.drop();
 		this.adjust(nowMs);
 		this.keepLease(load.used > this.safeAmount);
@@ -243,7 +247,6 @@ export class FairCampaign extends Campaign {
 		// After an exception, the load may still have its old limit.
 		const onEnd = (hasSucceeded: boolean, error?: unknown) => {
 			if (!hasSucceeded && this.load.used > 0) this.stopAtOnce(error);
-			else if (hasSucceeded && amount > 0 && amount === this.amount) this.succeed();
 		};
 		guarded(this.runtime, CALLBACK_START, "onAmount", () => this.terms.onAmount(amount), onEnd);
 	}
@@ -251,8 +254,10 @@ export class FairCampaign extends Campaign {
 	/** The following time is over. A share that is closed needs no confirmation, because its outputs go off anyway. */
 	private drop(): void {
 		if (this.isLeaving) return this.load.cut();
-		const error = new Error(`${this.details} has lowered its amount, but the program has not confirmed that in time`);
-		this.runtime.host.print(`${error.message}, so the outputs are off. Check the load, and followSeconds`);
+		const error = new Error(`${this.details} has lowered its amount, but confirm() has not reported it in time`);
+		this.runtime.host.print(
+			`${error.message}, so the outputs are off. Check the load, the calls of confirm, and followSeconds`,
+		);
 		this.stopAtOnce(error);
 	}
 

@@ -54,11 +54,10 @@ export interface FairShare extends Pick<Job, "output"> {
 }
 
 function checkSafe(safe: SafeAmounts, id: number, least: number, total: number): void {
-	for (const [board, amount] of Object.entries(safe)) {
-		if (Array.isArray(safe) || !/^[1-9]\d*$/.test(board) || Number(board) > MEMBER_ID_MAX)
-			throw new TypeError("the option safe gives amounts by member id, as in { 1: 6, 2: 6 }");
-		checkRange(amount, `safe[${board}]`, 1, total);
-	}
+	const isId = (board: string) => /^[1-9]\d*$/.test(board) && Number(board) <= MEMBER_ID_MAX;
+	if (typeof safe !== "object" || Array.isArray(safe) || !Object.keys(safe).every(isId))
+		throw new TypeError("the option safe gives amounts by member id, as in { 1: 6, 2: 6 }");
+	for (const [board, amount] of Object.entries(safe)) checkRange(amount, `safe[${board}]`, 1, total);
 	const sum = sumOf(safe);
 	if (sum > total) throw new RangeError(`the safe amounts add up to ${sum}, which is more than the total of ${total}`);
 	if (safe[id] < least) throw new RangeError(`the safe amount of board ${id} is below its least amount of ${least}`);
@@ -93,7 +92,7 @@ export function fairShare(cluster: Cluster, name: Data, options: FairShareOption
 	const { id, limits } = runtime.host;
 	const bytes = keyFrom(name, limits);
 	const numbers = { total: "number", least: "number", most: "number", followSeconds: "number", seconds: "number" };
-	checkOptions(options, { ...numbers, safe: "object", onAmount: "function" });
+	checkOptions(options, { ...numbers, safe: "any", onAmount: "function" });
 	const seconds = checkCampaign("fairShare", bytes, options, limits);
 	const { total, least = 1, most = total, followSeconds = FOLLOW_SECONDS } = options;
 	const safe = { ...options.safe };

@@ -47,10 +47,15 @@ export class Load {
 		this.measured = Infinity;
 	}
 
-	/** Ends the lowerings that the program has confirmed. */
-	settle(nowMs: number): void {
-		if (nowMs < this.risesUntilMs) return;
+	/**
+	 * Ends the lowerings that the program has confirmed.
+	 * @returns true if there was one
+	 */
+	settle(nowMs: number): boolean {
+		const { length } = this.steps;
+		if (nowMs < this.risesUntilMs) return false;
 		while (this.isFalling && this.measured <= this.steps[0].to) this.steps.shift();
+		return this.steps.length < length;
 	}
 
 	/** The outputs go off, which needs no confirmation. */

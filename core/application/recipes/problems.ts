@@ -62,7 +62,7 @@ class Listener extends Follower {
 }
 
 class Contact extends Follower {
-	readonly pin: number;
+	private readonly pin: number;
 	private readonly driver: OutputDriver;
 	/** When the pin's deadline must be moved on; 0 while the pin is off. */
 	private renewMs = 0;
@@ -81,6 +81,10 @@ class Contact extends Follower {
 			if (!this.driver.drive(this.pin, nowMs + HOLD_MS)) this.switchOff();
 		}
 		return Infinity;
+	}
+
+	usesPin(pin: number): boolean {
+		return pin === this.pin && !this.isOver;
 	}
 
 	private switchOff(): void {
@@ -168,8 +172,10 @@ export function faultContact(
 	if (!driver) throw new TypeError("faultContact needs the pins of a board; in a process, use problems");
 	if (!(Number.isInteger(pin) && pin >= 0)) throw new TypeError("faultContact needs the number of a pin, such as 5");
 	checkOptions(options, { activeLow: "boolean" });
-	if (runtime.activities.some((one) => one instanceof Contact && one.pin === pin && !one.isOver))
+	const user = runtime.activities.find((one) => one.usesPin?.(pin));
+	if (user instanceof Contact)
 		throw new Error(`pin ${pin} is a fault contact already; call faultContact once, at the start of the program`);
+	if (user) throw new Error(`pin ${pin} is an output of a job; choose another pin for the fault contact`);
 	driver.open(pin, options.activeLow ? 1 : 0);
 	return runtime.begin(new Contact(runtime, driver, pin));
 }

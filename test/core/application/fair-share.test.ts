@@ -126,8 +126,22 @@ describe("fairShare", () => {
 		assert.ok(first.isOn());
 		await plant.advance(150);
 		assert.deepEqual([first.isOn(), first.told.at(-1)], [false, 0]);
-		assert.match(second.lines.join(), /not confirmed/);
+		assert.match(second.lines.join(), /confirm\(\) has not/);
 		await reach("10,10,10", 15_000);
+	});
+
+	it("backs off ever longer if no board confirms, and lists that as a problem", async () => {
+		const { plant, plug, reach, second, third } = await site({ followSeconds: 2 });
+		const cars = [Object.assign(plug(second), { confirms: false })];
+		await reach("32");
+		cars.push(Object.assign(plug(third), { confirms: false }));
+		const codes = new Set<string>();
+		for (let seconds = 0; seconds < 120; seconds++) {
+			await plant.advance(1000);
+			for (const { runtime } of plant.stations) for (const { code } of ownProblems(runtime, undefined)) codes.add(code);
+		}
+		for (const { told } of cars) assert.ok(told.filter((amount) => amount === 0).length <= 8, `${told}`);
+		assert.deepEqual([...codes], ["JOB_FAILS"], cars.map(({ told }) => told).join(" / "));
 	});
 
 	it("switches the outputs off at once if onAmount throws, also on the Raft leader", async () => {
@@ -264,6 +278,7 @@ describe("fairShare", () => {
 			[{ safe: { [leader.id]: 5 } }, /below its least amount of 6/],
 			[{ safe: { [other]: 30 } }, /leave board \d only 2/],
 			[{ safe: [6, 6, 6] }, /by member id/],
+			[{ safe: 6 }, /by member id/],
 			[{ most: 5 }, /most must be a whole number from 6 to 32/],
 			[{ followSeconds: 0.5 }, /followSeconds must be/],
 			[{ onAmount: undefined }, /needs the option onAmount/],

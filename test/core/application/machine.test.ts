@@ -1,7 +1,7 @@
 /** Rest times, and jobs that run without a majority. test/machines has both under random faults. */
 import assert from "node:assert/strict";
 import type { LeadOptions } from "../../../core/application/campaign";
-import { share } from "../../../core/application/recipes/all";
+import { faultContact, share } from "../../../core/application/recipes/all";
 import { withPins } from "./pins";
 import { elected, type Plant, type Station } from "./plant";
 
@@ -50,6 +50,15 @@ describe("an output with a rest time", () => {
 		await plant.until(pumps[1].isOn, 500);
 	});
 
+	it("cannot have the pin of a fault contact, nor the other way round", async () => {
+		const { job, station } = (await site({})).holder;
+		assert.throws(() => faultContact(station.cluster, PIN), /pin 4 is an output of a job/);
+		const contact = faultContact(station.cluster, 5);
+		assert.throws(() => job.output(5), /pin 5 is a fault contact/);
+		contact.close();
+		job.output(5);
+	});
+
 	it("refuses another time for an open pin, and a time that is no whole number", async () => {
 		const { job } = (await site({}, 1000)).holder;
 		assert.throws(() => job.output(PIN), /open already with another restMs/);
@@ -66,7 +75,7 @@ describe("a job with allowManyHoldersAfterMs", () => {
 		outage(plant);
 		await plant.advance(8900);
 		assert.equal(running(), 0);
-		await plant.until(() => running() === 3, 2500);
+		await plant.until(() => running() === 3, 1500);
 		assert.deepEqual([holder.calls, holder.job.token], [["start", "stop", "alone"], 0]);
 		await plant.advance(60_000);
 		plant.onStep = () => assert.ok(running() > 0);
@@ -74,6 +83,17 @@ describe("a job with allowManyHoldersAfterMs", () => {
 		await plant.until(() => running() === 1, 15_000);
 		await plant.advance(10_000);
 		assert.equal(pumps.filter(({ isOn, job }) => isOn() && job.token > 0).length, 1);
+	});
+
+	it("waits only for the rest of its own output when it starts without a majority", async () => {
+		const { holder, plant, pumps } = await site(LONE, 20_000);
+		await plant.advance(25_000);
+		outage(plant);
+		await plant.until(() => !holder.isOn(), 4000);
+		await plant.until(pumps[1].isOn, 7000);
+		await plant.advance(12_000);
+		assert.ok(!holder.isOn());
+		await plant.until(holder.isOn, 3000);
 	});
 
 	it("leaves no gap either if the first board of the queue has died in the outage", async () => {
