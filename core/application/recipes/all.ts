@@ -1,12 +1,12 @@
 /** The module "balsa/recipes" (docs/recipes.md). A program takes memory for a recipe only when it uses that recipe. */
 
+export { alarm, faultContact, problems } from "../problems/recipes";
 export type { Problem } from "../problems/reporter";
 export type { LocalTime } from "../time/zone";
 export { ageOf } from "./age";
 export type { Item, ItemChanges } from "./claim";
 export { type FairShare, type FairShareOptions, fairShare } from "./fair-share";
 export { type LastKnown, type LastKnownOptions, lastKnown } from "./last-known";
-export { alarm, faultContact, problems } from "./problems";
 export { type PulseCounter, pulseCounter } from "./pulse-counter";
 export { Queue, type QueueOptions, type WorkOptions } from "./queue";
 export { type Share, type ShareOptions, share } from "./share";

@@ -5,9 +5,9 @@ import { Cluster } from "../cluster";
 import { checkOptions } from "../data";
 import { guarded } from "../errors";
 import type { OutputDriver } from "../host";
-import { keepNote, NOTES_MAX, notesOf, placeOfNote, Told } from "../problems/notebook";
-import { type Problem, Reporter } from "../problems/reporter";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
+import { keepNote, NOTES_MAX, notesOf, placeOfNote, Told } from "./notebook";
+import { type Problem, Reporter } from "./reporter";
 
 const NAME_BYTES_MAX = 32;
 const TEXT_LENGTH_MAX = 120;
