@@ -111,7 +111,7 @@ export class FairCampaign extends Campaign {
 
 	confirm(used: number): void {
 		if (typeof used !== "number") throw new TypeError("confirm needs the amount that the load uses, as a number");
-		this.load.measured = used;
+		this.load.confirm(used, this.runtime.nowMs);
 		if (this.load.isFalling) this.runtime.host.wake();
 	}
 

@@ -2,6 +2,8 @@
 
 /** The end of the following time is left for the confirmation to arrive. */
 const CONFIRMING_MS = 500;
+/** After such a pause between two turns, the program has missed measurements. */
+const BLOCKED_MS = 1000;
 
 /** A lowering that the program has not confirmed yet. */
 interface Step {
@@ -13,9 +15,11 @@ interface Step {
 export class Load {
 	/** The limit that the program was told last. */
 	amount = 0;
-	/** What the program has confirmed since then. */
-	measured = Infinity;
 	readonly followMs: number;
+	/** What the program has confirmed since then, and when. */
+	private measured = Infinity;
+	private measuredMs = 0;
+	private settledMs = 0;
 	/** The oldest first. */
 	private readonly steps: Step[] = [];
 	/** Until then, the load may still be on its way up, so a low measurement proves nothing. */
@@ -47,14 +51,25 @@ export class Load {
 		this.measured = Infinity;
 	}
 
+	confirm(used: number, nowMs: number): void {
+		this.measured = used;
+		this.measuredMs = nowMs;
+	}
+
 	/**
-	 * Ends the lowerings that the program has confirmed.
+	 * Ends the lowerings that the program has confirmed. Call it in each turn. A confirmation from the time of rising counts
+	 * only at the end of the following time, and only if the program could have corrected it all along.
 	 * @returns true if there was one
 	 */
 	settle(nowMs: number): boolean {
 		const { length } = this.steps;
-		if (nowMs < this.risesUntilMs) return false;
-		while (this.isFalling && this.measured <= this.steps[0].to) this.steps.shift();
+		const isEarly = this.measuredMs < this.risesUntilMs;
+		if (isEarly && nowMs > this.settledMs + BLOCKED_MS) this.measured = Infinity;
+		this.settledMs = nowMs;
+		while (this.isFalling && this.measured <= this.steps[0].to) {
+			if (isEarly && nowMs < this.confirmByMs - CONFIRMING_MS) break;
+			this.steps.shift();
+		}
 		return this.steps.length < length;
 	}
 

@@ -117,6 +117,24 @@ describe("fairShare", () => {
 		assert.deepEqual(first.told, [32, 16]);
 	});
 
+	for (const blockedMs of [0, 1200])
+		it(`keeps an early confirmation until the end of the following time, unless it is blocked: ${blockedMs} ms`, async () => {
+			const { amounts, plant, plug, reach, second, third } = await site();
+			const first = Object.assign(plug(second), { confirms: false });
+			await reach("32");
+			await plant.advance(2000);
+			plug(third);
+			await reach("16,0");
+			first.mine.confirm(0);
+			second.isRunning = false;
+			await plant.advance(blockedMs);
+			second.isRunning = true;
+			await plant.advance(5300 - blockedMs);
+			assert.equal(amounts(), "16,0");
+			await plant.advance(900);
+			assert.equal(first.isOn(), blockedMs === 0);
+		});
+
 	it("switches the outputs of a board off that does not confirm in time, and lets it ask again", async () => {
 		const { first, leader, plant, plug, reach, second } = await twoCars();
 		first.confirms = false;

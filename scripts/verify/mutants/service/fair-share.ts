@@ -14,7 +14,7 @@ export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [
 		name: "a load that is still rising may confirm",
 		oracle: "S5",
 		why: "it may go on rising for its following time",
-		edits: [{ in: "Load.settle", find: "nowMs < this.risesUntilMs", replace: "false" }],
+		edits: [{ in: "Load.settle", find: "this.measuredMs < this.risesUntilMs", replace: "false" }],
 	},
 	{
 		id: "350c",
