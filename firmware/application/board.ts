@@ -16,13 +16,13 @@ import { DeviceClock } from "../../platform/moddable/clock";
 import { DeviceEntropy } from "../../platform/moddable/entropy";
 import { chipName, outputDrive, outputOpen } from "../../platform/moddable/natives";
 import { Board } from "../board/board";
-import { consolePinNote } from "../board/console-pins";
 import { firstBoot } from "../board/first-boot";
 import { parseIdentity } from "../board/identity";
 import { checkJournalVersion, followReturn, journalOwner, WIPING } from "../board/journal-owner";
 import { NEW_BOARD } from "../board/settings";
 import { messageOf } from "../board/text";
 import { CHIP, marked, memberSupervisor, timeSocketOf } from "./chip";
+import { consolePinNote } from "./console-pins";
 import { firmwareBeside } from "./firmware";
 import type { Supervisor } from "./supervisor";
 

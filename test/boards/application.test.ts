@@ -22,8 +22,8 @@ const PATIENCE_MS = 60_000;
 const WRITE_PAUSE_MS = 200;
 
 /**
- * The pump with a sensor at pin 0, which pulls the pin down when the image does not work. While pin 2 is low its job cannot
- * start, and while pin 3 is low the job crashes its holder.
+ * The pump with a sensor at pin 0, which pulls the pin down when the image does not work. While pin 30 is low its job cannot
+ * start, and while pin 31 is low the job crashes its holder.
  */
 const NEXT_EDITION = `
 import Timer from "timer";
@@ -34,7 +34,7 @@ import { edition } from "./edition";
 const pump = new Digital(4, Digital.Output);
 const sensor = new Digital(0, Digital.InputPullUp);
 const cluster = new Cluster();
-const [valve, belt] = [2, 3].map((pin) => new Digital(pin, Digital.InputPullUp));
+const [valve, belt] = [30, 31].map((pin) => new Digital(pin, Digital.InputPullUp));
 function onStart() {
 	if (valve.read() === 0) throw new Error("the valve is stuck");
 	if (belt.read() === 0) Timer.set(() => belt.snap(), 1000);
@@ -285,12 +285,12 @@ describe("the pump on five emulated boards", () => {
 	});
 
 	it("stops an update whose onStart throws, and the old image takes the job", async () => {
-		assert.match(await sendFailingJob(2), /ROLLED_BACK: the job "pump" fails .*Error: the valve is stuck/);
+		assert.match(await sendFailingJob(30), /ROLLED_BACK: the job "pump" fails .*Error: the valve is stuck/);
 	});
 
 	it("stops an update that crashes only while it holds the job, and the old image takes the job", async () => {
 		assert.doesNotMatch(launcher.output, /uncaught|engine: /);
-		assert.match(await sendFailingJob(3), /ROLLED_BACK: .*has crashed/);
+		assert.match(await sendFailingJob(31), /ROLLED_BACK: .*has crashed/);
 		calmFrom = launcher.output.length;
 	});
 

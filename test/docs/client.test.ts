@@ -16,7 +16,7 @@ import { ROOT } from "./references";
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
 
 /** examples.test.ts runs the examples of these calls on a board. */
-const ONLY_ON_BOARDS = /\.output\(|lastKnown\(/;
+const ONLY_ON_BOARDS = /\.output\(|lastKnown\(|confirm\(|ageOf\(|faultContact\(/;
 
 function blocksOf(page: string): string[] {
 	return Array.from(readFileSync(join(ROOT, page), "utf8").matchAll(/^```js\n(.*?)^```/gms), ([, code]) => code);

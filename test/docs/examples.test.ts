@@ -12,6 +12,10 @@ const END = "the example has ended";
 
 /** What the reference says that an example may assume. */
 const ON_A_BOARD = 'import OwnCluster from "balsa"; const cluster = new OwnCluster(); await cluster.ready();';
+/** What the examples of docs/recipes.md leave to the reader. */
+const AROUND_RECIPES = `import { ageOf, fairShare } from "balsa/recipes"; import Timer from "timer";
+const say = (name) => (value) => trace(name, " ", value, "\\n");
+const [setPilot, setHeater, heater, measuredAmperes] = [say("pilot"), say("heater"), { write: say("heating") }, () => 0];`;
 const IN_A_TEST = `
 import { Boards as OwnBoards } from "balsa/testing";
 const boards = await OwnBoards.start({ program: new URL("./main.js", import.meta.url), key: false });
@@ -66,6 +70,20 @@ describe("the examples in docstrings", () => {
 			assert.deepEqual(missing(), [], board.lines.join("\n"));
 			if (isClient) await boards.until(() => board.isAsleep);
 		});
+
+	it("run on a board, also those of docs/recipes.md that only a member can run", async () => {
+		const blocks = readFileSync(join(ROOT, "docs/recipes.md"), "utf8").matchAll(/^```js\n(.*?)^```/gms);
+		const [share, withoutMeter, age, alarms] = Array.from(blocks, ([, code]) => code).filter((code) =>
+			/confirm\(|ageOf\(|faultContact\(/.test(code),
+		);
+		const program = write(`${ON_A_BOARD} ${AROUND_RECIPES} ${share} ${withoutMeter} onAmount(6); ${age} ${alarms}`);
+		const boards = await Boards.start({ program, boards: 1, key: false, strict: true });
+		const missing = () =>
+			["pilot 16", "heater 6", "heating false", "1 problems"].filter((line) => !boards.all[0].lines.includes(line));
+		await boards.until(() => missing().length === 0 || boards.nowMs > 30_000);
+		await boards.advance(2000);
+		assert.deepEqual(missing(), []);
+	});
 
 	for (const { code, title } of tests)
 		it(`pass as a test: ${title}`, async () => {
