@@ -116,6 +116,10 @@ const INTERNAL: readonly Group[] = [
 		tests: [["0.4.0", "test/core/application/scans.test.ts"]],
 	},
 	{
+		why: "It boots the release's own firmware with today's build values, whose level it lacks. Today's file has the same test.",
+		tests: [["0.4.0", "does not start on the journal of the firmware without an application"]],
+	},
+	{
 		why: "It knows the name of a temporary file.",
 		tests: [["0.1.0", "keeps the old flash when it is interrupted"]],
 	},
