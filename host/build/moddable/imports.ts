@@ -13,6 +13,8 @@ interface Import {
 	/** The offsets of the specifier in the text, with its quotes. */
 	readonly start: number;
 	readonly end: number;
+	/** The exports that the importer takes; undefined if it may take any. */
+	readonly taken: readonly string[] | undefined;
 }
 
 export interface Imports {
@@ -20,6 +22,8 @@ export interface Imports {
 	/** All other strings of the module. One of them may reach an import whose specifier is computed. */
 	readonly possible: readonly Import[];
 	readonly hasComputed: boolean;
+	/** All its names and strings. */
+	readonly words: ReadonlySet<string>;
 }
 
 /** @returns the symbols in C to which a module binds */
@@ -39,6 +43,17 @@ function stringOf(node: Node): string | undefined {
 	return node.type === "StringLiteral" ? node.value : undefined;
 }
 
+/** @param node an import, or an export from another module @returns as `taken` */
+function takenBy(node: Node): string[] | undefined {
+	if (node.type !== "ImportDeclaration" && node.type !== "ExportNamedDeclaration") return undefined;
+	const names = node.specifiers.map((each) => {
+		if (each.type === "ImportDefaultSpecifier") return "default";
+		const name = each.type === "ImportSpecifier" ? each.imported : each.type === "ExportSpecifier" && each.local;
+		return name && (name.type === "Identifier" ? name.name : name.value);
+	});
+	return names.every((name) => name !== false) ? names : undefined;
+}
+
 /** As `fxFindModule` of the SDK: a relative specifier begins at the importer's name, and not at its file. */
 function nameOf(specifier: string, importer: string): string {
 	const name = specifier.replace(/^moddable:|\.m?js$/g, "");
@@ -49,18 +64,25 @@ function nameOf(specifier: string, importer: string): string {
 export function importsOf(importer: string, text: string, isTyped = false): Imports {
 	const standard = text.replace(NATIVE, (all, head) => (head === ")" ? "){}" : head).padEnd(all.length));
 	const options = { sourceType: "module", createImportExpressions: true, errorRecovery: true } as const;
-	const specifiers = new Set<Node>();
-	const found = { certain: [] as Import[], possible: [] as Import[], hasComputed: false };
+	const specifiers = new Map<Node, Import["taken"]>();
+	const found = { certain: [] as Import[], possible: [] as Import[], hasComputed: false, words: new Set<string>() };
 	traverseFast(parse(standard, { ...options, plugins: isTyped ? ["typescript"] : [] }), (node) => {
 		const [specifier, string] = [specifierOf(node), stringOf(node)];
-		if (specifier) specifiers.add(specifier);
+		if (specifier) specifiers.set(specifier, takenBy(node));
 		if (specifier && stringOf(specifier) === undefined) found.hasComputed = true;
 		// The SDK's `Modules.importNow` and `Worker`, and a `Compartment`, take names of modules.
 		if (node.type === "Identifier" && /^(importNow|(Shared)?Worker|Compartment)$/.test(node.name))
 			found.hasComputed = true;
+		if (node.type === "Identifier") found.words.add(node.name);
 		if (string === undefined) return;
+		found.words.add(string);
 		const list = specifiers.has(node) ? found.certain : found.possible;
-		list.push({ name: nameOf(string, importer), start: node.start ?? 0, end: node.end ?? 0 });
+		list.push({
+			name: nameOf(string, importer),
+			start: node.start ?? 0,
+			end: node.end ?? 0,
+			taken: specifiers.get(node),
+		});
 	});
 	return found;
 }

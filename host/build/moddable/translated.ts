@@ -1,8 +1,8 @@
 /**
  * Writes a manifest for the Moddable SDK that includes another one, and puts a bundle with translated functions in the
  * place of Balsa's modules (docs/internals/design.md#compact-code). The first module, and each one that the program
- * imports, get a stand-in that exports from the bundle. The bundler follows their imports, so no list says what an
- * image needs.
+ * imports, get a stand-in that exports from the bundle what the program takes. The bundler follows those exports, so no
+ * list says what an image needs.
  */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +10,8 @@ import { build, type Plugin } from "esbuild";
 import { ROOT } from "../../paths";
 import { type Natives, translateToNatives } from "../natives/natives";
 import { bundle, type NativeModule, nativeModules } from "../toolchain/bundle";
-import { importsOf, nativesOf } from "./imports";
+import { shareLocalNames } from "../toolchain/locals";
+import { type Imports, importsOf, nativesOf } from "./imports";
 import { type Contents, isBalsas } from "./manifest";
 
 const RUNTIME = join(ROOT, "platform/moddable/translated");
@@ -39,9 +40,9 @@ function byName({ modules }: Contents): Plugin {
 	};
 }
 
-/** @returns each import by which a module outside the bundle reaches into it @throws SyntaxError */
-function crossingsOf({ modules }: Contents): { importer: string; name: string; path: string }[] {
-	const outside = [...modules]
+/** @returns what each module outside the bundle imports @throws SyntaxError */
+function outsideOf({ modules }: Contents): (Imports & { importer: string })[] {
+	return [...modules]
 		.filter(([, path]) => !isBundled(path))
 		.map(([name, importer]) => {
 			const text = readFileSync(importer, "utf8");
@@ -54,11 +55,17 @@ function crossingsOf({ modules }: Contents): { importer: string; name: string; p
 				throw new SyntaxError(`${importer}: ${(error as Error).message}`);
 			}
 		});
+}
+
+/** @returns each import by which a module outside the bundle reaches into it @throws SyntaxError */
+function crossingsOf(contents: Contents) {
+	const outside = outsideOf(contents);
 	const hasComputed = outside.some((each) => each.hasComputed);
 	return outside.flatMap(({ certain, importer, possible }) =>
-		[...certain, ...(hasComputed ? possible : [])].flatMap(({ name }) => {
-			const path = modules.get(name);
-			return path !== undefined && isBundled(path) ? { importer, name, path } : [];
+		[...certain, ...(hasComputed ? possible : [])].flatMap(({ name, taken }) => {
+			const path = contents.modules.get(name);
+			if (path === undefined || !isBundled(path)) return [];
+			return { importer, name, path, taken: hasComputed ? undefined : taken };
 		}),
 	);
 }
@@ -69,6 +76,14 @@ function entriesOf(contents: Contents): Program["modules"] {
 	return Object.fromEntries(
 		[...contents.modules].filter(([name, path]) => imported.has(name) && isBundled(path)).sort(),
 	);
+}
+
+/** @returns the exports of a module of the bundle that other modules take; undefined if they may take any */
+function takenFrom(module: string, contents: Contents): string[] | undefined {
+	const lists = crossingsOf(contents).flatMap(({ name, taken }) => (name === module ? [taken] : []));
+	return lists.length > 0 && module !== contents.first && lists.every((list) => list !== undefined)
+		? lists.flat()
+		: undefined;
 }
 
 export const OTHER_COPY =
@@ -120,20 +135,25 @@ export async function writeModules(folder: string, contents: Contents, program: 
 	const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
 	rmSync(folder, { recursive: true, force: true });
 	mkdirSync(folder, { recursive: true });
-	const paths = Object.values(modules);
-	const imports = paths.map((path, i) => `import * as m${i} from ${JSON.stringify(path)};`);
-	const copies = paths.map((_, i) => `Object.freeze({ ...m${i} })`);
+	const entries = Object.entries(modules);
+	for (const [i, [name, path]] of entries.entries()) {
+		const taken = takenFrom(name, contents);
+		const all = await exportsOf(path, [...plugins, nativeModules(beside)]);
+		const names = all.filter((each) => taken?.includes(each) ?? true);
+		write(`taken-${i}.js`, `export { ${names} } from ${JSON.stringify(path)};\n`);
+		write(`module-${i}.js`, standIn(i, names, isPreloaded));
+	}
+	const imports = entries.map((_, i) => `import * as m${i} from "./taken-${i}.js";`);
+	const copies = entries.map((_, i) => `Object.freeze({ ...m${i} })`);
 	write("entry.js", `${imports.join("\n")}\nexport default Object.freeze([${copies}]);\n`);
 	const bundled = await bundle(join(folder, "entry.js"), isPreloaded, beside, plugins);
-	const natives = translateToNatives(bundled, chooses, isPreloaded);
-	write(
-		"balsa-bundle.js",
-		`${bundled.code}\n${natives.declarations}\nexport function $install() {\n${natives.install}\n}\n`,
-	);
+	const words = outsideOf(contents).flatMap((each) => [...each.words]);
+	const natives = translateToNatives(bundled, chooses, isPreloaded, words);
+	// The function leaves the list when it runs, so that neither it nor the variables that it names stay in the image.
+	const install = `export const $install = [() => {\n${natives.install}\nObject.freeze($install);\n}];`;
+	write("balsa-bundle.js", `${shareLocalNames(bundled.code)}\n${natives.declarations}\n${install}\n`);
 	// The linker cannot run a native, and a program's top level may call Balsa. So this module is preloaded last.
-	write("balsa-install.js", 'import { $install } from "balsa-bundle";\n$install();\n');
-	for (const [i, path] of paths.entries())
-		write(`module-${i}.js`, standIn(i, await exportsOf(path, [...plugins, nativeModules(beside)]), isPreloaded));
+	write("balsa-install.js", 'import { $install } from "balsa-bundle";\n$install.pop()();\n');
 	write("balsa-code.c", natives.c);
 	// The SDK takes only one file of C with each name.
 	for (const name of readdirSync(RUNTIME))

@@ -22,6 +22,7 @@ export interface Declaration {
 }
 
 export interface Declarations {
+	readonly program: t.Program;
 	readonly functions: readonly Declaration[];
 	readonly classes: readonly Class[];
 	/** Names whose value is final when the top level has run. */
@@ -34,7 +35,7 @@ export interface Declarations {
 /** Global names that translated code takes for constants. A board has them frozen. */
 const BUILT_IN = ["Math", "Number", "Infinity", "NaN"];
 
-function hasThis(node: t.Node): boolean {
+export function hasThis(node: t.Node): boolean {
 	let isFound = false;
 	traverseFast(node, (inner) => {
 		isFound ||= inner.type === "ThisExpression";
@@ -98,6 +99,7 @@ export function findDeclarations({ code, natives, origin }: Bundle): Declaration
 		(node) => node.type === "ImportDeclaration" && natives.includes(node.source.value),
 	);
 	return {
+		program,
 		functions,
 		classes: describeClasses(classes),
 		constants: new Set(constantsOf(program, imports, meaning).filter((name) => !assigned.has(name))),

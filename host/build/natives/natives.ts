@@ -12,6 +12,7 @@ import { bytesOf, type Part, type Program, sizeOf, Untranslatable } from "./body
 import type { Class } from "./classes";
 import { type Declaration, type Declarations, findDeclarations } from "./declarations";
 import { OPERATORS } from "./operators";
+import { findReached } from "./reach";
 import { PROBE_DECLARATION, SELF_TEST, SELF_TEST_CODE } from "./self-test";
 import { translateFunction } from "./statements";
 
@@ -124,17 +125,17 @@ function offsetsOf(blocks: readonly Block[]): Map<string, number> {
 }
 
 /** @returns the table of the code, and a function of C for each native */
-function linesOfC(blocks: readonly Block[], offsets: Map<string, number>, chosen: readonly Declaration[]): string[] {
+function linesOfC(blocks: readonly Block[], offsets: Map<string, number>, natives: readonly Declaration[]): string[] {
 	const textOf = (part: Part) => {
 		if (typeof part !== "object") return typeof part === "number" ? part & 0xff : part;
 		return "name" in part ? `NAME(xsID_${part.name})` : bytesOf(offsets.get(part.place) as number, 3);
 	};
 	const enterOf = ({ owner }: Declaration) => (owner === undefined ? "compactEnterFunction" : "compactEnterMethod");
 	return [
-		...['#include "code.h"', IDENTIFIERS_HEADER, "const txID compactConstantsId = xsID_constants;"],
+		...['#include "code.h"', IDENTIFIERS_HEADER, "const txID compactConstantsId = xsID_balsaConstants;"],
 		...Object.keys(OPERATORS).map((name, place) => `_Static_assert(OP_${name} == ${place}, "the order of operators");`),
 		...["const txU1 compactCode[] = {", ...blocks.map(([, parts]) => `${parts.map(textOf)},`), "};"],
-		...chosen.map(
+		...natives.map(
 			(each, row) => `void xs_compact${row}(txMachine* the) { ${enterOf(each)}(the, ${offsets.get(placeOf(each))}); }`,
 		),
 	];
@@ -144,21 +145,21 @@ function linesOfC(blocks: readonly Block[], offsets: Map<string, number>, chosen
 const nativeFor = ({ name }: Declaration, row: number): string =>
 	`function ${isValidIdentifier(name) ? name : `$${name}`}() @ "xs_compact${row}"`;
 
-/** @returns the statement that puts a native in a function's place */
-function replacement({ name, node, owner }: Declaration, row: number): string {
-	return node.type === "ClassMethod" ? `$${node.kind}(${owner}, "${name}", ${row});` : `${name} = $native(${row});`;
+/** XS makes a native a primitive, which takes no slots. @returns the statement that puts it in a function's place */
+function replacement({ name, node, owner }: Declaration, row: number, isReached: boolean): string {
+	const [primitive, object] = [`$natives[${row}]`, `Object($natives[${row}])`];
+	if (node.type !== "ClassMethod") return `${name} = ${object};`;
+	const property = node.kind === "get" ? `get: ${object}` : `value: ${isReached ? object : primitive}`;
+	return `Object.defineProperty(${owner}.prototype, "${name}", { ${property} });`;
 }
 
-/** XS makes a native a primitive, which can have no property. */
-function installLines(chosen: readonly Declaration[], constants: readonly string[]): string[] {
-	// A constant may be a replaced function, so the constants come last.
+function installLines(replacements: readonly string[], constants: readonly string[]): string[] {
 	return [
-		"{ const $constants = [], $native = (row) => Object.assign(Object($natives[row]), { constants: $constants });",
-		"const $method = (owner, name, row) => Object.defineProperty(owner.prototype, name, { value: $native(row) });",
-		"const $get = (owner, name, row) => Object.defineProperty(owner.prototype, name, { get: $native(row) });",
-		...chosen.map(replacement),
-		`for (const $constant of [${constants.join(",\n")}]) $constants.push($constant);`,
-		"$natives.length = 0; Object.freeze($natives); Object.freeze($constants); }",
+		...replacements,
+		// A constant may be a replaced function, so the constants come last.
+		`globalThis.balsaConstants = Object.freeze([${constants.join(",\n")}]);`,
+		'Object.defineProperty(globalThis, "balsaConstants", { configurable: false, enumerable: false, writable: false });',
+		"$natives.length = 0; Object.freeze($natives);",
 	];
 }
 
@@ -180,8 +181,14 @@ function withoutBodies(code: string, unused: readonly Declaration[], blocks: rea
 /**
  * @param chooses says by its title, "FILE NAME", whether a function is translated
  * @param isPreloaded true if the classes are frozen after the top level has run
+ * @param foreign the names by which other modules may call a method
  */
-export function translateToNatives(bundle: Bundle, chooses: (title: string) => boolean, isPreloaded: boolean): Natives {
+export function translateToNatives(
+	bundle: Bundle,
+	chooses: (title: string) => boolean,
+	isPreloaded: boolean,
+	foreign: Iterable<string> = [],
+): Natives {
 	const declarations = findDeclarations(bundle);
 	const refused: string[] = [];
 	// A call needs to know whether its function is translated, so a trial comes first.
@@ -199,13 +206,17 @@ export function translateToNatives(bundle: Bundle, chooses: (title: string) => b
 	const linker = new Linker(declarations, chosen, isPreloaded);
 	const blocks = linker.blocks();
 	const offsets = offsetsOf(blocks);
-	const c = `${linesOfC(blocks, offsets, chosen).join("\n")}\n`;
-	const install = installLines(chosen, [...linker.constants.keys()]).join("\n");
+	const reached = findReached(declarations.program, chosen, foreign);
+	// Compact code calls a function by its place. It looks a method up if it has guessed the class wrong.
+	const natives = chosen.filter((each) => each.owner !== undefined || reached.has(each));
+	const c = `${linesOfC(blocks, offsets, natives).join("\n")}\n`;
+	const replacements = natives.map((each, row) => replacement(each, row, reached.has(each)));
+	const install = installLines(replacements, [...linker.constants.keys()]).join("\n");
 	const own = chosen.filter(({ isSelfTest }) => !isSelfTest);
 	const unused = own.filter(({ name, owner }) => !declarations.meaning.early.has(owner ?? name));
 	return {
 		remainder: withoutBodies(bundle.code, unused, blocks),
-		declarations: `${SELF_TEST_CODE}\n${PROBE_DECLARATION}\nconst $natives = [${chosen.map(nativeFor).join(",\n")}];`,
+		declarations: `${SELF_TEST_CODE}\n${PROBE_DECLARATION}\nconst $natives = [${natives.map(nativeFor).join(",\n")}];`,
 		install,
 		c,
 		translated: own.map(({ title }) => title),

@@ -90,7 +90,7 @@ enum { ALL_INSTRUCTIONS(ENUMERATED) };
 enum { LINK, FIRST_PARAMETER };
 
 extern const txU1 compactCode[] __attribute__((aligned(2)));
-/* The engine's number for the name of the property `constants`, which each native has. */
+/* The engine's number for the name of the global `balsaConstants`. */
 extern const txID compactConstantsId;
 /* The slot of that array. So only one machine may run translated code. */
 extern const txSlot* compactConstants;

@@ -333,8 +333,9 @@ static void enter(txMachine* the, const txU1* function, int hasThis)
 {
 	int count = hasThis + mxArgc < function[0] ? hasThis + mxArgc : function[0];
 	if (!compactConstants) {
-		compactConstants = fxOrdinaryGetProperty(the, mxFunction->value.reference, compactConstantsId, 0, XS_OWN)
-			->value.reference->next;
+		push(the, &mxGlobal);
+		fxGetID(the, compactConstantsId);
+		compactConstants = (the->stack++)->value.reference->next;
 		compactTestItself(the);
 	}
 	/* A write that fails must throw, also in the engine's functions. */

@@ -6,6 +6,7 @@ import { dirname, join } from "node:path";
 import { loadedBy, translate } from "../../../../host/build/chip/modules";
 import { readManifest } from "../../../../host/build/moddable/manifest";
 import { findObstacle } from "../../../../host/build/moddable/translated";
+import { shareLocalNames } from "../../../../host/build/toolchain/locals";
 import { ROOT } from "../../../../host/paths";
 
 const TARGET = "esp32/esp32c3";
@@ -72,6 +73,30 @@ describe("the modules of an image", () => {
 			const files = { "main.js": `import name from "name"; ${call}(name);`, "name.js": 'export default "core/reply";' };
 			assert.deepEqual(await standInsOf(files), ["core/reply"]);
 		}
+	});
+
+	it("have only the exports that a program takes, and what those need, unless it may take any", async () => {
+		const take = async (text: string) => {
+			await standInsOf({ "main.js": text });
+			const read = (name: string) => readFileSync(join(folder, "out", name), "utf8");
+			return { exports: read("module-0.js").match(/(?<=export const )\w+/g), bundle: read("balsa-bundle.js") };
+		};
+		const named = 'import { reasonName as nameOf } from "core/reasons"; export { NO_SPACE } from "core/reasons";';
+		assert.deepEqual((await take(named)).exports, ["NO_SPACE", "reasonName"]);
+		assert.doesNotMatch((await take('import { NO_SPACE } from "core/reasons";')).bundle, /reasonName/);
+		const any = ['import * as all from "core/reasons";', 'export * from "core/reasons";', 'import("core/reasons");'];
+		for (const text of [...any, "import(name);"]) assert.ok((await take(named + text)).exports?.includes("BUSY"), text);
+	});
+
+	it("share the names of local variables, but keep those that stack traces and properties need", () => {
+		const code = `const top = 1;
+function f(first, { size }, [second] = [top]) { const inner = () => first + second; return { size, first: inner() }; }
+function g(third) { try { return trace(third); } catch (error) { return error[third]; } }`;
+		const expected = code
+			.replaceAll("second", () => "$0")
+			.replaceAll("third", () => "$0")
+			.replaceAll("error", () => "$1");
+		assert.equal(shareLocalNames(code), expected);
 	});
 
 	it("stay as they are for a program that needs their types, or that does not parse", () => {

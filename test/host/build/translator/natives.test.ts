@@ -76,6 +76,24 @@ describe("the translator to compact code", () => {
 		bodies.push("x: for (;;) break x;", "switch (a) { case 1: let x; }", "delete a.b;", "const [x] = a;");
 		for (const body of bodies) assert.deepEqual(translate(`function f(a) { ${body} }`).translated, [], body);
 	});
+
+	it("makes an object only of a native that something other than compact code may call", () => {
+		const methods = ["inner", "outer", "foreign", "toJSON"].map((name) => `${name}() { return this.field; }`);
+		const code = `class A { ${methods.join(" ")} callback() { return 1; } get size() { return this.field; } }
+			function deep(a) { return a.inner(); }
+			function middle(a) { return deep(a); }
+			function first(a) { return middle(a); }
+			const ns = {}; __export(ns, { first: () => first });
+			const run = (a) => a.outer();`;
+		const { install } = translateToNatives({ code, natives: [], origin: () => undefined }, () => true, true, [
+			"foreign",
+		]);
+		const namesOf = (pattern: RegExp) => install.match(pattern)?.filter((name) => !name.startsWith("sample"));
+		assert.deepEqual(namesOf(/\w+(?=", \{ value: \$natives)/g), ["inner"]);
+		assert.deepEqual(namesOf(/\w+(?=", \{ \w+: Object)/g), ["outer", "foreign", "toJSON", "callback", "size"]);
+		// The JavaScript of `first` stays in the namespace's copy, and calls `middle`.
+		assert.deepEqual(namesOf(/^\w+(?= = Object)/gm), ["middle", "first"]);
+	});
 });
 
 describeXs("a translated native", () => {
@@ -114,9 +132,9 @@ describeXs("a translated native", () => {
 	it("does not replace a constructor or a function with `super` or `try`, and sees a variable change", async () => {
 		const main = `const { changes, Derived, guarded, Made, reads } = subject;
 			changes();
-			board.print([new Made().field, guarded(), new Derived().size(), reads()].join());
-			board.print([reads, changes, Made, guarded, new Derived().size].map((run) => "constants" in run).join());`;
-		const lines = await new TestProgram("refused", REFUSED, main).run("host", TRANSLATED);
-		assert.deepEqual(lines, ["3,4,6,3", "true,false,false,false,false"]);
+			board.print([new Made().field, guarded(), new Derived().size(), reads()].join());`;
+		assert.deepEqual(await new TestProgram("refused", REFUSED, main).run("host", TRANSLATED), ["3,4,6,3"]);
+		// The second is the method of `Base`.
+		assert.deepEqual(translate(REFUSED.replaceAll("export ", "")).translated, [" reads", " size"]);
 	});
 });
