@@ -1,5 +1,5 @@
 /** The code of one function while it is written, with its registers. platform/moddable/translated/code.h has the format. */
-import type { Class } from "./classes";
+import type { Class, Owners } from "./classes";
 
 /** Thrown for a function that stays with the engine's interpreter. */
 export class Untranslatable extends Error {}
@@ -15,7 +15,7 @@ export interface Program {
 	constant(expression: string): number;
 	/** "code" is a translated function, and "native" one of Balsa's functions in C. */
 	kindOf(name: string): "code" | "native" | "constant" | "variable";
-	readonly classes: readonly Class[];
+	readonly owners: Owners;
 	/** @returns the place of a list of those among the classes that have a translated method or getter of this name */
 	listOf(kind: "method" | "get", name: string, classes: readonly Class[]): string | undefined;
 }

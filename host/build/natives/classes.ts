@@ -71,8 +71,18 @@ function pathOf(node: t.Node): string | undefined {
 /** @returns the classes that may have a property of an object, and those of them that the object's name suggests */
 export type Guess = (object: t.Node, name: string) => Readonly<Record<"possible" | "likely", readonly Class[]>>;
 
+/** By the name of a field or method: the classes that have it. */
+export type Owners = ReadonlyMap<string, readonly Class[]>;
+
+export function ownersIn(classes: readonly Class[]): Owners {
+	const owners = new Map<string, Class[]>();
+	for (const each of classes)
+		for (const name of [...each.fields, ...each.methods.keys()]) owners.set(name, [...(owners.get(name) ?? []), each]);
+	return owners;
+}
+
 /** An object is of a class that has all the properties which the function uses of it. */
-export function guessIn(node: t.FunctionDeclaration | t.ClassMethod, classes: readonly Class[]): Guess {
+export function guessIn(node: t.FunctionDeclaration | t.ClassMethod, owners: Owners): Guess {
 	const used = new Map<string | undefined, string[]>();
 	const note = (object: t.Node, key: t.Node) => {
 		if (isIdentifier(key)) used.set(pathOf(object), [...(used.get(pathOf(object)) ?? []), key.name]);
@@ -83,10 +93,9 @@ export function guessIn(node: t.FunctionDeclaration | t.ClassMethod, classes: re
 			for (const property of inner.id.properties) if ("key" in property) note(inner.init, property.key);
 	});
 	used.delete(undefined);
-	const has = ({ fields, methods }: Class, name: string) => methods.has(name) || fields.includes(name);
 	return (object, name) => {
-		const named = classes.filter((each) => has(each, name));
-		const fitting = named.filter((each) => used.get(pathOf(object))?.every((other) => has(each, other)));
+		const [named, others] = [owners.get(name) ?? [], used.get(pathOf(object))];
+		const fitting = named.filter((each) => others?.every((other) => owners.get(other)?.includes(each)));
 		const own = fitting.filter(({ methods }) => [...methods.values()].some((method) => method === node));
 		const possible = [object.type === "ThisExpression" ? own : [], fitting].find(({ length }) => length > 0) ?? named;
 		const likely = possible.filter(({ holders }) => holders.has(lastNameOf(object)));

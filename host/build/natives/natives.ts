@@ -9,7 +9,7 @@ import { isValidIdentifier, type Node } from "@babel/types";
 import type { Bundle } from "../toolchain/bundle";
 import { apply } from "../toolchain/source";
 import { bytesOf, type Part, type Program, sizeOf, Untranslatable } from "./body";
-import type { Class } from "./classes";
+import { type Class, type Owners, ownersIn } from "./classes";
 import { type Declaration, type Declarations, findDeclarations } from "./declarations";
 import { OPERATORS } from "./operators";
 import { findReached } from "./reach";
@@ -44,7 +44,7 @@ function codeOf({ innerName, node, objection, owner = "" }: Declaration, program
 	if (objection !== undefined) throw new Untranslatable(objection);
 	const outer = (name: string) => (name === innerName ? owner : name);
 	return translateFunction(node, {
-		classes: program.classes,
+		owners: program.owners,
 		constant: (expression) => program.constant(outer(expression)),
 		kindOf: (name) => program.kindOf(outer(name)),
 		listOf: (...words) => program.listOf(...words),
@@ -54,7 +54,7 @@ function codeOf({ innerName, node, objection, owner = "" }: Declaration, program
 class Linker implements Program {
 	/** By expression: its place. */
 	readonly constants = new Map(Object.values(OPERATORS).map((text, place) => [`(a, b, c) => ${text}`, place]));
-	readonly classes: readonly Class[];
+	readonly owners: Owners;
 	private readonly declarations: Declarations;
 	private readonly chosen: ReadonlyMap<Node, Declaration>;
 	private readonly functions: ReadonlySet<string>;
@@ -65,14 +65,14 @@ class Linker implements Program {
 	/** @param isFrozen false if a method may be replaced while the program runs */
 	constructor(declarations: Declarations, chosen: readonly Declaration[], isFrozen: boolean) {
 		this.declarations = declarations;
-		this.classes = declarations.classes;
+		this.owners = ownersIn(declarations.classes);
 		this.chosen = new Map(chosen.map((each) => [each.node, each]));
 		this.functions = new Set(chosen.map(placeOf));
 		this.isFrozen = isFrozen;
 		// `compactTestItself` expects it behind the operators.
 		this.constant(SELF_TEST);
 		// Each call of a method reads a prototype, so these stand together.
-		if (isFrozen) for (const { name } of this.classes) this.constant(`${name}.prototype`);
+		if (isFrozen) for (const { name } of declarations.classes) this.constant(`${name}.prototype`);
 	}
 
 	constant(expression: string): number {

@@ -201,6 +201,6 @@ export function translateFunction(node: t.FunctionDeclaration | t.ClassMethod, p
 	const params = node.type === "ClassMethod" ? [identifier("#this"), ...node.params] : node.params;
 	const [first] = params;
 	const keepsFirst = isIdentifier(first) ? !assignedNames(node).has(first.name) : first?.type === "ObjectPattern";
-	new Statements(body, new Expressions(body, guessIn(node, program.classes), keepsFirst)).function(params, node.body);
+	new Statements(body, new Expressions(body, guessIn(node, program.owners), keepsFirst)).function(params, node.body);
 	return body.finish(params.length);
 }
