@@ -1,5 +1,9 @@
 /** Runs the steps of `npm test`, and counts their tests. */
 import { spawn } from "node:child_process";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { rootCertificates } from "node:tls";
+import { BUILD } from "../../../host/paths";
 import type { Lane, Phase, Step } from "./steps";
 
 /**
@@ -19,10 +23,26 @@ export interface Totals {
 	readonly left: Set<string>;
 }
 
-function run(command: readonly string[], isInBackground: boolean): Promise<{ code: number; output: string }> {
+/**
+ * With extra certificates, each start of Node.js reads all certificates, which takes three times as long as the rest of the
+ * start. The tests start it thousands of times, and only npm needs certificates.
+ */
+function environment(): NodeJS.ProcessEnv {
+	const { NODE_EXTRA_CA_CERTS: extra, ...others } = process.env;
+	if (!extra || !existsSync(extra)) return others;
+	const path = join(BUILD, "certificates.pem");
+	writeFileSync(path, [...rootCertificates, readFileSync(extra, "utf8")].join("\n"));
+	return { npm_config_cafile: path, ...others };
+}
+
+function run(
+	command: readonly string[],
+	env: NodeJS.ProcessEnv,
+	isInBackground: boolean,
+): Promise<{ code: number; output: string }> {
 	return new Promise((resolve, reject) => {
 		const [program, ...words] = isInBackground ? [...GIVING_WAY, ...command] : command;
-		const child = spawn(program, words, { stdio: ["ignore", "pipe", "pipe"], detached: isInBackground });
+		const child = spawn(program, words, { env, stdio: ["ignore", "pipe", "pipe"], detached: isInBackground });
 		// Ctrl-C does not reach another session.
 		const end = () => process.kill((isInBackground ? -1 : 1) * (child.pid as number));
 		process.on("exit", end);
@@ -78,13 +98,14 @@ export async function runSteps(
 	say: (line: string) => void,
 ): Promise<Totals> {
 	const totals: Totals = { passed: 0, failed: 0, left: new Set(names) };
+	const env = environment();
 	/** @param foreground returns the steps to which this lane gives way, as long as they run */
 	const runEach = async (steps: Lane, foreground = (): Promise<unknown> | null => null) => {
 		for (const { command, isRepeated, isUntimed, name, title } of steps) {
 			if (!isUntimed && totals.left.has(name)) await foreground();
 			if (totals.failed > 0 || !totals.left.has(name)) continue;
 			const startMs = performance.now();
-			const { code, output } = await run(command, foreground() !== null);
+			const { code, output } = await run(command, env, foreground() !== null);
 			const { failed, passed } = count(isRepeated ? "" : output);
 			totals.passed += passed;
 			totals.failed += code === 0 ? failed : Math.max(failed, 1);
