@@ -6,6 +6,7 @@ import { randomBytes } from "node:crypto";
 import { closeSync, ftruncateSync, openSync, statSync, writeSync } from "node:fs";
 import { PARTITION_BYTES } from "../../platform/node/drivers/flash";
 import { writeAll, writeWhole } from "../../platform/node/files/durable-file";
+import { SMALL_PARTITION_BYTES } from "../../platform/node/member/profile";
 import { Refusal } from "../../platform/node/refusal";
 
 export const FLASH_FILE_BYTES = 16 * 1024 * 1024;
@@ -28,6 +29,7 @@ export const ERASE_MS_MAX = 400;
 /**
  * Makes sure that the file exists.
  * @param partition creates the content of a new flash. The partition is as long, but has at least PARTITION_BYTES
+ * unless it is the small journal of profile A
  * @throws Refusal if there is a file that is not a flash
  */
 export function ensureFlash(path: string, partition: () => Uint8Array): void {
@@ -62,11 +64,12 @@ export function writeFlash(path: string, content: Uint8Array): void {
 /** Makes an empty file the flash of a board. @param content as for `writeFlash` */
 export function writePartition(file: number, content: Uint8Array): void {
 	// The file has a hole after the partition, which takes no room on the disk.
-	const partition = Buffer.alloc(Math.max(PARTITION_BYTES, content.length), 0xff);
+	const bytes = content.length === SMALL_PARTITION_BYTES ? content.length : Math.max(PARTITION_BYTES, content.length);
+	const partition = Buffer.alloc(bytes, 0xff);
 	partition.set(content);
 	writeAll(file, partition, 0, partition.length, 0);
 	ftruncateSync(file, FLASH_FILE_BYTES);
-	if (partition.length > PARTITION_BYTES) writeAll(file, wordOf(partition.length), 0, 4, PARTITION_SIZE_OFFSET);
+	if (bytes !== PARTITION_BYTES) writeAll(file, wordOf(bytes), 0, 4, PARTITION_SIZE_OFFSET);
 }
 
 /** Gives the board a new random seed; call it before each start of its QEMU. */

@@ -1,8 +1,11 @@
 /** `npm run sdkconfig`: merges the ESP-IDF settings of a target with Balsa's, and prints the command that builds with them. */
+import { join } from "node:path";
 import { withSdk } from "../../host/build/moddable/build";
+import { layoutOf } from "../../host/build/moddable/prepare";
 import { findUnchecked, PORTABLE_IMAGE } from "../../host/build/moddable/release";
 import { manifestOf, mcconfigLine, type Variant, writeSettings } from "../../host/build/moddable/sdkconfig";
 import { targetCommand } from "../../host/build/moddable/target-command";
+import { ROOT } from "../../host/paths";
 
 const command = targetCommand(
 	"sdkconfig",
@@ -12,6 +15,8 @@ const [target] = command.args;
 
 process.exitCode = await withSdk((sdk, scratch) => {
 	const variant = command.opts<Variant>();
+	// This refuses a flash that is too small for the profile.
+	layoutOf({ ...variant, target, manifest: join(ROOT, manifestOf(variant)) });
 	const unchecked = findUnchecked(sdk);
 	if (unchecked !== undefined) console.error(`${unchecked} ${PORTABLE_IMAGE}`);
 	console.log(mcconfigLine(writeSettings(sdk, scratch, target, variant), target, manifestOf(variant)));

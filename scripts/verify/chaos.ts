@@ -10,7 +10,7 @@ import { MEMBERS } from "../../host/emulator/local-cluster";
 import { isProgram, npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { Random } from "../../sim/random";
-import { type Boards, withBoards } from "../harness/boards/boards";
+import { type Boards, SMALL_JOURNAL, withBoards } from "../harness/boards/boards";
 import { FlashDamage } from "../harness/boards/flash-damage";
 import { runProgram, type Say, seconds } from "../harness/boards/program";
 import { Writers } from "../harness/boards/writers";
@@ -26,6 +26,7 @@ interface Options {
 	readonly torn?: boolean;
 	/** Number of further rounds, in which the flash of a dead board is damaged. */
 	readonly damage?: number;
+	readonly smallJournal?: boolean;
 }
 
 const WRITERS = 4;
@@ -177,10 +178,12 @@ if (isProgram(import.meta.filename)) {
 		.option("--torn", "each kill comes in the middle of a program of the flash")
 		.option("--damage <n>", "further rounds, in which the flash of a dead board is damaged", integer(0, 10_000), 0)
 		.option("--seed <n>", "decides who is killed and when", integer(0, SEED_MAX), Math.floor(Math.random() * SEED_MAX))
-		.option("--bad-network", "lose and delay frames between boards as well");
+		.option("--bad-network", "lose and delay frames between boards as well")
+		.option(...SMALL_JOURNAL);
 	await runProgram<Options>(command, async (options, say) => {
 		say(`${options.rounds} rounds, seed ${options.seed}`);
-		const report = await withBoards("chaos", (boards) => chaos(boards, options, say));
+		const profile = options.smallJournal ? "A" : "M";
+		const report = await withBoards("chaos", (boards) => chaos(boards, options, say), false, profile);
 		const { acknowledged, elections, leaderKills, reads, refused, rounds, snapshotsInstalled, twoDead, unknown } =
 			report;
 		say(

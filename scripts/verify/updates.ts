@@ -13,7 +13,7 @@ import { statePath } from "../../host/emulator/state";
 import { isProgram, npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { Random } from "../../sim/random";
-import { type Boards, withBoards } from "../harness/boards/boards";
+import { type Boards, SMALL_JOURNAL, withBoards } from "../harness/boards/boards";
 import { balsa } from "../harness/boards/command";
 import { plural, runProgram, type Say, seconds } from "../harness/boards/program";
 import { Writers } from "../harness/boards/writers";
@@ -22,9 +22,15 @@ interface Options {
 	readonly rounds: number;
 	readonly seed: number;
 	readonly eraseMs: number;
+	readonly smallJournal?: boolean;
 }
 
-/** As in firmware/updates.firmware.ts. */
+/** By profile. */
+const EDITIONS = {
+	A: { entry: "scripts/verify/firmware/updates-a.firmware.ts", name: "editions-a" },
+	M: { entry: "scripts/verify/firmware/updates.firmware.ts", name: "editions" },
+};
+/** As in firmware/edition.ts. */
 const BLANK_EDITION = "edition ................";
 const FLAWS = ["crashes", "hangs", "is deaf"];
 const ROUNDS_PER_FLAW = 4;
@@ -44,11 +50,8 @@ export class Updates {
 		this.#firmware = firmware;
 	}
 
-	static async build(boards: Boards): Promise<Updates> {
-		const path = await buildFirmware(buildProgress, {
-			entry: "scripts/verify/firmware/updates.firmware.ts",
-			name: "editions",
-		});
+	static async build(boards: Boards, profile: keyof typeof EDITIONS = "M"): Promise<Updates> {
+		const path = await buildFirmware(buildProgress, EDITIONS[profile]);
 		return new Updates(boards, readFileSync(path));
 	}
 
@@ -127,9 +130,9 @@ async function sendWithCuts(run: Updates, path: string, random: Random): Promise
 	}
 }
 
-async function updates(boards: Boards, { eraseMs, rounds, seed }: Options, say: Say) {
+async function updates(boards: Boards, { eraseMs, rounds, seed, smallJournal }: Options, say: Say) {
 	const random = new Random(seed);
-	const run = await Updates.build(boards);
+	const run = await Updates.build(boards, smallJournal ? "A" : "M");
 	const totals = { seed, rounds, badImages: 0, cuts: 0, repeats: 0 };
 	boards.cluster.setEraseTime(undefined, eraseMs);
 	await boards.leader(MEMBERS);
@@ -163,10 +166,12 @@ if (isProgram(import.meta.filename)) {
 	)
 		.option("--rounds <n>", "number of updates of all boards", integer(1, 1000), 20)
 		.option("--seed <n>", "chooses the power cuts (default: any)", integer(1, 0xffffffff))
-		.option("--erase-ms <n>", "time of a sector erase; a real chip takes 45", integer(1, 400), 2);
+		.option("--erase-ms <n>", "time of a sector erase; a real chip takes 45", integer(1, 400), 2)
+		.option(...SMALL_JOURNAL);
 	await runProgram<Options>(command, async ({ seed = randomInt(1, 2 ** 32), ...options }, say) => {
 		say(`seed ${seed}`);
-		const report = await withBoards("updates", (boards) => updates(boards, { ...options, seed }, say), true);
+		const profile = options.smallJournal ? "A" : "M";
+		const report = await withBoards("updates", (boards) => updates(boards, { ...options, seed }, say), true, profile);
 		const { acknowledged, badImages, cuts, repeats, rounds } = report;
 		say(
 			`${plural(rounds, "update")}, ${plural(badImages, "bad image")}, ${plural(cuts, "power cut")}, ${plural(repeats, "repeat")} of the command.`,

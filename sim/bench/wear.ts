@@ -6,7 +6,7 @@ import { PUT, REGISTER } from "../../core/command";
 import { gapEnd, movesMax } from "../../core/journal/slot-moves";
 import { ERASES_MAX } from "../../core/journal/wear";
 import { OPENINGS_LEVEL } from "../../core/level";
-import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
+import { PROFILE_A, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
 import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import { LsmReplica } from "../../core/replica/lsm/replica";
 import { MemoryFlash } from "../flash/memory-flash";
@@ -22,7 +22,7 @@ const ROUNDS = 20;
 const STAY_ROUNDS_MAX = 50;
 
 export interface WearLoad {
-	readonly profile: "M" | "F";
+	readonly profile: keyof typeof PROFILES;
 	readonly level: number;
 	readonly valueBytes: number;
 	/** Each put is of one of so many keys, drawn at random. */
@@ -33,6 +33,8 @@ export interface WearLoad {
 
 const PROFILES = Object.freeze({
 	M: { limits: PROFILE_M, bytes: 1024 * 1024 },
+	// With two firmware slots in 4 MB.
+	A: { limits: PROFILE_A, bytes: 448 * 1024 },
 	F: { limits: PROFILE_F, bytes: PROFILE_F_PARTITION_BYTES },
 });
 
@@ -42,6 +44,8 @@ export const WEAR_LOADS: readonly WearLoad[] = Object.freeze([
 		[
 			{ profile: "M", valueBytes: 8, keys: 200 },
 			{ profile: "M", valueBytes: 256, keys: 50 },
+			{ profile: "A", valueBytes: 8, keys: 100 },
+			{ profile: "A", valueBytes: 256, keys: 25 },
 			{ profile: "F", valueBytes: 8, keys: 8000 },
 			{ profile: "F", valueBytes: 256, keys: 1200 },
 		] as const

@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import { imageName, imageOf } from "../../admin/update/image";
 import { BuildFailed } from "./build";
 import { chipOf } from "./chips";
+import { slotBytes } from "./partition-table";
 
 const IMAGE = { chipAt: 12, elfHashAt: 0xb0, hashBytes: 32 };
-const PARTITION = { bytes: 32, magic: 0x50aa, typeAt: 2, application: 0, sizeAt: 8 };
 /** System V ABI, chapter 4: the file header and a section header, of 32 bits. */
 const ELF = { sectionsAt: 32, countAt: 48, namesAt: 50, sectionBytes: 40, addressAt: 12, offsetAt: 16, sizeAt: 20 };
 
@@ -17,15 +17,6 @@ export interface Built {
 
 function sha256(bytes: Buffer): Buffer {
 	return createHash("sha256").update(bytes).digest();
-}
-
-/** @returns bytes of the smallest partition for an application; 0 if there is none */
-function slotBytes(table: Buffer): number {
-	const sizes: number[] = [];
-	for (let at = 0; at + PARTITION.bytes <= table.length; at += PARTITION.bytes)
-		if (table.readUInt16LE(at) === PARTITION.magic && table[at + PARTITION.typeAt] === PARTITION.application)
-			sizes.push(table.readUInt32LE(at + PARTITION.sizeAt));
-	return sizes.length === 0 ? 0 : Math.min(...sizes);
 }
 
 function sectionsOf(elf: Buffer): { name: string; address: number; size: number }[] {
@@ -49,9 +40,11 @@ function checkImage(chip: string, { elf, image, partitionTable }: Built): number
 	if (!sha256(elf).equals(image.subarray(IMAGE.elfHashAt, IMAGE.elfHashAt + IMAGE.hashBytes)))
 		throw new BuildFailed("BAD_IMAGE: the image was not made of the ELF file beside it.");
 	const room = slotBytes(partitionTable);
-	// ESP-IDF notices this only after it has written the image.
+	// ESP-IDF notices this only after it has written the image, and mcconfig ignores its failure.
 	if (image.length > room)
-		throw new BuildFailed(`BAD_IMAGE: the image has ${image.length} bytes, and its partition only ${room}.`);
+		throw new BuildFailed(
+			`BAD_IMAGE: the image has ${image.length} bytes, and its partition only ${room}. Take ${image.length - room} bytes of modules or resources out of the manifest. If you gave --flash 4, the other layouts have more room: --flash 8 on a board with 8 MB, or one slot without the option (docs/esp32.md#layouts-of-the-flash).`,
+		);
 	return id;
 }
 
@@ -62,8 +55,9 @@ export function judgeImage(chip: string, built: Built): string[] {
 	const [code, data, bss] = [/^\.iram0\./, /^\.(dram0\.data|noinit)$/, /^\.dram0\.bss$/].map((names) =>
 		sections.reduce((sum, { name, size }) => sum + (names.test(name) ? size : 0), 0),
 	);
+	const [used, room] = [built.image.length, slotBytes(built.partitionTable)];
 	const lines = [
-		`image       ${built.image.length} of ${slotBytes(built.partitionTable)} bytes, number ${imageName(id)}`,
+		`image       ${used} of ${room} bytes, ${room - used} left, number ${imageName(id)}`,
 		`static RAM  ${code + data + bss} bytes: code ${code}, data ${data}, bss ${bss}`,
 	];
 	const heapStart = sections.find(({ name }) => name === ".dram0.heap_start")?.address;

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Refusal } from "../../../platform/node/refusal";
 import { targetIn } from "../project";
-import { configure } from "./build";
+import { BuildFailed, configure } from "./build";
 import { findStack, hasTree } from "./findings";
 import { contentsOf, partsOf } from "./manifest";
 import { findUnchecked, PORTABLE_IMAGE } from "./release";
@@ -27,12 +27,28 @@ interface Prepared extends Settings {
 	readonly manifest: string;
 }
 
-function includes({ manifest, target }: Order, name: string): boolean {
+type Wish = Pick<Order, "flash" | "manifest" | "target">;
+
+function includes({ manifest, target }: Wish, name: string): boolean {
 	return partsOf(manifest, target).some(({ path }) => basename(path) === name);
 }
 
-/** @returns the profile whose partition table the image needs. Only F has its own @throws Refusal as `partsOf` */
-export function layoutOf(order: Order): "F" | "M" {
+/** Two slots in 4 MB leave a journal that is measured and checked only with profile A. */
+function checkSmallFlash(order: Wish): void {
+	if (includes(order, "manifest-client.json"))
+		throw new BuildFailed("NO_LAYOUT: a client board takes no updates over the air, so leave out --flash 4.");
+	if (!includes(order, "manifest-application.json"))
+		throw new BuildFailed(
+			"NO_LAYOUT: --flash 4 is only for a program of profile A, which includes manifest-application.json. Leave it out, or give --flash 8 for a board with 8 MB (docs/esp32.md#layouts-of-the-flash).",
+		);
+}
+
+/**
+ * @returns the profile whose partition table the image needs. Only F has its own
+ * @throws Refusal as `partsOf`; BuildFailed NO_LAYOUT
+ */
+export function layoutOf(order: Wish): "F" | "M" {
+	if (order.flash === "4") checkSmallFlash(order);
 	return includes(order, "manifest-lsm.json") ? "F" : "M";
 }
 

@@ -109,7 +109,8 @@ export function writeSettings(
 	const text = mergeSdkconfig(target, flash === undefined ? undefined : Number(flash), variant.isClient);
 	mkdirSync(folder, { recursive: true });
 	writeFileSync(join(folder, FILE), text);
-	const partitions = join(ROOT, "platform/moddable", hasTree ? "partitions-f.csv" : "partitions-ota.csv");
+	const twoSlots = flash === "4" ? "partitions-ota-4mb.csv" : "partitions-ota.csv";
+	const partitions = join(ROOT, "platform/moddable", hasTree ? "partitions-f.csv" : twoSlots);
 	const { compilerFlags } = chipOf(target.chip);
 	const variables = {
 		...(flash !== undefined && { PARTITIONS_FILE: partitions }),

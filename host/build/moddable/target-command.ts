@@ -19,8 +19,8 @@ function addValue(value: string, values: readonly string[] = []): string[] {
 export const TARGET_HELP = "a target of the Moddable SDK, for example esp32/esp32c6";
 
 export function flashOption(): Option {
-	const help = "a board with so much flash gets two slots, for `balsa update`";
-	return new Option("--flash <megabytes>", help).choices(["8", "16"]);
+	const help = "a board with so much flash gets two slots, for `balsa update`; 4 is only for profile A";
+	return new Option("--flash <megabytes>", help).choices(["4", "8", "16"]);
 }
 
 export function interpreterOption(): Option {

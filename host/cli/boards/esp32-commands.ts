@@ -1,5 +1,4 @@
 /** The command esp32: builds the project in the current folder for a chip, and writes it to boards. */
-import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -22,6 +21,7 @@ import { readJson } from "../../system/text-file";
 import { refused, usage } from "../../terminal/exit";
 import { example, quoted } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
+import { flashBoard } from "./esptool";
 import { addMemoryCommand } from "./memory-command";
 
 /** In the project. Each build replaces it. */
@@ -81,19 +81,10 @@ function flash(ports: readonly string[], options: { erase?: boolean }, output: O
 	const missing = ports.filter((port) => !existsSync(port));
 	if (missing.length > 0)
 		throw refused(`NO_PORT: ${missing.join(", ")}: there is no such port. Check the cable. ${PORTS}`);
-	const { chip, files } = image;
-	const env = flashTools();
-	const baud = env["ESPTOOL_BAUD"] || FLASH_BAUD;
-	const order = ["--baud", baud, "write-flash", ...(options.erase ? ["--erase-all"] : []), ...files];
+	const flashing = { image, folder: FOLDER, env: flashTools() };
 	for (const port of ports) {
 		output.error(`writing the image to ${port}`);
-		const words = ["-m", "esptool", "--chip", chip, "--port", resolve(port), ...order];
-		// The progress of esptool is for people, so it goes to stderr.
-		const { status } = spawnSync("python", words, { cwd: FOLDER, env, stdio: ["ignore", 2, 2] });
-		if (status !== 0)
-			throw refused(
-				`NOT_FLASHED: ${port}: esptool has failed, and the ports after this one were not tried. Close other programs on the port, check your right to use it (group dialout), and run this command again. If the transfer broke off, set ESPTOOL_BAUD=115200`,
-			);
+		flashBoard(flashing, port, options.erase === true);
 		output.out(`${port} has the image\n`);
 	}
 }
@@ -121,7 +112,7 @@ export function addEsp32Commands(balsa: Command, output: Output): void {
 		.argument("<ports...>", "the boards' serial ports")
 		.option(
 			"--erase",
-			"for a board that had another firmware. A member loses its data, cluster key and Wi-Fi settings, so save them with `python -m esptool read-flash 0 ALL board.bin` before you let this option erase the whole flash",
+			"for a board that had another firmware, or whose journal would move. A member loses its data, cluster key and Wi-Fi settings, so save them with `python -m esptool read-flash 0 ALL board.bin` before you let this option erase the whole flash",
 		)
 		.description("Write the last build to boards, one after the other. A member keeps its journal, key and network.")
 		.addHelpText("after", `\n${PORTS}.\nThe rate is ${FLASH_BAUD} baud, unless $ESPTOOL_BAUD names another.`)

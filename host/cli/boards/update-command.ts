@@ -99,7 +99,7 @@ async function update(client: BalsaClient, image: Image, options: Options, outpu
 		else if (slots.slotBytes >= image.bytes.length) boards.push(id);
 		else
 			throw refused(
-				`NO_SPACE: the image has ${image.bytes.length} bytes, and a slot of member ${id} only ${slots.slotBytes}, so nothing was sent. The board needs another partition table (docs/update.md)`,
+				`NO_SPACE: the image has ${image.bytes.length} bytes, and a slot of member ${id} only ${slots.slotBytes}, so nothing was sent. Make the image smaller, or give the board another partition table by cable (docs/update.md)`,
 			);
 	}
 	if (options.check) return;

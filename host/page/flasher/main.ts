@@ -9,7 +9,7 @@ type Build = (typeof manifest.builds)[number];
 const IMAGE_MAGIC = 0xe9;
 const CHIP_ID_AT = 12;
 const CHIPS: Readonly<Record<number, string>> = { 0: "ESP32", 5: "ESP32-C3", 9: "ESP32-S3", 13: "ESP32-C6" };
-/** `otadata` of partitions-ota.csv. When it is blank, the board boots the slot that this page writes. */
+/** `otadata` of the tables with two slots. When it is blank, the board boots the slot that this page writes. */
 const BLANK_OTA_DATA = { path: URL.createObjectURL(new Blob([new Uint8Array(0x2000).fill(0xff)])), offset: 0xd000 };
 
 const input = document.querySelector("input")!;

@@ -34,6 +34,8 @@ const L: Profile = Object.freeze({ name: "L", limits: PROFILE_L, partitionBytes:
 const F: Profile = Object.freeze({ name: "F", limits: PROFILE_F, partitionBytes: PROFILE_F_PARTITION_BYTES });
 /** What boards with an application have. */
 const A: Profile = Object.freeze({ name: "A", limits: PROFILE_A, partitionBytes: PARTITION_BYTES });
+/** The journal of profile A on a board that has two firmware slots in 4 MB (partitions-ota-4mb.csv). */
+export const SMALL_PARTITION_BYTES = 448 * 1024;
 export const PROFILES: readonly Profile[] = Object.freeze([M, L, F, A]);
 
 /** @param name of one of PROFILES */
@@ -41,6 +43,10 @@ export function profileNamed(name: string): Profile {
 	const profile = PROFILES.find((one) => one.name === name);
 	assert(profile !== undefined, "the option allows a profile that does not exist");
 	return profile;
+}
+
+function withBytes(profile: Profile, partitionBytes: number): Profile {
+	return partitionBytes === profile.partitionBytes ? profile : { ...profile, partitionBytes };
 }
 
 /**
@@ -53,9 +59,11 @@ export function profileOf(start: Uint8Array): Profile {
 	const sectors = start.subarray(0, 2 * SECTOR_BYTES);
 	const flash = new ImageFlash(sectors, 2 * SECTOR_BYTES);
 	superblock.load(new Medium(flash, SUPERBLOCK_BYTES));
-	// A board with a tree may have a partition of any size: its log takes the rest.
-	if (superblock.treeSectors > 0) return { ...F, partitionBytes: superblock.size };
-	if (superblock.snapshotSectors === snapshotSectors(flash, A.limits)) return A;
+	// A board with a tree, or of profile A, may have a partition of any size: its log takes the rest.
+	if (superblock.treeSectors > 0) return withBytes(F, superblock.size);
+	if (superblock.snapshotSectors === snapshotSectors(flash, A.limits)) return withBytes(A, superblock.size);
+	// Without a superblock, the length shows that a copy of the small journal is damaged, and not cut short.
+	if (superblock.size === 0 && start.length === SMALL_PARTITION_BYTES) return withBytes(A, start.length);
 	return superblock.size === L.partitionBytes ? L : M;
 }
 

@@ -2,11 +2,10 @@
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Configuration } from "../../../core/configuration";
-import { PROFILE_F, PROFILE_M } from "../../../core/limits";
 import { LEADER } from "../../../core/raft/data/role";
 import { roleName } from "../../../core/wire/status";
 import { buildFirmware, buildProgress } from "../../../host/build/board-firmware";
-import type { BoardProfile } from "../../../host/build/board-options";
+import type { LocalProfile } from "../../../host/build/board-options";
 import type { Cluster } from "../../../host/emulator/cluster";
 import { keyOf } from "../../../host/emulator/cluster-key";
 import { expect, waitFor } from "../../../host/emulator/expect";
@@ -14,6 +13,7 @@ import { startLocalCluster } from "../../../host/emulator/local-cluster";
 import { isAlive } from "../../../host/emulator/state";
 import { ROOT } from "../../../host/paths";
 import { BalsaClient, type Status } from "../../../platform/node/client/client";
+import { profileNamed, SMALL_PARTITION_BYTES } from "../../../platform/node/member/profile";
 import { Consoles } from "./consoles";
 
 /** The longest election timeout in the default configuration. */
@@ -24,6 +24,12 @@ export const ELECTION_MS_MAX = 3 * ELECTION_TIMEOUT_MS;
 const STATUS_MS = 1500;
 /** Time limit for boards that hear each other to catch up. */
 const SETTLE_MS = 60_000;
+
+/** The option of a check that chooses profile A. */
+export const SMALL_JOURNAL = [
+	"--small-journal",
+	"boards of profile A with the journal of 448 KiB that `balsa esp32 build --flash 4` gives them",
+] as const;
 
 /** Statuses by member id, without members that are off or do not answer. */
 export type Statuses = ReadonlyMap<number, Status>;
@@ -65,17 +71,20 @@ export class Boards {
 	 * Boots five boards with new flash.
 	 * @param name name of the folder in build/ where each run has its own folder
 	 * @param hasKey the cluster has a secret key
+	 * @param profile boards of profile A get its small journal, that of two firmware slots in 4 MB
 	 * @param image path of a firmware in place of the usual one
 	 * @throws Refusal like `Cluster.start`
 	 */
-	static async start(name: string, hasKey = false, profile: BoardProfile = "M", image?: string): Promise<Boards> {
-		const elf = image ?? (await (profile === "F" ? buildFirmware(buildProgress, { profile }) : firmware(hasKey)));
-		const limits = profile === "F" ? PROFILE_F : PROFILE_M;
+	static async start(name: string, hasKey = false, profile: LocalProfile = "M", image?: string): Promise<Boards> {
+		const elf = image ?? (await (profile === "M" ? firmware(hasKey) : buildFirmware(buildProgress, { profile })));
+		const { limits } = profileNamed(profile);
+		const partitionBytes = profile === "A" ? SMALL_PARTITION_BYTES : undefined;
 		const folder = ownFolder(name);
 		const consoles = new Consoles();
 		const say = (id: number, text: string) => consoles.hear(id, text);
 		const startMs = performance.now();
-		const boards = new Boards(await startLocalCluster(elf, { folder, hasKey, say }, limits), folder, consoles);
+		const cluster = await startLocalCluster(elf, { folder, hasKey, partitionBytes, say }, limits);
+		const boards = new Boards(cluster, folder, consoles);
 		boards.bootMs = performance.now() - startMs;
 		boards.client = await boards.open();
 		return boards;
@@ -172,7 +181,7 @@ export async function withBoards<Result>(
 	name: string,
 	work: (boards: Boards) => Promise<Result>,
 	hasKey = false,
-	profile: "M" | "F" = "M",
+	profile: LocalProfile = "M",
 	image?: string,
 ): Promise<Result> {
 	const boards = await Boards.start(name, hasKey, profile, image);

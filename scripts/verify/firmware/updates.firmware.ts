@@ -1,15 +1,7 @@
-/** The board's firmware in many editions, good and bad. ../updates.ts writes each edition's text into the built file. */
+/** The editions of the firmware of profile M. */
 import usualMain from "../../../firmware/qemu";
-import { print } from "../../../platform/qemu/board";
-import Timer from "../../../platform/qemu/device/timer";
+import { startEdition } from "./edition";
 
 export default function main(): void {
-	const edition = "edition ................".trim();
-	print(edition);
-	if (edition.endsWith("is deaf")) return;
-	usualMain();
-	Timer.set(() => {
-		if (edition.endsWith("crashes")) throw new Error("this edition is bad");
-		while (edition.endsWith("hangs"));
-	});
+	startEdition(usualMain);
 }

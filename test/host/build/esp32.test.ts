@@ -8,6 +8,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { readManifest } from "../../../host/build/moddable/manifest";
+import { layoutOf } from "../../../host/build/moddable/prepare";
 import { CHECKED_RELEASE } from "../../../host/build/moddable/release";
 import { BUILD, ROOT } from "../../../host/paths";
 import { pathWithoutLinux } from "../../other-system";
@@ -196,6 +197,26 @@ describe("the builds for an ESP32", () => {
 			assert.match(printed("build"), /^2 .*name a target/);
 			assert.match(printed("build ledPin=2", `esp32/${BOARD}`), /^0 .* -p esp32\/stand-in.* 'ledPin=2'\n$/);
 			assert.match(printed(BUILD_IT, "esp32/esp32c3", "esp32c3"), /^0 .* -p esp32\/stand-in.*simulate an esp32c3/s);
+		});
+
+		it("have two slots in 4 MB only for profile A, and advise if the image is too large for them", () => {
+			const PATH = pathWithoutLinux(join(sdks, "path"), ["cat", "cp", "git", "mkdir"]);
+			for (const name of ["cmake", "idf.py", "make", "ninja"]) write(`path/${name}`, "");
+			const manifest = join(sdks, "project/manifest.json");
+			for (const [name, advice] of Object.entries({ "application-m": 8, "application-f": 8, client: 4 })) {
+				include(join(ROOT, `manifest-${name}.json`));
+				const order = { manifest, target: "esp32", flash: "4" };
+				assert.throws(() => layoutOf(order), new RegExp(`NO_LAYOUT: .*(give|leave out) --flash ${advice}`));
+			}
+			// ESP-IDF stops at its own check, with the image and the table written, and perhaps without a boot loader.
+			include(join(ROOT, "manifest-application.json"));
+			write("built/partition_table/partition-table.bin", builtFiles(900).partitionTable);
+			rmSync(join(sdks, "built/bootloader"), { recursive: true });
+			const PRINTS = "Error: All app partitions are too small for binary xs_esp32.bin";
+			const { status, stderr } = balsa(`${BUILD_IT} --flash 4 --interpreter`, { PATH, PRINTS });
+			assert.match(`${status} ${stderr}`, /^1 .*BAD_IMAGE: .*Take 100 bytes.*--flash 8/s);
+			assert.match(readFileSync(join(sdks, "project/build/image/build.log"), "utf8"), /partitions-ota-4mb.csv/);
+			assert.match(readFileSync(join(sdks, "project/build/image/work/sdkconfig.defaults"), "utf8"), /SIZE_4MB=y/);
 		});
 
 		it("run export.sh, take the partitions of the manifest's profile, and flash each board", () => {

@@ -14,6 +14,7 @@ import {
 	ownWarnings,
 } from "../../../../host/build/moddable/findings";
 import { modulesOf, preloadOf } from "../../../../host/build/moddable/preload";
+import { SMALL_PARTITION_BYTES } from "../../../../platform/node/member/profile";
 
 const ROOT = fileURLToPath(new URL("../../../../", import.meta.url));
 const read = (path: string) => readFileSync(`${ROOT}${path}`, "utf8");
@@ -116,6 +117,8 @@ describe("what a build for Moddable must hold", () => {
 		const table = read("platform/moddable/partitions.csv");
 		assert.deepEqual(findPartitions(table, "factory"), []);
 		assert.deepEqual(findPartitions(read("platform/moddable/partitions-ota.csv"), "ota_1", 8), []);
+		const small = read("platform/moddable/partitions-ota-4mb.csv");
+		assert.deepEqual(findPartitions(small, "ota_1", 4, SMALL_PARTITION_BYTES / 2 ** 20), []);
 		const megabytes = PROFILE_F_PARTITION_BYTES / 2 ** 20;
 		assert.deepEqual(findPartitions(read("platform/moddable/partitions-f.csv"), "factory", 8, megabytes), []);
 		const found = (from: string, to: string) => findPartitions(table.replace(from, to), "factory").join();

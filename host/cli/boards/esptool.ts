@@ -1,0 +1,62 @@
+/** Writes an image to a board with esptool, and protects the board's journal from another partition table. */
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import type { Image } from "../../build/moddable/firmware";
+import { journalPlace, TABLE_BYTES } from "../../build/moddable/partition-table";
+import { FLASH_BAUD } from "../../build/moddable/tools";
+import { refused } from "../../terminal/exit";
+
+const TABLE_FILE = "partition-table.bin";
+
+export interface Flashing {
+	readonly image: Pick<Image, "chip" | "files">;
+	/** It has the image's files. */
+	readonly folder: string;
+	/** In which `python -m esptool` runs. */
+	readonly env: NodeJS.ProcessEnv;
+}
+
+function esptool({ env, folder, image }: Flashing, port: string, order: readonly string[]): void {
+	const baud = env["ESPTOOL_BAUD"] || FLASH_BAUD;
+	const words = ["-m", "esptool", "--chip", image.chip, "--port", resolve(port), "--baud", baud, ...order];
+	// The progress of esptool is for people, so it goes to stderr.
+	const { status } = spawnSync("python", words, { cwd: folder, env, stdio: ["ignore", 2, 2] });
+	if (status !== 0)
+		throw refused(
+			`NOT_FLASHED: ${port}: esptool has failed, and the ports after this one were not tried. Close other programs on the port, check your right to use it (group dialout), and run this command again. If the transfer broke off, set ESPTOOL_BAUD=115200`,
+		);
+}
+
+/** The board stays in its boot loader, because a person may have brought it there with its buttons. */
+function readTable(flashing: Flashing, port: string, offset: string): Buffer {
+	const scratch = mkdtempSync(join(tmpdir(), "balsa-table-"));
+	try {
+		const file = join(scratch, TABLE_FILE);
+		esptool(flashing, port, ["--after", "no-reset", "read-flash", offset, `${TABLE_BYTES}`, file]);
+		return readFileSync(file);
+	} finally {
+		rmSync(scratch, { recursive: true, force: true });
+	}
+}
+
+/** A member does not find a journal that has moved, and does not open one of another size. */
+function checkJournal(flashing: Flashing, port: string): void {
+	const { files } = flashing.image;
+	if (!files.includes(TABLE_FILE)) return;
+	const wanted = journalPlace(readFileSync(join(flashing.folder, TABLE_FILE))) ?? "none";
+	const found = journalPlace(readTable(flashing, port, files[files.indexOf(TABLE_FILE) - 1]));
+	if (found === undefined || found === wanted) return;
+	// This changes nothing, and ends with the reset that lets the member run again.
+	esptool(flashing, port, ["read-mac"]);
+	throw refused(
+		`OTHER_LAYOUT: ${port}: the board has a journal of ${found}, and the image one of ${wanted}. Nothing was written to it, and the ports after this one were not tried. To keep the journal, build with the profile and the --flash of the board's firmware. To change the layout, save the keys with \`balsa backup\`, and then replace the members one at a time with \`balsa esp32 flash --erase\` and \`balsa adopt --replace\` (docs/esp32.md#change-the-layout)`,
+	);
+}
+
+/** @throws CommandFailure NOT_FLASHED, or OTHER_LAYOUT unless the board is to be erased */
+export function flashBoard(flashing: Flashing, port: string, erases: boolean): void {
+	if (!erases) checkJournal(flashing, port);
+	esptool(flashing, port, ["write-flash", ...(erases ? ["--erase-all"] : []), ...flashing.image.files]);
+}

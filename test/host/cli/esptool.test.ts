@@ -1,0 +1,99 @@
+/** Flashing a board that has a partition table, over a stand-in for esptool whose port is a file with the flash. */
+import assert from "node:assert/strict";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { flashBoard } from "../../../host/cli/boards/esptool";
+import { ROOT } from "../../../host/paths";
+
+/**
+ * As in esptool 5: the common options come before the command, `read-flash` takes an address, a size and a file, and a
+ * command ends with a reset unless `--after no-reset` keeps the chip in its boot loader.
+ */
+const PYTHON = `#!/bin/sh
+shift 2
+state=runs
+while :; do case $1 in
+	--port) port=$2 ;; --chip|--baud) ;; --after) [ $2 = no-reset ] && state=waits ;; *) break ;;
+esac; shift 2; done
+case $1 in
+	read-mac) ;;
+	read-flash) [ ! -f "$port.deaf" ] && dd if="$port" of="$4" bs=1024 skip=$(($2 / 1024)) count=$(($3 / 1024)) 2>/dev/null || exit 2 ;;
+	write-flash) shift; [ $1 = --erase-all ] && shift && : > "$port"
+		while [ $# -gt 0 ]; do dd if=$2 of="$port" bs=1024 seek=$(($1 / 1024)) conv=notrunc 2>/dev/null; shift 2; done ;;
+	*) exit 2 ;;
+esac
+echo $state > "$port.state"
+`;
+const TABLE_AT = 0x8000;
+const [ONE_SLOT, SMALL, LARGE, TREE] = ["", "-ota-4mb", "-ota", "-f"].map((name) =>
+	readFileSync(join(ROOT, `platform/moddable/partitions${name}.csv`), "utf8"),
+);
+
+/** @returns the table as ESP-IDF's gen_esp32part.py writes it, but without subtypes and without the digest's value */
+function tableOf(csv: string): Buffer {
+	const table = Buffer.alloc(0xc00, 0xff);
+	const rows = csv.match(/^\w.*/gm) ?? [];
+	for (const [at, [name, type, , offset, size]] of rows.map((row) => row.split(/, */)).entries()) {
+		const row = table.subarray(32 * at, 32 * at + 32).fill(0);
+		row.set([0xaa, 0x50, Number(type === "data")]);
+		row.writeUInt32LE(Number(offset), 4);
+		row.writeUInt32LE(Number(size), 8);
+		row.write(name, 12);
+	}
+	table.writeUInt16LE(0xebeb, 32 * rows.length);
+	return table;
+}
+
+describe("flashing a board", () => {
+	let folder = "";
+	beforeEach(() => {
+		folder = mkdtempSync(join(tmpdir(), "balsa-esptool-"));
+		writeFileSync(join(folder, "python"), PYTHON, { mode: 0o755 });
+	});
+	afterEach(() => rmSync(folder, { recursive: true }));
+
+	/** @returns "written", or the error of a board that is unchanged */
+	function flash(old: Buffer, csv: string, erases = false): string {
+		const port = join(folder, "port");
+		const before = Buffer.alloc(TABLE_AT + 0x1000, 0xff);
+		before.set(old, TABLE_AT);
+		writeFileSync(port, before);
+		writeFileSync(`${port}.state`, "runs\n");
+		writeFileSync(join(folder, "partition-table.bin"), tableOf(csv));
+		const image = { chip: "esp32c6", files: ["0x8000", "partition-table.bin"] };
+		try {
+			flashBoard({ image, folder, env: { PATH: folder + delimiter + process.env["PATH"] } }, port, erases);
+		} catch (error) {
+			assert.ok(readFileSync(port).equals(before));
+			return (error as Error).message;
+		} finally {
+			assert.equal(readFileSync(`${port}.state`, "utf8"), "runs\n");
+		}
+		assert.deepEqual(readFileSync(port).subarray(TABLE_AT, TABLE_AT + 0xc00), tableOf(csv));
+		return "written";
+	}
+
+	it("moves or resizes its journal only if it is to be erased", () => {
+		const journals = [[ONE_SLOT, LARGE], [SMALL], [TREE], [SMALL.replace("0x390000", "0x400000")]];
+		for (const old of journals.flat())
+			for (const next of journals.flat()) {
+				const stays = journals.some((tables) => tables.includes(old) && tables.includes(next));
+				assert.match(flash(tableOf(old), next), stays ? /^written$/ : /^OTHER_LAYOUT: .*backup.*one at a time/);
+			}
+		assert.match(flash(tableOf(LARGE), SMALL), /of 1024 KiB at 0x300000, and the image one of 448 KiB at 0x390000/);
+		assert.match(flash(tableOf(SMALL), SMALL.replace("balsa, ", "other, ")), /^OTHER_LAYOUT/);
+		assert.equal(flash(tableOf(ONE_SLOT), SMALL, true), "written");
+	});
+
+	it("takes one that is blank, or has another firmware or no table", () => {
+		const foreign = tableOf(ONE_SLOT.replace("balsa, ", "balsa2, ").replace("factory, ", "balsa, "));
+		for (const old of [Buffer.alloc(0), foreign, Buffer.alloc(0xc00), Buffer.alloc(0xc00, "aa50", "hex")])
+			assert.equal(flash(old, SMALL), "written");
+	});
+
+	it("writes nothing if its table cannot be read", () => {
+		writeFileSync(join(folder, "port.deaf"), "");
+		assert.match(flash(tableOf(SMALL), SMALL), /^NOT_FLASHED/);
+	});
+});
