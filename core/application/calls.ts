@@ -100,6 +100,8 @@ export class Calls {
 		while (before !== null && before.next !== request) before = before.next;
 		if (before === null) this.first = request.next;
 		else before.next = request.next;
+		// A request that lives on, such as a lease, would otherwise keep all later requests in memory.
+		request.next = null;
 		if (!request.isUrgent) this.count--;
 		request.end(reason, call);
 	}

@@ -2,20 +2,20 @@
  * The class through which a program uses Balsa (docs/application.md). It is the same on every platform, because a
  * `Host` provides all that differs.
  */
-import type { Client } from "../client/client";
 import { propose } from "../client/commands";
-import { TRANSACTION } from "../command";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../ports";
-import { DONE, LEASE_NOT_FOUND, OUTCOME_UNKNOWN } from "../reasons";
 import { Campaign, checkCampaign, type Job, LEAD_OPTIONS, type LeadOptions } from "./campaign";
 import {
 	type AsBytes,
 	bytesFrom,
+	bytesOfKept,
 	type CallOptions,
 	checkCall,
 	checkOptions,
 	checkRange,
 	type Data,
+	type Kept,
+	kept,
 	keyFrom,
 	type ReadOptions,
 	textOf,
@@ -24,12 +24,12 @@ import {
 	WEEK_MS,
 	withoutIndex,
 } from "./data";
-import { CLOSED, ClusterError, isPassing } from "./errors";
+import { CLOSED, ClusterError } from "./errors";
 import { Expiry, TTL_SECONDS_MAX } from "./expiry";
 import { LastBoot } from "./lease";
 import { LoneCampaign } from "./lone-campaign";
 import { Presence } from "./presence";
-import { type Order, promise } from "./promised";
+import { Commit, Deletion, EphemeralPut, Put, promise, Read, rejecting } from "./promised";
 import type { Runtime } from "./runtime";
 import { Draft, programOf, type Transaction } from "./transaction";
 import { Wait } from "./waiting";
@@ -51,10 +51,6 @@ export interface PutOptions extends CallOptions {
 function wantsBytes(options: { readonly bytes?: boolean }): boolean {
 	checkOptions(options, { bytes: "boolean" });
 	return options.bytes === true;
-}
-
-function subjectOf(verb: string, key: Uint8Array): string {
-	return `the ${verb} of ${textOf(key)}`;
 }
 
 /**
@@ -201,16 +197,11 @@ export class Cluster {
 	 */
 	read(key: Data, options?: CallOptions & { readonly bytes?: false }): Promise<string | undefined>;
 	read(key: Data, options: AsBytes & CallOptions): Promise<Uint8Array | undefined>;
-	async read(key: Data, options: ReadOptions = {}): Promise<string | Uint8Array | undefined> {
-		const bytes = this.#key(key, "read");
-		const timeoutMs = checkCall(options, { bytes: "boolean" });
-		const asBytes = options.bytes;
-		return promise(this.#runtime, {
-			subject: subjectOf("read", bytes),
-			timeoutMs,
-			verb: (client, call) => client.get(call, bytes, 0, bytes.length),
-			result: ({ answer, answerLength, answerOffset, reason }) =>
-				reason === DONE ? valueAs(answer.slice(answerOffset, answerOffset + answerLength), asBytes) : undefined,
+	read(key: Data, options: ReadOptions = {}): Promise<string | Uint8Array | undefined> {
+		return rejecting(() => {
+			const bytes = this.#key(key, "read");
+			const timeoutMs = checkCall(options, { bytes: "boolean" });
+			return new Read(this.#runtime, kept(key, bytes), options.bytes).start(timeoutMs);
 		});
 	}
 
@@ -226,44 +217,28 @@ export class Cluster {
 	 * await cluster.put(`online/${cluster.id}`, "yes", { ephemeral: true });
 	 * trace(cluster.get("online/1"), "\n"); // yes
 	 */
-	async put(key: Data, value: Data, options: PutOptions = {}): Promise<void> {
-		const [name, bytes] = [this.#key(key, "put"), valueFrom(value, this.#runtime.host.limits)];
+	put(key: Data, value: Data, options: PutOptions = {}): Promise<void> {
+		return rejecting(() =>
+			this.#put(kept(key, this.#key(key, "put")), kept(value, valueFrom(value, this.#runtime.host.limits)), options),
+		);
+	}
+
+	#put(key: Kept, value: Kept, options: PutOptions): Promise<void> {
+		const runtime = this.#runtime;
 		const timeoutMs = checkCall(options, { ephemeral: "boolean", restore: "boolean", ttlSeconds: "number" });
 		const { ephemeral, restore = true, ttlSeconds } = options;
-		const subject = subjectOf("put", name);
-		const put = (client: Client, call: number, lease = 0) =>
-			client.put(call, name, 0, name.length, bytes, 0, bytes.length, lease);
 		if (ttlSeconds !== undefined) {
 			if (ephemeral) throw new TypeError("a key is either ephemeral or has ttlSeconds; leave out one of the options");
 			checkRange(ttlSeconds, "ttlSeconds", 1, TTL_SECONDS_MAX);
-			const expiry = new Expiry(this.#runtime, subject, { timeoutMs: timeoutMs ?? this.#runtime.calls.timeoutMs });
-			const putWith = (lease: number) =>
-				this.#change([name], {
-					subject,
-					timeoutMs: expiry.timeoutMs,
-					verb: (client, call) => put(client, call, lease),
-					result() {},
-				});
-			return this.#runtime.traced(expiry.put(name, bytes, ttlSeconds, putWith));
+			const expiry = new Expiry(runtime, `the put of ${textOf(bytesOfKept(key))}`, {
+				timeoutMs: timeoutMs ?? runtime.calls.timeoutMs,
+			});
+			return runtime.traced(expiry.put(key, value, ttlSeconds));
 		}
-		if (!ephemeral) return this.#change([name], { subject, timeoutMs, verb: put, result() {} });
+		if (!ephemeral) return new Put(runtime, key, value).start(timeoutMs);
 		this.#checkCopy("an ephemeral key");
-		this.#presence ??= this.#runtime.begin(new Presence(this.#runtime));
-		const presence = this.#presence;
-		const { known, lease } = presence;
-		const wish = { key: name, value: bytes, restore, known };
-		return promise(this.#runtime, {
-			subject,
-			timeoutMs,
-			mayBegin: () => lease.isAlive,
-			verb: (client, call) => put(client, call, lease.id),
-			result: (call) => presence.keep(wish, call),
-			failed(reason) {
-				const goesOn = isPassing(reason) || reason === LEASE_NOT_FOUND;
-				if (goesOn) presence.keep(wish);
-				return goesOn;
-			},
-		});
+		this.#presence ??= runtime.begin(new Presence(runtime));
+		return new EphemeralPut(runtime, key, value, this.#presence, restore).start(timeoutMs);
 	}
 
 	/**
@@ -274,14 +249,10 @@ export class Cluster {
 	 * await cluster.put("alarm", "frost");
 	 * trace(await cluster.delete("alarm"), "\n"); // true
 	 */
-	async delete(key: Data, options: CallOptions = {}): Promise<boolean> {
-		const name = this.#key(key, "delete");
-		return this.#change([name], {
-			subject: subjectOf("deletion", name),
-			timeoutMs: checkCall(withoutIndex(options)),
-			verb: (client, call) => client.delete(call, name, 0, name.length),
-			result: ({ reason }) => reason === DONE,
-		});
+	delete(key: Data, options: CallOptions = {}): Promise<boolean> {
+		return rejecting(() =>
+			new Deletion(this.#runtime, kept(key, this.#key(key, "delete"))).start(checkCall(withoutIndex(options))),
+		);
 	}
 
 	/**
@@ -298,15 +269,12 @@ export class Cluster {
 	 * });
 	 * trace(isDone, " ", cluster.get("speed"), "\n"); // true 40
 	 */
-	async transaction(transaction: Transaction, options: CallOptions = {}): Promise<boolean> {
-		// After `close`, a worker may still finish its item.
-		if (!(transaction instanceof Draft)) this.#check("transaction", true);
-		const { changed, program } = programOf(transaction, this.#runtime.host.limits);
-		return this.#change(changed, {
-			subject: "the transaction",
-			timeoutMs: checkCall(withoutIndex(options)),
-			verb: (client, call) => client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0),
-			result: ({ holds }) => holds,
+	transaction(transaction: Transaction, options: CallOptions = {}): Promise<boolean> {
+		return rejecting(() => {
+			// After `close`, a worker may still finish its item.
+			if (!(transaction instanceof Draft)) this.#check("transaction", true);
+			const { changed, program } = programOf(transaction, this.#runtime.host.limits);
+			return new Commit(this.#runtime, program, changed).start(checkCall(withoutIndex(options)));
 		});
 	}
 
@@ -456,23 +424,5 @@ export class Cluster {
 	#key(key: Data, verb: string): Uint8Array {
 		this.#check(verb, true);
 		return keyFrom(key, this.#runtime.host.limits);
-	}
-
-	/** Makes a call that sets or deletes keys. If the call has or may have happened, those keys stop being ephemeral. */
-	#change<Result>(keys: readonly Uint8Array[], order: Order<Result>): Promise<Result> {
-		const forget = () => {
-			for (const key of keys) this.#presence?.forget(key);
-		};
-		return promise(this.#runtime, {
-			...order,
-			result(call) {
-				if (call.command !== TRANSACTION || call.holds) forget();
-				return order.result(call);
-			},
-			failed(reason) {
-				if (reason === OUTCOME_UNKNOWN) forget();
-				return false;
-			},
-		});
 	}
 }

@@ -8,6 +8,8 @@ import { ClusterError } from "./errors";
 /** A key or a value. A string is stored as UTF-8. A key must not be empty or begin with a zero byte. */
 export type Data = string | Uint8Array | ArrayBuffer;
 
+export type Kept = string | ArrayBuffer;
+
 /** The option of each call that can wait. */
 export interface CallOptions {
 	/**
@@ -42,6 +44,19 @@ export function bytesFrom(data: unknown, name: string): Uint8Array {
 	} catch {
 		throw new TypeError(`${name} has half of a surrogate pair`);
 	}
+}
+
+/**
+ * Gives a checked argument the form in which a waiting call keeps it. In XS,
+ * a `Uint8Array` takes seven slots, its buffer three, and a string none.
+ * @param bytes what `bytesFrom` has made of the data
+ */
+export function kept(data: Data, bytes: Uint8Array): Kept {
+	return typeof data === "string" ? data : (bytes.buffer as ArrayBuffer);
+}
+
+export function bytesOfKept(data: Kept): Uint8Array {
+	return typeof data === "string" ? bytesOf(data) : new Uint8Array(data);
 }
 
 export function keyFrom(key: unknown, limits: Limits): Uint8Array {

@@ -15,7 +15,8 @@ import { RECEIPTS, spellingOf } from "../client/keys";
 import { timeToLive } from "../client/leases";
 import { bytesOf } from "../client/recipes/names";
 import { grant } from "../client/store-calls";
-import { promise } from "./promised";
+import { bytesOfKept, type Kept } from "./data";
+import { Put, promise } from "./promised";
 import type { Activity, Runtime } from "./runtime";
 import type { Entry } from "./view";
 import { ignoring, OUTLASTING, Wait } from "./waiting";
@@ -68,22 +69,16 @@ export class Expiry extends Wait {
 		});
 	}
 
-	/** @param write puts the value with a lease */
-	async put(
-		key: Uint8Array,
-		value: Uint8Array,
-		seconds: number,
-		write: (lease: number) => Promise<void>,
-	): Promise<void> {
+	async put(key: Kept, value: Kept, seconds: number): Promise<void> {
 		const lease = await this.lease(seconds);
 		this.check();
 		try {
-			await write(lease);
+			await new Put(this.runtime, key, value, lease).start(this.timeoutMs);
 		} catch (error) {
 			// In a crowd of sensors, an answer and its session can both get lost.
 			ignoring("OUTCOME_UNKNOWN")(error);
-			const found = await this.read(key).catch(() => undefined);
-			if (found?.lease !== lease || found.value.join() !== value.join()) throw error;
+			const found = await this.read(bytesOfKept(key)).catch(() => undefined);
+			if (found?.lease !== lease || found.value.join() !== bytesOfKept(value).join()) throw error;
 		}
 	}
 

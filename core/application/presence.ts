@@ -20,7 +20,7 @@ const PAUSE_MS_MIN = 250;
 const PAUSE_MS_MAX = 60_000;
 
 /** What the program has asked for. */
-interface Wish {
+export interface Wish {
 	readonly key: Uint8Array;
 	readonly value: Uint8Array;
 	/** False if the key returns only after its lease has ended. */

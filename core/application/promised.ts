@@ -1,28 +1,32 @@
-/** A call whose result the program gets as a promise. */
+/**
+ * A call whose result the program gets as a promise. Calls pile up in an outage, and a board has few XS slots. So each
+ * of the frequent calls is a class, which saves slots in these ways:
+ *
+ *   - It has no closures, and a field that is declared takes no slot until it is set.
+ *   - It holds no `Uint8Array` (see `kept` in data.ts).
+ *   - It drops its promise's function `reject`, and fails by resolving with a rejected promise.
+ */
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
 import type { Verb } from "../client/recipes/driver";
-import { BUSY, DONE, KEY_NOT_FOUND } from "../reasons";
+import { TRANSACTION } from "../command";
+import { BUSY, DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND, OUTCOME_UNKNOWN } from "../reasons";
 import { Request } from "./calls";
-import { CLOSED, ClusterError } from "./errors";
+import { bytesOfKept, type Kept, textOf, valueAs } from "./data";
+import { CLOSED, ClusterError, isPassing } from "./errors";
+import { Presence, type Wish } from "./presence";
 import type { Activity, Runtime } from "./runtime";
 
-/** Calls that may wait at once. Each takes about a kilobyte of a board's memory. */
+/** Calls that may wait at once. */
 export const CALLS_MAX = 8;
 
-export interface Order<Result> {
+interface Order<Result> {
 	/** The call in words, for its error. */
 	readonly subject: string;
 	readonly timeoutMs?: number | undefined;
 	readonly verb: Verb;
-	mayBegin?(): boolean;
-	/** Makes the result from an answer that is DONE or KEY_NOT_FOUND, before the bytes of the answer are gone. */
+	/** As `Promised.result`. */
 	result(call: Call): Result;
-	/**
-	 * Is called if the call ends with any other reason.
-	 * @returns true if the board keeps trying
-	 */
-	failed?(reason: number): boolean;
 }
 
 /**
@@ -30,10 +34,7 @@ export interface Order<Result> {
  * @throws ClusterError BUSY if too many calls wait
  */
 export function promise<Result>(runtime: Runtime, order: Order<Result>): Promise<Result> {
-	if (runtime.calls.count >= CALLS_MAX) throw new ClusterError(BUSY, order.subject);
-	const request = new Promised(runtime, order);
-	runtime.calls.add(request, runtime.nowMs + (order.timeoutMs ?? runtime.calls.timeoutMs));
-	return runtime.traced(runtime.begin(request).promise);
+	return new Ordered(runtime, order).start(order.timeoutMs);
 }
 
 /**
@@ -48,28 +49,41 @@ export function rejecting<Result>(begin: () => Promise<Result>): Promise<Result>
 	}
 }
 
-class Promised<Result> extends Request implements Activity {
-	isOver = false;
-	readonly promise: Promise<Result>;
-	private readonly runtime: Runtime;
-	private readonly order: Order<Result>;
-	private resolve!: (result: Result) => void;
-	private reject!: (error: Error) => void;
+abstract class Promised<Result> extends Request implements Activity {
+	declare isOver: boolean;
+	protected readonly runtime: Runtime;
+	/** Gets a promise also for a result, so that results and errors reach the program in their order. */
+	private resolve!: (outcome: Promise<Result>) => void;
 	/**
 	 * The result and its revision. The promise resolves only when this board's copy has reached that revision, so that
 	 * `get` shows what `put` has written.
 	 */
-	private answer: { readonly result: Result; readonly revision: number } | null = null;
-	private isClosed = false;
+	declare private answer?: { readonly result: Result; readonly revision: number };
+	declare private isClosed?: true;
 
-	constructor(runtime: Runtime, order: Order<Result>) {
+	constructor(runtime: Runtime) {
 		super();
 		this.runtime = runtime;
-		this.order = order;
-		this.promise = new Promise((resolve, reject) => {
-			this.resolve = resolve;
-			this.reject = reject;
-		});
+	}
+
+	/** The call in words, for its error. */
+	abstract get subject(): string;
+	/** Makes the result from an answer that is DONE or KEY_NOT_FOUND, before the bytes of the answer are gone. */
+	protected abstract result(call: Call): Result;
+	/**
+	 * Is called if the call ends with any other reason.
+	 * @returns true if the board keeps trying
+	 */
+	protected failed?(reason: number): boolean;
+
+	/** @throws ClusterError BUSY if too many calls wait */
+	start(timeoutMs = this.runtime.calls.timeoutMs): Promise<Result> {
+		const { runtime } = this;
+		if (runtime.calls.count >= CALLS_MAX) throw new ClusterError(BUSY, this.subject);
+		const result = new Promise<Result>((resolve) => (this.resolve = resolve));
+		runtime.calls.add(this, runtime.nowMs + timeoutMs);
+		runtime.begin(this);
+		return runtime.traced(result);
 	}
 
 	/** A call that the client has already started continues, so that the program learns its real outcome. */
@@ -79,30 +93,203 @@ class Promised<Result> extends Request implements Activity {
 		this.runtime.host.wake();
 	}
 
-	override get mayBegin(): boolean {
-		return this.order.mayBegin?.() ?? true;
+	end(reason: number, call: Call | null): void {
+		if (call !== null && (reason === DONE || reason === KEY_NOT_FOUND)) {
+			this.answer = { result: this.result(call), revision: call.revision };
+			return;
+		}
+		this.isOver = true;
+		const goesOn = !this.isClosed && this.failed?.(reason);
+		const error = new ClusterError(this.isClosed && call === null ? CLOSED : reason, this.subject, goesOn);
+		this.resolve(Promise.reject(error));
+	}
+
+	turn(nowMs: number): number {
+		const { answer, deadlineMs } = this;
+		if (!answer) return Infinity;
+		if (this.runtime.side.isBehind(answer.revision) && nowMs < deadlineMs) return deadlineMs;
+		this.isOver = true;
+		this.resolve(Promise.resolve(answer.result));
+		return Infinity;
+	}
+}
+
+class Ordered<Result> extends Promised<Result> {
+	private readonly order: Order<Result>;
+
+	constructor(runtime: Runtime, order: Order<Result>) {
+		super(runtime);
+		this.order = order;
+	}
+
+	get subject(): string {
+		return this.order.subject;
 	}
 
 	begin(client: Client, call: number): number {
 		return this.order.verb(client, call);
 	}
 
-	end(reason: number, call: Call | null): void {
-		if (call !== null && (reason === DONE || reason === KEY_NOT_FOUND)) {
-			this.answer = { result: this.order.result(call), revision: call.revision };
-			return;
-		}
-		this.isOver = true;
-		const goesOn = !this.isClosed && this.order.failed?.(reason);
-		this.reject(new ClusterError(this.isClosed && call === null ? CLOSED : reason, this.order.subject, goesOn));
+	protected result(call: Call): Result {
+		return this.order.result(call);
+	}
+}
+
+abstract class KeyCall<Result> extends Promised<Result> {
+	private readonly keptKey: Kept;
+
+	constructor(runtime: Runtime, key: Kept) {
+		super(runtime);
+		this.keptKey = key;
 	}
 
-	turn(nowMs: number): number {
-		const { answer, deadlineMs } = this;
-		if (answer === null) return Infinity;
-		if (this.runtime.side.isBehind(answer.revision) && nowMs < deadlineMs) return deadlineMs;
-		this.isOver = true;
-		this.resolve(answer.result);
-		return Infinity;
+	protected get key(): Uint8Array {
+		return bytesOfKept(this.keptKey);
+	}
+}
+
+export class Read extends KeyCall<string | Uint8Array | undefined> {
+	private readonly asBytes: boolean | undefined;
+
+	constructor(runtime: Runtime, key: Kept, asBytes: boolean | undefined) {
+		super(runtime, key);
+		this.asBytes = asBytes;
+	}
+
+	get subject(): string {
+		return `the read of ${textOf(this.key)}`;
+	}
+
+	begin(client: Client, call: number): number {
+		const { key } = this;
+		return client.get(call, key, 0, key.length);
+	}
+
+	protected result({ answer, answerLength, answerOffset, reason }: Call): string | Uint8Array | undefined {
+		return reason === DONE ? valueAs(answer.slice(answerOffset, answerOffset + answerLength), this.asBytes) : undefined;
+	}
+}
+
+/** Keys stop being ephemeral when a call has or may have changed them. */
+function forget({ activities }: Runtime, keys: readonly Uint8Array[]): void {
+	for (const one of activities) if (one instanceof Presence) for (const key of keys) one.forget(key);
+}
+
+export class Deletion extends KeyCall<boolean> {
+	get subject(): string {
+		return `the deletion of ${textOf(this.key)}`;
+	}
+
+	begin(client: Client, call: number): number {
+		const { key } = this;
+		return client.delete(call, key, 0, key.length);
+	}
+
+	protected result({ reason }: Call): boolean {
+		forget(this.runtime, [this.key]);
+		return reason === DONE;
+	}
+
+	protected override failed(reason: number): boolean {
+		if (reason === OUTCOME_UNKNOWN) forget(this.runtime, [this.key]);
+		return false;
+	}
+}
+
+export class Put extends KeyCall<void> {
+	protected readonly value: Kept;
+	declare protected lease?: number;
+
+	constructor(runtime: Runtime, key: Kept, value: Kept, lease = 0) {
+		super(runtime, key);
+		this.value = value;
+		if (lease !== 0) this.lease = lease;
+	}
+
+	get subject(): string {
+		return `the put of ${textOf(this.key)}`;
+	}
+
+	begin(client: Client, call: number): number {
+		// A put that waits is asked in each turn, and must not encode its value each time.
+		if (client.attempts.free(true) === null) return BUSY;
+		const [key, value] = [this.key, bytesOfKept(this.value)];
+		return client.put(call, key, 0, key.length, value, 0, value.length, this.lease);
+	}
+
+	protected result(_call: Call): void {
+		forget(this.runtime, [this.key]);
+	}
+
+	protected override failed(reason: number): boolean {
+		if (reason === OUTCOME_UNKNOWN) forget(this.runtime, [this.key]);
+		return false;
+	}
+}
+
+export class EphemeralPut extends Put {
+	private readonly presence: Presence;
+	private readonly restore: boolean;
+	private readonly known: number;
+
+	constructor(runtime: Runtime, key: Kept, value: Kept, presence: Presence, restore: boolean) {
+		super(runtime, key, value);
+		this.presence = presence;
+		this.restore = restore;
+		this.known = presence.known;
+	}
+
+	private get wish(): Wish {
+		return { key: this.key, value: bytesOfKept(this.value), restore: this.restore, known: this.known };
+	}
+
+	override get mayBegin(): boolean {
+		return this.presence.lease.isAlive;
+	}
+
+	override begin(client: Client, call: number): number {
+		this.lease = this.presence.lease.id;
+		return super.begin(client, call);
+	}
+
+	protected override result(call: Call): void {
+		this.presence.keep(this.wish, call);
+	}
+
+	protected override failed(reason: number): boolean {
+		const goesOn = isPassing(reason) || reason === LEASE_NOT_FOUND;
+		if (goesOn) this.presence.keep(this.wish);
+		return goesOn;
+	}
+}
+
+export class Commit extends Promised<boolean> {
+	private readonly program: ArrayBufferLike;
+	private readonly changed: readonly Uint8Array[];
+
+	/** @param program must fill its buffer */
+	constructor(runtime: Runtime, program: Uint8Array, changed: readonly Uint8Array[]) {
+		super(runtime);
+		this.program = program.buffer;
+		this.changed = changed;
+	}
+
+	get subject(): string {
+		return "the transaction";
+	}
+
+	begin(client: Client, call: number): number {
+		const program = new Uint8Array(this.program);
+		return client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0);
+	}
+
+	protected result({ holds }: Call): boolean {
+		if (holds) forget(this.runtime, this.changed);
+		return holds;
+	}
+
+	protected override failed(reason: number): boolean {
+		if (reason === OUTCOME_UNKNOWN) forget(this.runtime, this.changed);
+		return false;
 	}
 }

@@ -37,8 +37,8 @@ export class Wait {
 	readonly subject: string;
 	endMs: number;
 	/** True while a write of this call may have been applied. */
-	isInDoubt = false;
-	private readonly signal: WaitOptions["signal"];
+	declare isInDoubt?: boolean;
+	declare private readonly signal?: WaitOptions["signal"];
 	private readonly closings: number;
 
 	/** @param closings the wait ends when `Runtime.closings` exceeds this */
@@ -46,7 +46,7 @@ export class Wait {
 		this.runtime = runtime;
 		this.subject = subject;
 		this.endMs = runtime.nowMs + (timeoutFrom(options) ?? Infinity);
-		this.signal = options.signal;
+		if (options.signal) this.signal = options.signal;
 		this.closings = closings;
 	}
 
@@ -91,16 +91,18 @@ export class Wait {
 	async insist<Result>(request: () => Promise<Result>): Promise<Result> {
 		for (;;) {
 			this.check();
+			let pause: Promise<void>;
 			try {
 				return await request();
 			} catch (error) {
-				await this.recover(error);
+				pause = this.recover(error);
 			}
+			await pause;
 		}
 	}
 
 	/**
-	 * Pauses before a failed request is repeated.
+	 * Pauses before a failed request is repeated. Await it outside the `catch`, which would keep the error in memory.
 	 * @throws the error, unless its cause is temporary
 	 */
 	recover(error: unknown): Promise<void> {

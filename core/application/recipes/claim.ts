@@ -128,7 +128,7 @@ export class Claim<Value> implements Item<Value> {
 			if (holds === undefined) this.#unstored = note;
 			holds ??= await this.#send(wait, { ...note, takes: 0 }, spare);
 		}
-		const isOwn = holds || (wait.isInDoubt && this.#isOwn(await wait.read(this.#key(CLAIM))));
+		const isOwn = holds || (wait.isInDoubt === true && this.#isOwn(await wait.read(this.#key(CLAIM))));
 		wait.isInDoubt = false;
 		if (isOwn)
 			this.#attempt = runtime.begin(new Attempt(this.#receipts, this.#terms.lease, this.#leaseId, this.#key(NOTE)));

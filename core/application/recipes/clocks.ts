@@ -29,6 +29,7 @@ export class Clocks {
 		const { runtime, subject } = wait;
 		for (;;) {
 			wait.check();
+			let pause: Promise<void>;
 			try {
 				const revision = await wait.revision(key);
 				const report = await promise(runtime, {
@@ -40,8 +41,9 @@ export class Clocks {
 				this.reports = [report, ...this.reports.filter(({ clock }) => clock !== report.clock)].slice(0, CLOCKS_MAX);
 				return { report, revision };
 			} catch (error) {
-				await wait.recover(error);
+				pause = wait.recover(error);
 			}
+			await pause;
 		}
 	}
 

@@ -10,11 +10,14 @@ import { KEY_TOO_LARGE, NO_SPACE } from "../../reasons";
 import { Cluster } from "../cluster";
 import {
 	type AsBytes,
+	bytesOfKept,
 	type CallOptions,
 	checkCall,
 	checkOptions,
 	checkRange,
 	type Data,
+	type Kept,
+	kept,
 	keyFrom,
 	type ReadOptions,
 	valueFrom,
@@ -31,7 +34,7 @@ import type { Entry } from "../view";
 import { OUTLASTING, Wait, type WaitOptions } from "../waiting";
 import type { Item } from "./claim";
 import { expiringNote } from "./clocks";
-import { Receipts } from "./receipts";
+import { Queued, Receipts } from "./receipts";
 import { EXPIRED, Taker } from "./taker";
 import { Worker } from "./worker";
 
@@ -103,6 +106,120 @@ class LeaseHolder implements Activity {
 	}
 }
 
+type PushOptions = CallOptions & { readonly ttlSeconds?: number };
+
+class Push extends Queued<void> {
+	private readonly taker: Taker;
+	private readonly capacity: number;
+	private readonly value: Kept;
+	declare private readonly expiresMs?: number;
+
+	constructor(taker: Taker, capacity: number, value: Kept, options: PushOptions, closings: number) {
+		const { runtime } = taker.receipts;
+		const expiresMs = runtime.nowMs + 1000 * (options.ttlSeconds ?? Infinity);
+		super(runtime, `the push to ${taker.name}`, options, closings);
+		this.endMs = Math.min(this.endMs, expiresMs);
+		this.taker = taker;
+		this.capacity = capacity;
+		this.value = value;
+		if (expiresMs < Infinity) this.expiresMs = expiresMs;
+	}
+
+	protected act(): Promise<unknown> {
+		const plan = (draft: Draft, hasReceipt: boolean) => this.plan(draft, hasReceipt);
+		return this.receipts.write(this, { contested: [this.taker.prefix], plan });
+	}
+
+	private async plan(draft: Draft, hasReceipt: boolean): Promise<Draft> {
+		const { prefix, receipts } = this.taker;
+		const { clocks, runtime } = receipts;
+		const { expiresMs = Infinity } = this;
+		const expires = expiresMs < Infinity;
+		// The item and its claim, and perhaps its note and this board's receipt.
+		const keys = 2 + (expires ? 1 : 0) + (hasReceipt ? 0 : 1);
+		const { length } = bytesOfKept(this.value);
+		const size = length + keys * (prefix.length + KEY_BYTES);
+		for (;;) {
+			const { report, revision } = await clocks.ask(this, prefix);
+			// The key sorts after those of all earlier items.
+			const key = keyOf(prefix, sortable(revision));
+			if (key.length + CLAIM.length > report.keyBytes) throw this.error(KEY_TOO_LARGE);
+			const room = Math.min(report.freeKeys / keys, report.freeBytes / size);
+			// A store with fewer keys than the capacity cannot have a full queue.
+			const isSmall = report.freeKeys < Infinity && report.keys - report.freeKeys < this.capacity;
+			if ((room < 1 || !isSmall) && !(await this.hasRoom(revision, room >= 1))) continue;
+			if (expires) draft.set(keyOf(key, NOTE), bytesOf(noteText(expiringNote(report, expiresMs - runtime.nowMs))));
+			const near = (distance: number) => keyOf(prefix, sortable(Math.max(0, revision + distance)));
+			const isGuarded = room < TIGHT_ITEMS && length + (expires ? 4 : 3) * key.length <= GUARDED_BYTES_MAX;
+			if (isGuarded) draft.expectNoNewKey(near(-GUARD_REVISIONS), near(GUARD_REVISIONS), revision);
+			else draft.expect(key, TARGET_MOD_REVISION, 0);
+			return draft.set(key, bytesOfKept(this.value));
+		}
+	}
+
+	/**
+	 * Checks the capacity. A client first asks for the number of keys, because it would have to download them to list them.
+	 * @param revision any that the store has had before this call
+	 * @param fits true if the store has room
+	 * @returns false if it has first removed an expired item, and must be asked again
+	 * @throws ClusterError NO_SPACE
+	 */
+	private async hasRoom(revision: number, fits: boolean): Promise<boolean> {
+		const { prefix, receipts } = this.taker;
+		const { clocks } = receipts;
+		// The count includes claims and notes. The listing subtracts them, until the rest is below the capacity.
+		let itemsMax = fits && !this.runtime.side.isMember ? await this.count(prefix) : Infinity;
+		const isBelow = () => itemsMax < this.capacity;
+		let items = 0;
+		let followsItem = false;
+		let expired = undefined as Entry | undefined;
+		const visit = (entry: Entry) => {
+			// A claim would stand between an item and its note.
+			if (followsItem && isNote(entry) && clocks.hasExpired(noteOf(entry.value), this.runtime.nowMs)) expired ??= entry;
+			followsItem = isItem(entry.key, prefix);
+			if (followsItem || isAside(entry.key, prefix)) items++;
+			else if (entry.createRevision <= revision) itemsMax--;
+		};
+		if (!isBelow()) await this.list(prefix, visit, isBelow);
+		if (fits && (isBelow() || items < this.capacity)) return true;
+		if (!expired) throw this.error(NO_SPACE);
+		await this.taker.drop(this, expired, EXPIRED);
+		return false;
+	}
+}
+
+class Retry extends Queued<number> {
+	private readonly taker: Taker;
+
+	constructor(taker: Taker, options: CallOptions, closings: number) {
+		super(taker.receipts.runtime, `the retry of ${taker.name}`, options, closings);
+		this.taker = taker;
+	}
+
+	protected async act(): Promise<void> {
+		const { prefix } = this.taker;
+		const keys: string[] = [];
+		await this.revision(prefix);
+		await this.list(
+			keyOf(prefix, ASIDE),
+			({ key }) => isAside(key, prefix) && keys.push(spellingOf(key.slice(prefix.length))),
+		);
+		for (const key of keys) await this.restore(keyOf(prefix, key));
+		this.result = keys.length;
+	}
+
+	private async restore(aside: Uint8Array): Promise<void> {
+		const { prefix, receipts } = this.taker;
+		for (let item = await this.read(aside); item; item = await this.read(aside)) {
+			const key = keyOf(prefix, sortable(await this.revision(prefix)));
+			const draft = new Draft(this.runtime.host.limits).expect(aside, TARGET_MOD_REVISION, item.modRevision);
+			// From here on, a timeout cannot say that nothing has happened.
+			this.isInDoubt = true;
+			await receipts.tidy(this, draft.expect(key, TARGET_MOD_REVISION, 0).remove(aside).set(key, item.value));
+		}
+	}
+}
+
 /**
  * A work queue that all boards share. If a board dies while it works on an item, the item returns to the queue and
  * another board takes it. So the work may be started more than once, but each item is finished exactly once.
@@ -162,84 +279,12 @@ export class Queue {
 	 * });
 	 */
 	push(value: Data, options: CallOptions & { readonly ttlSeconds?: number } = {}): Promise<void> {
-		return this.#taker.receipts.runtime.traced(this.#push(value, options));
-	}
-
-	async #push(value: Data, options: CallOptions & { readonly ttlSeconds?: number }): Promise<void> {
-		const { name, prefix, receipts } = this.#taker;
-		const { runtime } = receipts;
-		const bytes = valueFrom(value, runtime.host.limits);
-		checkCall(withoutIndex(options), { ttlSeconds: "number" });
-		const { ttlSeconds } = options;
-		if (ttlSeconds !== undefined) checkRange(ttlSeconds, "ttlSeconds", 1, TTL_SECONDS_MAX);
-		const endMs = runtime.nowMs + 1000 * (ttlSeconds ?? Infinity);
-		const wait = this.#wait(`the push to ${name}`, options);
-		wait.endMs = Math.min(wait.endMs, endMs);
-		receipts.admit(wait);
-		try {
-			await receipts.enter(wait);
-			const plan = (draft: Draft, hasReceipt: boolean) => this.#planPush(wait, draft, hasReceipt, bytes, endMs);
-			await receipts.write(wait, { contested: [prefix], plan });
-		} finally {
-			receipts.leave(wait);
-			receipts.dismiss(1);
-		}
-	}
-
-	/** @param endMs when the item expires, or Infinity */
-	async #planPush(wait: Wait, draft: Draft, hasReceipt: boolean, bytes: Uint8Array, endMs: number): Promise<Draft> {
-		const { prefix, receipts } = this.#taker;
-		const { clocks, runtime } = receipts;
-		const expires = endMs < Infinity;
-		// The item and its claim, and perhaps its note and this board's receipt.
-		const keys = 2 + (expires ? 1 : 0) + (hasReceipt ? 0 : 1);
-		const size = bytes.length + keys * (prefix.length + KEY_BYTES);
-		for (;;) {
-			const { report, revision } = await clocks.ask(wait, prefix);
-			// The key sorts after those of all earlier items.
-			const key = keyOf(prefix, sortable(revision));
-			if (key.length + CLAIM.length > report.keyBytes) throw wait.error(KEY_TOO_LARGE);
-			const room = Math.min(report.freeKeys / keys, report.freeBytes / size);
-			// A store with fewer keys than the capacity cannot have a full queue.
-			const isSmall = report.freeKeys < Infinity && report.keys - report.freeKeys < this.#capacity;
-			if ((room < 1 || !isSmall) && !(await this.#hasRoom(wait, revision, room >= 1))) continue;
-			if (expires) draft.set(keyOf(key, NOTE), bytesOf(noteText(expiringNote(report, endMs - runtime.nowMs))));
-			const near = (distance: number) => keyOf(prefix, sortable(Math.max(0, revision + distance)));
-			const isGuarded = room < TIGHT_ITEMS && bytes.length + (expires ? 4 : 3) * key.length <= GUARDED_BYTES_MAX;
-			if (isGuarded) draft.expectNoNewKey(near(-GUARD_REVISIONS), near(GUARD_REVISIONS), revision);
-			else draft.expect(key, TARGET_MOD_REVISION, 0);
-			return draft.set(key, bytes);
-		}
-	}
-
-	/**
-	 * Checks the capacity. A client first asks for the number of keys, because it would have to download them to list them.
-	 * @param revision any that the store has had before this call
-	 * @param fits true if the store has room
-	 * @returns false if it has first removed an expired item, and must be asked again
-	 * @throws ClusterError NO_SPACE
-	 */
-	async #hasRoom(wait: Wait, revision: number, fits: boolean): Promise<boolean> {
-		const { prefix, receipts } = this.#taker;
-		const { clocks } = receipts;
-		// The count includes claims and notes. The listing subtracts them, until the rest is below the capacity.
-		let itemsMax = fits && !wait.runtime.side.isMember ? await wait.count(prefix) : Infinity;
-		const isBelow = () => itemsMax < this.#capacity;
-		let items = 0;
-		let followsItem = false;
-		let expired = undefined as Entry | undefined;
-		const visit = (entry: Entry) => {
-			// A claim would stand between an item and its note.
-			if (followsItem && isNote(entry) && clocks.hasExpired(noteOf(entry.value), wait.runtime.nowMs)) expired ??= entry;
-			followsItem = isItem(entry.key, prefix);
-			if (followsItem || isAside(entry.key, prefix)) items++;
-			else if (entry.createRevision <= revision) itemsMax--;
-		};
-		if (!isBelow()) await wait.list(prefix, visit, isBelow);
-		if (fits && (isBelow() || items < this.#capacity)) return true;
-		if (!expired) throw wait.error(NO_SPACE);
-		await this.#taker.drop(wait, expired, EXPIRED);
-		return false;
+		return rejecting(() => {
+			const bytes = valueFrom(value, this.#taker.receipts.runtime.host.limits);
+			checkCall(withoutIndex(options), { ttlSeconds: "number" });
+			if (options.ttlSeconds !== undefined) checkRange(options.ttlSeconds, "ttlSeconds", 1, TTL_SECONDS_MAX);
+			return new Push(this.#taker, this.#capacity, kept(value, bytes), options, this.#closings).submit();
+		});
 	}
 
 	/**
@@ -280,32 +325,11 @@ export class Queue {
 	 *
 	 * trace(await new Queue(cluster, "jobs").retry(), " items\n"); // 0 items
 	 */
-	async retry(options: CallOptions = {}): Promise<number> {
-		const { name, prefix, receipts } = this.#taker;
-		checkCall(options);
-		const wait = this.#wait(`the retry of ${name}`, options);
-		const moveAll = async () => {
-			const keys: string[] = [];
-			await wait.revision(prefix);
-			await wait.list(
-				keyOf(prefix, ASIDE),
-				({ key }) => isAside(key, prefix) && keys.push(spellingOf(key.slice(prefix.length))),
-			);
-			for (const key of keys) await this.#restore(wait, keyOf(prefix, key));
-			return keys.length;
-		};
-		return receipts.submit(wait, moveAll);
-	}
-
-	async #restore(wait: Wait, aside: Uint8Array): Promise<void> {
-		const { prefix, receipts } = this.#taker;
-		for (let item = await wait.read(aside); item; item = await wait.read(aside)) {
-			const key = keyOf(prefix, sortable(await wait.revision(prefix)));
-			const draft = new Draft(wait.runtime.host.limits).expect(aside, TARGET_MOD_REVISION, item.modRevision);
-			// From here on, a timeout cannot say that nothing has happened.
-			wait.isInDoubt = true;
-			await receipts.tidy(wait, draft.expect(key, TARGET_MOD_REVISION, 0).remove(aside).set(key, item.value));
-		}
+	retry(options: CallOptions = {}): Promise<number> {
+		return rejecting(() => {
+			checkCall(options);
+			return new Retry(this.#taker, options, this.#closings).submit();
+		});
 	}
 
 	/**
@@ -327,7 +351,7 @@ export class Queue {
 		return rejecting(() => {
 			checkCall(options, { bytes: "boolean", signal: "object" });
 			const runtime = Cluster.runtimeOf(this.#cluster, "take");
-			const wait = this.#wait("take", options);
+			const wait = new Wait(runtime, "take", options, this.#closings);
 			wait.check();
 			const { lease } = LeaseHolder.of(runtime, this.#seconds);
 			const terms = {
@@ -340,9 +364,5 @@ export class Queue {
 			};
 			return runtime.traced(this.#taker.take(wait, terms));
 		});
-	}
-
-	#wait(subject: string, options: WaitOptions): Wait {
-		return new Wait(this.#taker.receipts.runtime, subject, options, this.#closings);
 	}
 }

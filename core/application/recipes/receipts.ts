@@ -17,14 +17,14 @@
 import { isBookkeeping, RECEIPTS, spellingOf } from "../../client/keys";
 import { bytesOf } from "../../client/recipes/names";
 import { TARGET_MOD_REVISION } from "../../program";
-import { BUSY, OUTCOME_UNKNOWN } from "../../reasons";
+import { BUSY, DONE, OUTCOME_UNKNOWN } from "../../reasons";
 import { Cluster } from "../cluster";
 import { ClusterError } from "../errors";
 import { CALLS_MAX } from "../promised";
-import type { Runtime } from "../runtime";
+import type { Activity, Runtime } from "../runtime";
 import { Draft } from "../transaction";
 import type { Entry } from "../view";
-import type { Wait } from "../waiting";
+import { Wait } from "../waiting";
 import { Clocks } from "./clocks";
 import { TICKET, Tickets, ticketFor } from "./tickets";
 
@@ -110,9 +110,12 @@ export class Receipts {
 
 	/** Waits for the board's earlier writes. The turn lasts until `leave`, which must also follow a rejection. */
 	enter(wait: Wait): Promise<void> {
-		const { line } = this;
-		line.push(wait);
-		return wait.until(() => line[0] === wait && wait.runtime.isReady);
+		this.line.push(wait);
+		return wait.until(() => this.hasTurn(wait));
+	}
+
+	hasTurn(wait: Wait): boolean {
+		return this.line[0] === wait && this.runtime.isReady;
 	}
 
 	leave(wait: Wait): void {
@@ -120,20 +123,13 @@ export class Receipts {
 		this.runtime.host.wake();
 	}
 
-	/** Admits a call of the program, and runs it in its turn. */
-	submit<Result>(wait: Wait, act: () => Promise<Result>): Promise<Result> {
-		this.admit(wait);
-		return this.runtime.traced(this.inTurn(wait, act, true));
-	}
-
 	/** Runs a function after the board's earlier writes. */
-	async inTurn<Result>(wait: Wait, act: () => Promise<Result>, isAdmitted = false): Promise<Result> {
+	async inTurn<Result>(wait: Wait, act: () => Promise<Result>): Promise<Result> {
 		try {
 			await this.enter(wait);
 			return await act();
 		} finally {
 			this.leave(wait);
-			if (isAdmitted) this.dismiss(1);
 		}
 	}
 
@@ -178,6 +174,7 @@ export class Receipts {
 	async send(wait: Wait, draft: Draft): Promise<boolean> {
 		for (;;) {
 			wait.check();
+			let pause: Promise<void>;
 			try {
 				const holds = await this.cluster.transaction(draft, { timeoutMs: wait.timeoutMs });
 				if (holds) wait.isInDoubt = false;
@@ -187,8 +184,9 @@ export class Receipts {
 				wait.isInDoubt ||= error.mayHaveHappened;
 				// A refusal does not show whether an earlier attempt was applied.
 				if (wait.isInDoubt && !error.isPassing && error.code !== "CLOSED") return false;
-				await wait.recover(error);
+				pause = wait.recover(error);
 			}
+			await pause;
 		}
 	}
 
@@ -248,5 +246,58 @@ export class Receipts {
 	/** Sends a transaction that does no harm twice, and whose outcome does not concern the program. */
 	tidy(wait: Wait, draft: Draft): Promise<boolean> {
 		return wait.insist(() => this.cluster.transaction(draft, { timeoutMs: wait.timeoutMs }));
+	}
+}
+
+/**
+ * A write that the program has called. Such calls pile up in an outage, so until its turn a call is only this record
+ * and its promise, without a closure or an async function. It saves slots in the ways that promised.ts lists.
+ */
+export abstract class Queued<Result> extends Wait implements Activity {
+	/** True once the call has stopped waiting in line. */
+	declare isOver: boolean;
+	resolve!: (outcome: Result | Promise<Result>) => void;
+	declare protected result: Result;
+
+	protected get receipts(): Receipts {
+		return this.runtime.receipts as Receipts;
+	}
+
+	/** Does the work in the call's turn, and sets `result`. */
+	protected abstract act(): Promise<unknown>;
+
+	/** @throws ClusterError BUSY if too many writes wait */
+	submit(): Promise<Result> {
+		const { receipts, runtime } = this;
+		receipts.admit(this);
+		receipts.line.push(runtime.begin(this));
+		return runtime.traced(new Promise((resolve) => (this.resolve = resolve)));
+	}
+
+	close(): void {
+		if (this.reason !== DONE) this.turn();
+	}
+
+	turn(): number {
+		if (this.isOver) return Infinity;
+		const { reason } = this;
+		if (reason === DONE && !this.receipts.hasTurn(this)) return this.endMs;
+		this.isOver = true;
+		// The line must not move on within this turn of the runtime.
+		void Promise.resolve().then(() => void this.run(reason));
+		return Infinity;
+	}
+
+	/** @param reason DONE if the call has got its turn */
+	protected async run(reason: number): Promise<void> {
+		try {
+			if (reason !== DONE) throw this.error(reason);
+			await this.act();
+			this.resolve(this.result);
+		} catch (error) {
+			this.resolve(Promise.reject(error));
+		}
+		this.receipts.leave(this);
+		this.receipts.dismiss(1);
 	}
 }

@@ -4,9 +4,12 @@ import { DONE } from "../../reasons";
 import type { Cluster } from "../cluster";
 import {
 	type AsBytes,
+	bytesOfKept,
 	type CallOptions,
 	checkCall,
 	type Data,
+	type Kept,
+	kept,
 	keyFrom,
 	type ReadOptions,
 	textOf,
@@ -14,27 +17,66 @@ import {
 	valueFrom,
 } from "../data";
 import { rejecting } from "../promised";
+import type { Runtime } from "../runtime";
 import type { Draft } from "../transaction";
-import { Wait } from "../waiting";
-import { Receipts } from "./receipts";
+import type { Wait } from "../waiting";
+import { Queued, Receipts } from "./receipts";
 
-/**
- * Reads a key, and adds its new value to the draft, on the condition that the key has not changed in between.
- * @returns what `change` has returned
- */
-export async function planUpdate<Next extends Data | undefined>(
+/** Reads a key, and adds its new value to the draft, on the condition that the key has not changed in between. */
+export async function planUpdate(
 	wait: Wait,
 	draft: Draft,
 	key: Uint8Array,
-	change: (value: Uint8Array | undefined) => Next,
-): Promise<{ readonly next: Next }> {
+	change: (value: Uint8Array | undefined) => Data | undefined,
+): Promise<true> {
 	draft.shrink();
 	const old = await wait.read(key);
 	const next = change(old?.value);
 	draft.expect(key, TARGET_MOD_REVISION, old?.modRevision ?? 0);
 	if (next === undefined) draft.remove(key);
 	else draft.set(key, valueFrom(next, wait.runtime.host.limits));
-	return { next };
+	return true;
+}
+
+/** A write that computes the new value of one key from its old value. */
+abstract class Change<Result> extends Queued<Result> {
+	private readonly keptKey: Kept;
+
+	constructor(runtime: Runtime, key: Kept, options: CallOptions) {
+		super(runtime, `the update of ${textOf(bytesOfKept(key))}`, options);
+		this.keptKey = key;
+	}
+
+	protected get key(): Uint8Array {
+		return bytesOfKept(this.keptKey);
+	}
+
+	protected abstract change(value: Uint8Array | undefined): Data | undefined;
+
+	protected act(): Promise<unknown> {
+		const { key } = this;
+		const plan = (draft: Draft) => planUpdate(this, draft, key, (old) => this.change(old));
+		return this.receipts.write(this, { contested: [key], plan });
+	}
+}
+
+type Compute = (value: never) => Data | undefined;
+
+class Update extends Change<Data | undefined> {
+	private readonly compute: Compute;
+	private readonly options: ReadOptions;
+
+	constructor(runtime: Runtime, key: Kept, compute: Compute, options: ReadOptions) {
+		super(runtime, key, options);
+		this.compute = compute;
+		this.options = options;
+	}
+
+	protected change(value: Uint8Array | undefined): Data | undefined {
+		const { compute, options } = this;
+		this.result = compute((value && valueAs(value, options.bytes)) as never);
+		return this.result;
+	}
 }
 
 /**
@@ -61,23 +103,19 @@ export function update<Next extends Data | undefined>(
 	change: (value: Uint8Array | undefined) => Next,
 	options: AsBytes & CallOptions,
 ): Promise<Next>;
-export async function update(
+export function update(
 	cluster: Cluster,
 	key: Data,
-	change: (value: never) => Data | undefined,
+	change: Compute,
 	options: ReadOptions = {},
 ): Promise<Data | undefined> {
-	const receipts = Receipts.of(cluster, "update");
-	const name = keyFrom(key, receipts.runtime.host.limits);
-	if (typeof change !== "function") throw new TypeError("update needs a function as its third argument");
-	checkCall(options, { bytes: "boolean" });
-	const wait = new Wait(receipts.runtime, `the update of ${textOf(name)}`, options);
-	const write = () =>
-		receipts.write(wait, {
-			contested: [name],
-			plan: (draft) => planUpdate(wait, draft, name, (old) => change((old && valueAs(old, options.bytes)) as never)),
-		});
-	return (await receipts.submit(wait, write))?.next;
+	return rejecting(() => {
+		const { runtime } = Receipts.of(cluster, "update");
+		const name = kept(key, keyFrom(key, runtime.host.limits));
+		if (typeof change !== "function") throw new TypeError("update needs a function as its third argument");
+		checkCall(options, { bytes: "boolean" });
+		return new Update(runtime, name, change, options).submit();
+	});
 }
 
 function checkAmount(amount: number): void {
@@ -100,48 +138,38 @@ function sumOf(text: string, amount: number): number {
  * Calls of `add` for one key that follow each other. While other boards compete for the key, this board gets a turn only
  * now and then, so it writes all waiting calls at once. Each call still gets its own sum.
  */
-class Additions extends Wait {
-	private readonly key: Uint8Array;
-	private readonly receipts: Receipts;
-	private readonly calls: { amount: number; resolve(sum: number): void; reject(error: unknown): void }[] = [];
+class Additions extends Change<number> {
+	readonly amount: number;
+	/** The calls that have not ended, once another has joined this one or the turn has come. */
+	declare private calls: Pick<Additions, "amount" | "resolve">[];
 	/** The results of the calls that the present write includes. */
-	private sums: number[] = [];
+	declare private sums: number[];
 	/** The value of the previous write. */
-	private written = "";
+	declare private written?: string;
 
-	constructor(receipts: Receipts, key: Uint8Array, options: CallOptions) {
-		super(receipts.runtime, `the update of ${textOf(key)}`, options);
-		this.receipts = receipts;
-		this.key = key;
+	constructor(runtime: Runtime, key: Kept, amount: number, options: CallOptions) {
+		super(runtime, key, options);
+		this.amount = amount;
 	}
 
 	/** A call with a timeout stays alone, because all calls of one write end together. */
 	mayJoin({ endMs, key }: Additions): boolean {
-		const isOpen = this.calls.length > 0 && this.reason === DONE;
-		return isOpen && this.endMs === Infinity && endMs === Infinity && key.join() === this.key.join();
+		return this.reason === DONE && this.endMs === Infinity && endMs === Infinity && key.join() === this.key.join();
 	}
 
-	add(amount: number): Promise<number> {
+	join(amount: number): Promise<number> {
 		this.receipts.admit(this);
-		return new Promise((resolve, reject) => {
-			if (this.calls.push({ amount, resolve, reject }) === 1) void this.writeAll();
-		});
+		this.calls ??= [this];
+		return this.runtime.traced(new Promise((resolve) => this.calls.push({ amount, resolve })));
 	}
 
-	private async writeAll(): Promise<void> {
-		const { calls, key, receipts } = this;
-		try {
-			await receipts.enter(this);
-		} catch (error) {
-			this.fail(calls.length, error);
-		}
-		while (calls.length > 0) {
+	protected override async run(reason: number): Promise<void> {
+		this.calls ??= [this];
+		if (reason !== DONE) this.fail(this.calls.length, this.error(reason));
+		while (this.calls.length > 0) {
 			this.sums = [];
 			try {
-				await receipts.write(this, {
-					contested: [key],
-					plan: (draft) => planUpdate(this, draft, key, (old) => this.change(old)),
-				});
+				await this.act();
 				const { sums } = this;
 				this.written = String(sums[sums.length - 1]);
 				for (const [at, { resolve }] of this.remove(sums.length).entries()) resolve(sums[at]);
@@ -150,14 +178,14 @@ class Additions extends Wait {
 				this.isInDoubt = false;
 			}
 		}
-		receipts.leave(this);
+		this.receipts.leave(this);
 	}
 
-	private change(value: Uint8Array | undefined): string {
+	protected change(value: Uint8Array | undefined): string {
 		const { calls, receipts, written } = this;
 		const text = value ? textOf(value) : "0";
 		// Another board has written between two of these calls, and would win without a ticket.
-		if (written !== "" && text !== written) receipts.tickets.prolong(this.runtime.nowMs);
+		if (written && text !== written) receipts.tickets.prolong(this.runtime.nowMs);
 		const most = receipts.tickets.isContested(this.runtime.nowMs) ? calls.length : 1;
 		const sums = [sumOf(text, calls[0].amount)];
 		for (let at = 1; at < most && Number.isSafeInteger(sums[at - 1] + calls[at].amount); at++)
@@ -167,7 +195,7 @@ class Additions extends Wait {
 	}
 
 	private fail(count: number, error: unknown): void {
-		for (const { reject } of this.remove(count)) reject(error);
+		for (const { resolve } of this.remove(count)) resolve(Promise.reject(error));
 	}
 
 	private remove(count: number): Additions["calls"] {
@@ -193,8 +221,9 @@ export function add(cluster: Cluster, key: Data, amount = 1, options: CallOption
 		checkAmount(amount);
 		const receipts = Receipts.of(cluster, "add");
 		checkCall(options);
-		const own = new Additions(receipts, keyFrom(key, receipts.runtime.host.limits), options);
+		const { runtime } = receipts;
+		const own = new Additions(runtime, kept(key, keyFrom(key, runtime.host.limits)), amount, options);
 		const last = receipts.line[receipts.line.length - 1];
-		return receipts.runtime.traced((last instanceof Additions && last.mayJoin(own) ? last : own).add(amount));
+		return last instanceof Additions && last.mayJoin(own) ? last.join(amount) : own.submit();
 	});
 }

@@ -167,7 +167,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		why: "boards that push at once choose the same key",
 		edits: [
 			{
-				in: "application/recipes/Queue",
+				in: "Push",
 				find: "if (isGuarded) draft.expectNoNewKey(near(-GUARD_REVISIONS), near(GUARD_REVISIONS), revision); else draft.expect(key, TARGET_MOD_REVISION, 0);",
 				replace: "if (isGuarded) draft.expectNoNewKey(near(-GUARD_REVISIONS), near(GUARD_REVISIONS), revision);",
 			},
