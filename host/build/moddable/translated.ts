@@ -10,7 +10,7 @@ import { build, type Plugin } from "esbuild";
 import { ROOT } from "../../paths";
 import { type Natives, translateToNatives } from "../natives/natives";
 import { bundle, type NativeModule, nativeModules } from "../toolchain/bundle";
-import { shareLocalNames } from "../toolchain/locals";
+import { shareNames } from "../toolchain/names";
 import { type Imports, importsOf, nativesOf } from "./imports";
 import { type Contents, isBalsas } from "./manifest";
 
@@ -151,7 +151,7 @@ export async function writeModules(folder: string, contents: Contents, program: 
 	const natives = translateToNatives(bundled, chooses, isPreloaded, words);
 	// The function leaves the list when it runs, so that neither it nor the variables that it names stay in the image.
 	const install = `export const $install = [() => {\n${natives.install}\nObject.freeze($install);\n}];`;
-	write("balsa-bundle.js", `${shareLocalNames(bundled.code)}\n${natives.declarations}\n${install}\n`);
+	write("balsa-bundle.js", `${shareNames(`${bundled.code}\n${install}`, natives.unseen)}\n${natives.declarations}\n`);
 	// The linker cannot run a native, and a program's top level may call Balsa. So this module is preloaded last.
 	write("balsa-install.js", 'import { $install } from "balsa-bundle";\n$install.pop()();\n');
 	write("balsa-code.c", natives.c);

@@ -29,6 +29,8 @@ export interface Natives {
 	readonly translated: readonly string[];
 	/** For each of them: its offset in the compact code. */
 	readonly offsets: readonly number[];
+	/** The names of the functions of the top level that only compact code calls. They have no native. */
+	readonly unseen: readonly string[];
 	/** The chosen functions that stay with the engine's interpreter, each with the reason. */
 	readonly refused: readonly string[];
 }
@@ -221,6 +223,7 @@ export function translateToNatives(
 		c,
 		translated: own.map(({ title }) => title),
 		offsets: own.map((each) => offsets.get(placeOf(each)) as number),
+		unseen: chosen.flatMap((each) => (each.owner === undefined && !reached.has(each) ? each.name : [])),
 		refused,
 	};
 }

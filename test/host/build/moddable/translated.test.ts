@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import { loadedBy, translate } from "../../../../host/build/chip/modules";
 import { readManifest } from "../../../../host/build/moddable/manifest";
 import { findObstacle } from "../../../../host/build/moddable/translated";
-import { shareLocalNames } from "../../../../host/build/toolchain/locals";
+import { shareNames } from "../../../../host/build/toolchain/names";
 import { ROOT } from "../../../../host/paths";
 
 const TARGET = "esp32/esp32c3";
@@ -88,15 +88,15 @@ describe("the modules of an image", () => {
 		for (const text of [...any, "import(name);"]) assert.ok((await take(named + text)).exports?.includes("BUSY"), text);
 	});
 
-	it("share the names of local variables, but keep those that stack traces and properties need", () => {
-		const code = `const top = 1;
-function f(first, { size }, [second] = [top]) { const inner = () => first + second; return { size, first: inner() }; }
-function g(third) { try { return trace(third); } catch (error) { return error[third]; } }`;
-		const expected = code
-			.replaceAll("second", () => "$0")
-			.replaceAll("third", () => "$0")
-			.replaceAll("error", () => "$1");
-		assert.equal(shareLocalNames(code), expected);
+	it("share the names of variables, but keep those that stack traces, properties and other modules need", () => {
+		const code = (
+			...[top, alias, unseen, second, third, error]: string[]
+		) => `import { copy, fill as ${alias} } from "bytes";
+			export const kept = 1, other = 2; const ${top} = kept.one.two;
+			function f(first, { size }, [${second}] = [${top}]) { const inner = () => ${unseen}(${second}); return { size, first }; }
+			function ${unseen}(${third}) { try { return trace(${alias}, copy); } catch (${error}) { return ${error}[${third}]; } }`;
+		const before = code("top", "alias", "unseen", "second", "third", "error");
+		assert.equal(shareNames(before, ["unseen"]), code("one", "two", "fill", "$0", "$0", "$1"));
 	});
 
 	it("stay as they are for a program that needs their types, or that does not parse", () => {
