@@ -29,6 +29,22 @@ const OF_CLIENT = [
 	"CONFIG_LWIP_IPV6_DUP_DETECT_ATTEMPTS=0",
 ];
 
+/** What a member never uses, and two images in 4 MB have no room for. The other layouts keep it for programs that do. */
+const LEFT_OUT_OF_SMALL_SLOTS = [
+	...["ESP_WIFI_SOFTAP_SUPPORT", "LWIP_DHCPS"],
+	// The SDK's station asks for none of these ways to log in. WPA2 and WPA3 with a password stay.
+	...["ESP_WIFI_ENTERPRISE_SUPPORT", "ESP_WIFI_ENABLE_SAE_PK", "ESP_WIFI_ENABLE_WPA3_OWE_STA"],
+	...["TX", "RX", "RX_MU"].map((kind) => `ESP_WIFI_ENABLE_WIFI_${kind}_STATS`),
+	// WPA3 needs only the curve P-256 and SHA-256, and the SDK's TLS has its own cryptography.
+	...["SECP384R1", "SECP521R1", "SECP256K1", "BP256R1", "BP384R1", "BP512R1", "CURVE25519"].map(
+		(curve) => `MBEDTLS_ECP_DP_${curve}_ENABLED`,
+	),
+	...["SHA384_C", "SHA512_C", "ECDSA_DETERMINISTIC"].map((name) => `MBEDTLS_${name}`),
+	...["RSA_C", "KEY_EXCHANGE_RSA", "KEY_EXCHANGE_ECDHE_RSA", "X509_RSASSA_PSS_SUPPORT"].map(
+		(name) => `MBEDTLS_${name}`,
+	),
+].map((name) => `CONFIG_${name}=n`);
+
 export interface Target {
 	readonly chip: string;
 	/** True if the board's connector leads to the chip's own USB port, and not to a UART. */
@@ -55,6 +71,7 @@ export function mergeSdkconfig({ chip, hasUsb, sdkconfig }: Target, flashMegabyt
 	const { brownOutLevel, settings = [] } = chipOf(chip);
 	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${brownOutLevel}=y`, ...settings];
 	if (isClient) ofChip.push(...OF_CLIENT);
+	if (flashMegabytes === 4) ofChip.push(...LEFT_OUT_OF_SMALL_SLOTS);
 	if (hasUsb) ofChip.push("CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG=y");
 	if (flashMegabytes !== undefined)
 		// The first line turns off the default of the SDK.

@@ -43,6 +43,13 @@ describe("the settings of ESP-IDF for a target", () => {
 		assert.deepEqual([spared(true)?.length, spared(false)], [3, null]);
 	});
 
+	it("leave parts of ESP-IDF out only for two slots in 4 MB, and keep WPA3 and the cluster's cipher", () => {
+		const merged = (flash?: number) => mergeSdkconfig({ chip: "esp32c6", hasUsb: false, sdkconfig: "" }, flash);
+		const lacksAccessPoint = (flash?: number) => merged(flash).includes("SOFTAP_SUPPORT=n");
+		assert.deepEqual([undefined, 4, 8, 16].map(lacksAccessPoint), [false, true, false, false]);
+		assert.doesNotMatch(merged(4), /(WPA3_SAE|SECP256R1_ENABLED|CCM_C|FLASHSIZE_4MB)=n/);
+	});
+
 	it("are refused for a chip whose levels are not known", () =>
 		assert.throws(() => chosen("esp32h2", false), /choose a target/));
 });
