@@ -30,8 +30,8 @@ export function slotBytes(table: Buffer): number {
 	return sizes.length === 0 ? 0 : Math.min(...sizes);
 }
 
-/** @returns where the journal lies, such as "1024 KiB at 0x300000"; undefined if the table has none */
+/** @returns where the journal begins, such as "0x300000"; undefined if the table has none */
 export function journalPlace(table: Buffer): string | undefined {
 	const journal = partitionsOf(table).find(({ name, type }) => name === "balsa" && type === TYPE.data);
-	return journal && `${journal.size / 1024} KiB at 0x${journal.offset.toString(16)}`;
+	return journal && `0x${journal.offset.toString(16)}`;
 }

@@ -41,17 +41,17 @@ function readTable(flashing: Flashing, port: string, offset: string): Buffer {
 	}
 }
 
-/** A member does not find a journal that has moved, and does not open one of another size. */
+/** A member does not find a journal that has moved. It finds one that has only another size, and says why it cannot open it. */
 function checkJournal(flashing: Flashing, port: string): void {
 	const { files } = flashing.image;
 	if (!files.includes(TABLE_FILE)) return;
-	const wanted = journalPlace(readFileSync(join(flashing.folder, TABLE_FILE))) ?? "none";
+	const wanted = journalPlace(readFileSync(join(flashing.folder, TABLE_FILE))) ?? "no offset";
 	const found = journalPlace(readTable(flashing, port, files[files.indexOf(TABLE_FILE) - 1]));
 	if (found === undefined || found === wanted) return;
 	// This changes nothing, and ends with the reset that lets the member run again.
 	esptool(flashing, port, ["read-mac"]);
 	throw refused(
-		`OTHER_LAYOUT: ${port}: the board has a journal of ${found}, and the image one of ${wanted}. Nothing was written to it, and the ports after this one were not tried. To keep the journal, build with the profile and the --flash of the board's firmware. To change the layout, save the keys with \`balsa backup\`, and then replace the members one at a time with \`balsa esp32 flash --erase\` and \`balsa adopt --replace\` (docs/esp32.md#change-the-layout)`,
+		`OTHER_LAYOUT: ${port}: the board has its journal at ${found}, and the image at ${wanted}. Nothing was written to it, and the ports after this one were not tried. To keep the journal, build with the --flash of the board's firmware. To change the layout, save the keys with \`balsa backup\`, and then replace the members one at a time with \`balsa esp32 flash --erase\` and \`balsa adopt --replace\` (docs/esp32.md#change-the-layout)`,
 	);
 }
 

@@ -74,14 +74,14 @@ describe("flashing a board", () => {
 		return "written";
 	}
 
-	it("moves or resizes its journal only if it is to be erased", () => {
-		const journals = [[ONE_SLOT, LARGE], [SMALL], [TREE], [SMALL.replace("0x390000", "0x400000")]];
+	it("moves its journal only if it is to be erased", () => {
+		const journals = [[ONE_SLOT, LARGE, TREE], [SMALL], [SMALL.replace("0x390000", "0x400000")]];
 		for (const old of journals.flat())
 			for (const next of journals.flat()) {
 				const stays = journals.some((tables) => tables.includes(old) && tables.includes(next));
 				assert.match(flash(tableOf(old), next), stays ? /^written$/ : /^OTHER_LAYOUT: .*backup.*one at a time/);
 			}
-		assert.match(flash(tableOf(LARGE), SMALL), /of 1024 KiB at 0x300000, and the image one of 448 KiB at 0x390000/);
+		assert.match(flash(tableOf(LARGE), SMALL), /at 0x300000, and the image at 0x390000/);
 		assert.match(flash(tableOf(SMALL), SMALL.replace("balsa, ", "other, ")), /^OTHER_LAYOUT/);
 		assert.equal(flash(tableOf(ONE_SLOT), SMALL, true), "written");
 	});
