@@ -41,7 +41,8 @@ const DOCUMENTED: Modules = {
 export function publicModules(): Modules {
 	const modules = { ...DOCUMENTED };
 	const files = readdirSync(join(ROOT, "examples"), { recursive: true, encoding: "utf8" });
-	for (const file of files.filter((name) => /\.(js|ts)$/.test(name))) {
+	// A build of an example leaves a bundle there, which imports internal modules.
+	for (const file of files.filter((name) => /\.(js|ts)$/.test(name) && !name.includes("/build/"))) {
 		const imports = readFileSync(join(ROOT, "examples", file), "utf8").matchAll(
 			/\{([^{}]*)\} from "[./]*((?:core|platform|firmware)\/[^"]+)"/g,
 		);
