@@ -3,13 +3,13 @@ import Cluster from "balsa";
 import { fairShare } from "balsa/recipes";
 import Timer from "timer";
 
-const FUSE = {
+const FUSE = Object.freeze({
 	total: 32,
 	least: 6,
 	most: 16,
 	// These three boards go on with 6 A each if the network fails.
-	safe: { 1: 6, 2: 6, 3: 6 },
-};
+	safe: Object.freeze({ 1: 6, 2: 6, 3: 6 }),
+});
 /** The current at which the clamp's reading is largest. */
 const CLAMP_AMPERES = 40;
 

@@ -3,7 +3,7 @@ import Cluster from "balsa";
 import Digital from "pins/digital";
 import Timer from "timer";
 
-const BOARDS_WITH_PUMP = [1, 2];
+const BOARDS_WITH_PUMP = Object.freeze([1, 2]);
 const REST_SECONDS = 5;
 /** A pump that has not lowered the water in this time gives way to the other. */
 const TURN_SECONDS = 60;
