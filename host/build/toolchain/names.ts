@@ -62,7 +62,7 @@ function declaredIn(statement: t.Node): string[] {
 }
 
 /**
- * Variables of the top level take the names of properties. Local variables are numbered anew in each statement.
+ * Variables of the top level take the names of properties. Each statement numbers its local variables from 0.
  * @param code a bundle
  * @param unseen functions of the top level that no stack trace of a board shows
  * @returns the bundle with the same lines
