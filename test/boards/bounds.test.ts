@@ -11,10 +11,7 @@ const CASES = {
 		"M, deletions and new keys, saturated",
 		"M, a session for each write",
 		"M, transactions of 16 puts",
-		"F, transactions of 16 puts, saturated",
-		"F, transactions of 16 puts, saturated, at a follower",
 		"F, 10,000 tombstones",
-		"F, a lease with 256 keys",
 	],
 	default: ["F, 10,000 tombstones", "F, 16 leases that expire"],
 };

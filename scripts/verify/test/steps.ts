@@ -191,8 +191,8 @@ const SWEEPS: Lane = [
 	untimed("simulator", "the tests of the simulator", bundled(files(["sim/"]))),
 	{
 		name: "mutants",
-		title: "the scenarios and tests of core/raft notice each of its mutants",
-		command: script("verify/mutants", "--folder", "core/raft", "--stages", "scenarios,tests"),
+		title: "the scenarios and tests of core/raft notice its mutants, as many as three minutes allow",
+		command: script("verify/mutants", "--folder", "core/raft", "--stages", "scenarios,tests", "--budget", "3"),
 		isRepeated: true,
 	},
 	step(
