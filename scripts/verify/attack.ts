@@ -35,7 +35,12 @@ interface AttackOptions {
 
 const WRITERS = 8;
 const RECORD_MS = 1500;
-/** The time without an attack before each kind: this share of the attack's time, and at most a second. */
+/**
+ * Kinds take turns of at most this time, which is enough for an election. The speed of a computer drifts by a third within
+ * seconds. A kind that is sent in one piece is judged by the moment that it happens to get.
+ */
+const TURN_MS = 2500;
+/** The time without an attack, for each kind: this share of the attack's time, and at most a second. */
 const QUIET_SHARE = 0.1;
 const QUIET_MS = 1000;
 /** Different datagrams of a kind for each board. They are sent in random order. */
@@ -187,22 +192,27 @@ async function sendAll(boards: Boards, writers: Writers, flooder: Flooder, optio
 	const { members } = boards.cluster.state();
 	const quiet = new Throughput();
 	const quietMs = Math.min(QUIET_MS, (QUIET_SHARE * 1000 * options.count) / options.rate);
+	const passes = Math.ceil((1000 * options.count) / options.rate / TURN_MS);
 	const attacked = new Map<string, Throughput>();
-	let sent = 0;
+	let [sent, turns] = [0, 0];
 	for (let round = 1; round <= options.rounds; round++) {
 		const recorded = [...early, ...(await recordDatagrams(boards, RECORD_MS))];
-		const { last, term } = await countersOf(boards);
-		for (const [name, datagramsFor] of attacks(boards, recorded, term, last)) {
-			const targets = members.map(({ id, port }) => ({ port, datagrams: datagramsFor(id) }));
-			const flood = { perSecond: options.rate, targets, limit: options.count, isShuffled: true };
-			const throughput = attacked.get(name) ?? new Throughput();
-			attacked.set(name, throughput);
-			await quiet.measure(writers, () => pause(quietMs));
-			sent += await throughput.measure(writers, () => flooder.run(flood));
-			const [without, under] = [quiet, throughput].map(({ perSecond }) => Math.round(perSecond));
-			say(`  round ${round}: ${name.padEnd(24)} ${without} writes a second without, ${under} with`);
-			const now = await countersOf(boards);
-			expect(now.calm === calm, `no restart, election or new address: ${calm}`, now.calm);
+		for (let pass = 0; pass < passes; pass++) {
+			const limit = Math.floor((options.count + pass) / passes);
+			const { last, term } = await countersOf(boards);
+			for (const [name, datagramsFor] of attacks(boards, recorded, term, last)) {
+				const targets = members.map(({ id, port }) => ({ port, datagrams: datagramsFor(id) }));
+				const flood = { perSecond: options.rate, targets, limit, isShuffled: true };
+				const throughput = attacked.get(name) ?? new Throughput();
+				attacked.set(name, throughput);
+				if (turns++ % passes === 0) await quiet.measure(writers, () => pause(quietMs));
+				sent += await throughput.measure(writers, () => flooder.run(flood));
+				const now = await countersOf(boards);
+				expect(now.calm === calm, `no restart, election or new address under "${name}": ${calm}`, now.calm);
+				if (pass < passes - 1) continue;
+				const [without, under] = [quiet, throughput].map(({ perSecond }) => Math.round(perSecond));
+				say(`  round ${round}: ${name.padEnd(24)} ${without} writes a second without, ${under} with`);
+			}
 		}
 	}
 	const percentOf = ({ perSecond }: Throughput) => Math.floor((100 * perSecond) / quiet.perSecond);

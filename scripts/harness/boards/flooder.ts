@@ -3,9 +3,9 @@
  * clients of a test do not wait for it. It gets its orders as messages, and ends with its parent.
  */
 import { type ChildProcess, fork } from "node:child_process";
-import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
+import { directSocket } from "../../../platform/node/drivers/network";
 
 /**
  * The datagrams and their targets: each target gets `perSecond` datagrams, one after the other and again from the
@@ -77,7 +77,7 @@ export class Flooder {
 }
 
 class Sender {
-	readonly #socket = createSocket("udp4");
+	readonly #socket = directSocket();
 	readonly #answers = new Map<number, number>();
 	#flood: Flood | undefined;
 	#perTarget = 0;
@@ -99,8 +99,8 @@ class Sender {
 		this.#lastMs = performance.now();
 	}
 
-	#place({ isShuffled }: Flood, count: number): number {
-		return isShuffled === true ? Math.floor(Math.random() * count) : this.#perTarget % count;
+	#place({ isShuffled }: Flood, at: number, count: number): number {
+		return isShuffled === true ? Math.floor(Math.random() * count) : at % count;
 	}
 
 	#finish(): void {
@@ -115,12 +115,14 @@ class Sender {
 		this.#owed += (Math.min(now - this.#lastMs, DEBT_MS_MAX) * flood.perSecond) / 1000;
 		this.#lastMs = now;
 		const limit = flood.limit ?? Number.POSITIVE_INFINITY;
-		for (; this.#owed >= 1 && this.#perTarget < limit; this.#owed -= 1) {
-			for (const { datagrams, port } of flood.targets)
-				this.#socket.send(datagrams[this.#place(flood, datagrams.length)], port, LOOPBACK);
-			this.#perTarget += 1;
-			this.#sent += flood.targets.length;
-		}
+		const burst = Math.min(Math.floor(this.#owed), limit - this.#perTarget);
+		// One target after the other: the switch passes on together only what it finds waiting at a port.
+		for (const { datagrams, port } of flood.targets)
+			for (let at = this.#perTarget; at < this.#perTarget + burst; at++)
+				this.#socket.send(datagrams[this.#place(flood, at, datagrams.length)], port, LOOPBACK);
+		this.#owed -= burst;
+		this.#perTarget += burst;
+		this.#sent += burst * flood.targets.length;
 		if (this.#perTarget >= limit) this.#finish();
 	}
 }
