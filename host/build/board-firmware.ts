@@ -4,7 +4,6 @@ import { join, relative } from "node:path";
 import { ROOT } from "../paths";
 import { isProgram, npmCommand } from "../terminal/npm-command";
 import { type BoardProfile, boardProfileOption, INTERPRETER_HELP, type LocalProfile } from "./board-options";
-import { buildBoard } from "./emulated/build";
 import { onDevice } from "./emulated/device";
 import { keptImage } from "./emulated/kept-image";
 import { readManifest } from "./moddable/manifest";
@@ -44,6 +43,8 @@ export async function buildFirmware(report: (line: string) => void, options: Fir
 	const build = { entry, name, memory: storeMemoryOf(profile), isInterpreted };
 	const path = join(OUTPUTS.board, `${build.name}.elf`);
 	const line = await keptImage(path, { ...build, source: readFileSync(join(ROOT, entry), "utf8") }, async () => {
+		// Loading the compilers takes half a second, which a kept image saves.
+		const { buildBoard } = await import("./emulated/build");
 		const { bytecodeBytes, flashBytes, preloadBytes, ramBytes, natives } = await buildBoard({
 			...build,
 			...onDevice(),

@@ -6,6 +6,7 @@ import { makeFolder } from "../../platform/node/files/durable-file";
 import { profileNamed } from "../../platform/node/member/profile";
 import { Refusal } from "../../platform/node/refusal";
 import { TIMEOUTS } from "../admin/timeouts";
+import { buildFirmware, buildProgress } from "../build/board-firmware";
 import type { LocalProfile } from "../build/board-options";
 import { clusterLevelIn } from "../build/project";
 import type { Cluster } from "../emulator/cluster";
@@ -16,9 +17,8 @@ import { MEMBERS, startLocalCluster } from "../emulator/local-cluster";
 import { checkTools } from "../emulator/machines/emulator";
 import { hasCluster, noteElsewhere, type Project, projectAround } from "../emulator/project";
 import { CLUSTER_FOLDER, lockFolder, START } from "../emulator/state";
-import { IS_INSTALLED, ROOT } from "../paths";
+import { IS_INSTALLED } from "../paths";
 import { onEnding } from "../system/ending";
-import { must } from "../system/process";
 import { PROCESS_LOG } from "../terminal/output";
 import { enrolClient } from "./client-board";
 import { profileIn, profileOfProject } from "./cluster-profile";
@@ -91,10 +91,9 @@ function showLines(folder: string, hasConsoles: boolean): void {
 }
 
 /** Only boards need esbuild and Babel, which the package has as optional dependencies. */
-async function builders() {
-	checkTools();
+async function withBuilders<Result>(work: () => Promise<Result>): Promise<Result> {
 	try {
-		return { ...(await import("../build/board-firmware")), ...(await import("../build/application-firmware")) };
+		return await work();
 	} catch (error) {
 		const { code, message } = error as NodeJS.ErrnoException;
 		if (code !== "MODULE_NOT_FOUND") throw error;
@@ -103,9 +102,14 @@ async function builders() {
 	}
 }
 
+function applicationBuilder() {
+	checkTools();
+	return withBuilders(() => import("../build/application-firmware"));
+}
+
 /** @param folder of a local cluster @returns the path of a firmware with this program, for `balsa update` */
 export async function buildUpdate(folder: string, program: string): Promise<string> {
-	const { buildApplication, buildProgress } = await builders();
+	const { buildApplication } = await applicationBuilder();
 	const path = resolve(folder, "update.elf");
 	await buildApplication(path, { program, profile: profileIn(folder, undefined) }, buildProgress);
 	return path;
@@ -113,17 +117,20 @@ export async function buildUpdate(folder: string, program: string): Promise<stri
 
 /** @returns the path of the firmware */
 async function build({ app, interpreter, key }: StartOptions, folder: string, profile: LocalProfile): Promise<string> {
-	const { buildApplication, buildFirmware, buildProgress } = await builders();
-	say("Building the firmware of the boards …");
+	const line = "Building the firmware of the boards …";
 	if (app !== undefined) {
+		const { buildApplication } = await applicationBuilder();
+		say(line);
 		// Boards restart from this file. So each cluster has its own, and that of a running one stays.
 		if (existsSync(folder)) lockFolder(folder)();
 		const path = resolve(folder, "application.elf");
 		await buildApplication(path, { program: app, profile, isInterpreted: interpreter }, buildProgress);
 		return path;
 	}
+	checkTools();
+	say(line);
 	const hasKey = ensureKey(folder, key) !== undefined;
-	return buildFirmware(buildProgress, { hasKey, isInterpreted: interpreter, profile });
+	return withBuilders(() => buildFirmware(buildProgress, { hasKey, isInterpreted: interpreter, profile }));
 }
 
 /** Builds the firmware of the client board. @returns a function that boots the board once the cluster has a leader */
@@ -134,7 +141,7 @@ async function buildClient(program: string, { interpreter, key }: StartOptions, 
 			"NO_KEY",
 			"a client board needs a cluster with a key. Leave out --no-key, and give another --folder if this cluster was started without a key",
 		);
-	const { buildApplication, buildProgress } = await builders();
+	const { buildApplication } = await applicationBuilder();
 	say("Building the firmware of the client board …");
 	lockFolder(folder)();
 	const path = resolve(folder, "client.elf");
@@ -191,8 +198,6 @@ async function start(options: StartOptions, typedIn: string): Promise<void> {
 	const firstImage = restore === undefined ? undefined : imagesOfBackup(restore, folder, profileNamed(profile));
 	const bootClient = client === undefined ? undefined : await buildClient(client, options, folder);
 	const firmware = processes ? undefined : await build(options, folder, profile);
-	// The first run of `balsa` makes its bundle, which takes a second.
-	await must(process.execPath, [join(ROOT, "host/cli/balsa.mjs"), "--help"]);
 	say(processes ? "Starting five processes in the place of boards …" : `Booting ${blank ? "the" : "five"} boards …`);
 	cluster = await startLocalCluster(
 		firmware,
