@@ -46,6 +46,13 @@ const GROUPS = {
 		["soak", scripts.soak, "boards serve for hours under faults"],
 		["updates", scripts.updates, "rolling updates survive bad images and power cuts"],
 	],
+	"On real boards": [
+		[
+			"hardware",
+			"node --import tsx scripts/verify/hardware/main.ts",
+			"three ESP32s serve, and survive hangs, crashes, resets and the loss of the Wi-Fi",
+		],
+	],
 	"With other programs, engines and processors": [
 		["moddable", scripts["check:moddable"], "the firmware and the examples build with a real Moddable SDK"],
 		["oracle", scripts.oracle, "the store answers random commands as etcd does"],

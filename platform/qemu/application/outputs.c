@@ -19,7 +19,39 @@ static void tell(unsigned pin, const char* verb, bool level)
 	boardPrint(line);
 }
 
-static void setLevel(unsigned pin, bool level) { tell(pin, "is", level); }
+/* By pin: true while it is driven high. A chip's GPIO outlives a restart, and so does the end of RAM, which is in no section. */
+#define PADS ((volatile bool*)0x203ff100)
+
+/* test/boards/hardware.test.ts plants a fault by emptying such a function in the image, so it must not be inlined. */
+#define WHOLE static __attribute__((noipa))
+
+WHOLE void releasePins(void)
+{
+	for (unsigned pin = 0; pin < OUTPUT_PINS; pin++) PADS[pin] = false;
+}
+
+/* Each boot releases the pins. This board runs no constructors, so their first use does it. */
+static volatile bool* pads(void)
+{
+	static bool isReleased;
+	if (!isReleased) releasePins();
+	isReleased = true;
+	return PADS;
+}
+
+WHOLE void startOutputTimer(void)
+{
+	if (REGISTER(TIMER1 + TIMER_CONTROL) != 0) return;
+	REGISTER(TIMER1 + TIMER_RELOAD) = OUTPUT_PERIOD_MICROSECONDS * TICKS_PER_MICROSECOND;
+	REGISTER(TIMER1 + TIMER_CONTROL) = 9; /* enable, with its interrupt */
+	REGISTER(NVIC_ENABLE) = 1u << TIMER1_INTERRUPT;
+}
+
+static void setLevel(unsigned pin, bool level)
+{
+	pads()[pin] = level;
+	tell(pin, "is", level);
+}
 
 static unsigned pinOf(txMachine* the) { return fxToUnsigned(the, mxArgv(0)) % OUTPUT_PINS; }
 
@@ -37,10 +69,7 @@ void application_outputOpen(txMachine* the)
 	tell(pin, "rests at", offLevel);
 	outputOpen(pin, offLevel);
 	interruptsRestore(mask);
-	if (REGISTER(TIMER1 + TIMER_CONTROL) != 0) return;
-	REGISTER(TIMER1 + TIMER_RELOAD) = OUTPUT_PERIOD_MICROSECONDS * TICKS_PER_MICROSECOND;
-	REGISTER(TIMER1 + TIMER_CONTROL) = 9; /* enable, with its interrupt */
-	REGISTER(NVIC_ENABLE) = 1u << TIMER1_INTERRUPT;
+	startOutputTimer();
 }
 
 void application_outputDrive(txMachine* the)
@@ -55,6 +84,5 @@ void application_outputDrive(txMachine* the)
 
 void application_outputLevel(txMachine* the)
 {
-	unsigned pin = pinOf(the);
-	fxInteger(the, mxResult, outputs.isOn[pin] != outputs.offLevel[pin]);
+	fxInteger(the, mxResult, pads()[pinOf(the)]);
 }

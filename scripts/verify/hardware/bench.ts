@@ -1,0 +1,99 @@
+/** All that differs between real and emulated boards. */
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { buildImage } from "../../../host/build/moddable/firmware";
+import { journalPlace, TABLE_BYTES } from "../../../host/build/moddable/partition-table";
+import { buildTools, flashTools } from "../../../host/build/moddable/tools";
+import type { BoardState } from "../../../host/cli/boards/adopt/board-line";
+import { flashBoard } from "../../../host/cli/boards/esptool";
+import { control } from "../../../host/connect/control";
+import { localTarget, type Target, targetOf } from "../../../host/connect/target";
+import { statePath } from "../../../host/emulator/state";
+import { ROOT } from "../../../host/paths";
+import { must } from "../../../host/system/process";
+import { clusterId } from "../../../host/terminal/parse";
+import type { Terminal } from "./terminal";
+
+export const PROGRAM = join(import.meta.dirname, "program");
+const TABLE_OFFSET = "0x8000";
+const ESPTOOL_MS = 60_000;
+
+export interface Bench {
+	readonly isEmulated: boolean;
+	/** For a board whose console is silent. @returns false if it cannot be a member */
+	mayBeMember(port: string): Promise<boolean>;
+	/** Gives the boards the program. @returns what the report says about that */
+	install(ports: readonly string[], erases: boolean): Promise<string>;
+	target(boards: readonly BoardState[], secretFile: string): Promise<Target>;
+	/** Stops a board without a warning, until `start`. */
+	stop(board: Terminal): Promise<unknown>;
+	start(board: Terminal): Promise<unknown>;
+	/** Comes with the program's actions `leave` and `return`. */
+	router(isOn: boolean): Promise<unknown>;
+}
+
+async function inScratch<Result>(work: (folder: string) => Promise<Result>): Promise<Result> {
+	const folder = mkdtempSync(join(tmpdir(), "balsa-hardware-"));
+	try {
+		return await work(folder);
+	} finally {
+		rmSync(folder, { recursive: true, force: true });
+	}
+}
+
+/**
+ * esptool moves DTR and RTS, because the sequence depends on the kind of port. Each of its runs resets the chip into the
+ * boot loader, where the chip stays with "no-reset".
+ * @param folder gets the image
+ */
+export function realBench(target: string, folder: string): Bench {
+	const env = flashTools();
+	const options = { environment: env as Record<string, string>, timeoutMs: ESPTOOL_MS };
+	const esptool = (port: string, after: "no-reset" | "hard-reset", ...order: string[]) =>
+		must("python", ["-m", "esptool", "--port", resolve(port), "--after", after, ...order], options);
+	const reset = (board: Terminal, after: "no-reset" | "hard-reset") => {
+		board.close();
+		return esptool(board.path, after, "--no-stub", "read-mac");
+	};
+	return {
+		isEmulated: false,
+		mayBeMember: (port) =>
+			inScratch(async (scratch) => {
+				const file = join(scratch, "table.bin");
+				await esptool(port, "hard-reset", "read-flash", TABLE_OFFSET, String(TABLE_BYTES), file);
+				return journalPlace(readFileSync(file)) !== undefined;
+			}),
+		async install(ports, erases) {
+			const { environment, sdk } = buildTools(ROOT, true);
+			const order = { environment, manifest: join(PROGRAM, "manifest.json"), target, values: [], warn: console.error };
+			const image = await inScratch((scratch) => buildImage(sdk, scratch, folder, order));
+			for (const port of ports) flashBoard({ env, folder, image }, port, erases);
+			return image.lines.map((line) => line.replace(/ +/g, " ")).join("; ");
+		},
+		target(boards, secretFile) {
+			const cluster = boards.map(({ address, id, port }) => ({ id, host: address, port }));
+			return targetOf({ cluster, clusterId: clusterId(boards[0].cluster), secretFile });
+		},
+		stop: (board) => reset(board, "no-reset"),
+		start: (board) => reset(board, "hard-reset"),
+		router: async () => {},
+	};
+}
+
+/** The boards got the program from their launcher. Its router takes any name, so it must be off for a board to miss it. */
+export function emulatedBench(folder: string): Bench {
+	process.env["BALSA_STATE"] = statePath(folder);
+	return {
+		isEmulated: true,
+		mayBeMember: async () => true,
+		install: async () => "nothing was flashed, because the boards are emulated",
+		target: async () => localTarget(),
+		stop(board) {
+			board.close();
+			return control({ command: "node", action: "kill", id: board.id });
+		},
+		start: ({ id }) => control({ command: "node", action: "start", id }),
+		router: (on) => control({ command: "net", action: "router", on }),
+	};
+}

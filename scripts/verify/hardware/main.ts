@@ -1,0 +1,185 @@
+/**
+ * `npm run check -- hardware PORT…`: proves Balsa on three boards, through their serial ports (docs/esp32-first-hour.md).
+ * It ends with 1 if a step fails or a board is refused.
+ */
+import { existsSync, mkdirSync, realpathSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { Option } from "commander";
+import { consolePinNote } from "../../../firmware/application/console-pins";
+import { checkTarget, TARGET_HELP } from "../../../host/build/moddable/target-command";
+import { adopt, FREE } from "../../../host/cli/boards/adopt/adopt";
+import { BoardLine } from "../../../host/cli/boards/adopt/board-line";
+import { checkIds, rehearsalAt } from "../../../host/cli/boards/adopt/emulated";
+import { BUILD, ROOT, VERSION } from "../../../host/paths";
+import { run } from "../../../host/system/process";
+import { CommandFailure, EXIT_REFUSED, refused, usage } from "../../../host/terminal/exit";
+import { isProgram, npmCommand } from "../../../host/terminal/npm-command";
+import { integer } from "../../../host/terminal/parse";
+import { BalsaClient } from "../../../platform/node/client/client";
+import { type Bench, emulatedBench, realBench } from "./bench";
+import { PATIENCE_MS, put, type Site, STEPS, settle } from "./steps";
+import { Terminal } from "./terminal";
+
+interface Options {
+	pin: number;
+	ssid: string;
+	password?: string;
+	target: string;
+	erase?: boolean;
+	brief?: boolean;
+	only?: string[];
+	folder: string;
+}
+
+export const IDS = [1, 2, 3];
+const RETRY_MS = 500;
+/** To open a port resets some boards, so this covers a boot. */
+const SILENCE_MS = 5000;
+const MEETING_CHANNEL = "6";
+const USUAL = { writes: 5000, awayMs: 60_000 };
+const BRIEF = { writes: 100, awayMs: 5000 };
+
+/** The lines of the report, which are printed as they come. */
+class Report {
+	readonly lines: string[] = [];
+	hasFailed = false;
+
+	add(outcome: string, name: string, text: string): void {
+		this.say(`${outcome.padEnd(8)}${name.padEnd(10)}${text.trim().replaceAll("\n", `\n${" ".repeat(18)}`)}`);
+	}
+
+	say(line: string): void {
+		this.lines.push(line);
+		console.log(line);
+	}
+
+	/** @returns false if the step has failed */
+	async step(name: string, work: () => Promise<string>): Promise<boolean> {
+		console.error(`${"…".padEnd(8)}${name}`);
+		try {
+			this.add("passed", name, await work());
+			return true;
+		} catch (error) {
+			this.add("FAILED", name, (error as Error).message);
+			this.hasFailed = true;
+			return false;
+		}
+	}
+}
+
+function checkOptions(ports: readonly string[], { pin, target }: Options): void {
+	if (ports.length !== IDS.length) throw usage("name the serial ports of three boards");
+	const missing = ports.find((port) => !existsSync(port));
+	if (missing !== undefined) throw refused(`NO_PORT: ${missing}: there is no such port. Check the cable`);
+	if (new Set(ports.map((port) => realpathSync(port))).size < ports.length) throw usage("a port is named twice");
+	const note = consolePinNote(`esp32${/c3|c6|s3/.exec(target) ?? ""}`, pin);
+	if (note !== "") throw usage(note);
+}
+
+/** It asks the console first, because that does not disturb a member. */
+async function mayBeMember(port: string, bench: Bench): Promise<boolean> {
+	const line = new BoardLine(port, { timeoutMs: SILENCE_MS, retryMs: RETRY_MS });
+	const state = await line
+		.ask("state")
+		.catch((error: Error) => (error.message.startsWith("NO_ANSWER") ? undefined : Promise.reject(error)))
+		.finally(() => line.close());
+	return state === undefined ? bench.mayBeMember(port) : !FREE.includes(state.admission);
+}
+
+async function refuseMembers(ports: readonly string[], bench: Bench): Promise<void> {
+	const advice = bench.isEmulated
+		? "Start blank boards in a new folder"
+		: "With --erase, it loses its data, its cluster key and its Wi-Fi settings";
+	for (const port of ports)
+		if (await mayBeMember(port, bench))
+			throw refused(`NOT_BLANK: ${port}: this board may be a member of a cluster, so no board was changed. ${advice}`);
+}
+
+async function formCluster(bench: Bench, boards: readonly Terminal[], options: Options): Promise<Site> {
+	const { brief, folder, password = "", ssid } = options;
+	// Only a board that runs the check's program is adopted.
+	for (const board of boards) await board.state().finally(() => board.close());
+	const secretFile = join(folder, "cluster.key");
+	const members = await adopt({
+		ports: boards.map(({ path }) => path),
+		network: { ssid, password },
+		spareChannel: MEETING_CHANNEL,
+		secretFile,
+		timeoutMs: PATIENCE_MS,
+		retryMs: RETRY_MS,
+		report: () => {},
+	});
+	const target = await bench.target(members, secretFile);
+	return { bench, boards, target, client: await BalsaClient.open(target), ...(brief ? BRIEF : USUAL) };
+}
+
+async function runSteps(site: Site, report: Report, { only }: Options): Promise<void> {
+	for (const { name, needsNetwork, run } of STEPS) {
+		if (only?.includes(name) === false) report.add("skipped", name, "--only does not name it");
+		else if (needsNetwork && site.bench.isEmulated) report.add("skipped", name, "it needs a real network");
+		else await report.step(name, async () => run(site, await settle(site)));
+	}
+}
+
+async function runAll(bench: Bench, ports: readonly string[], report: Report, options: Options): Promise<void> {
+	const { erase = false, folder, pin } = options;
+	const boards = IDS.map((id) => new Terminal(ports[id - 1], id, join(folder, `console-${id}.log`)));
+	let site!: Site;
+	const begin = async () => {
+		site = await formCluster(bench, boards, options);
+		await put(site, "check/pin", String(pin));
+		await settle(site);
+		return `three boards have a leader, and one of them drives pin ${pin}`;
+	};
+	if ((await report.step("flash", () => bench.install(ports, erase))) && (await report.step("adopt", begin)))
+		await runSteps(site, report, options);
+	site?.client.destroy();
+	for (const board of boards) board.close();
+}
+
+/** @returns true if all steps have passed @throws Error before it has changed a board */
+async function check(ports: readonly string[], options: Options): Promise<boolean> {
+	const { erase, folder, target } = options;
+	checkOptions(ports, options);
+	const rehearsal = rehearsalAt(ports);
+	if (rehearsal !== undefined) checkIds(rehearsal, IDS);
+	const bench = rehearsal === undefined ? realBench(target, join(folder, "image")) : emulatedBench(rehearsal.folder);
+	if (!erase || bench.isEmulated) await refuseMembers(ports, bench);
+	mkdirSync(folder, { recursive: true });
+	const report = new Report();
+	const git = await run("git", ["describe", "--always", "--dirty"], { cwd: ROOT }).catch(() => undefined);
+	const kind = bench.isEmulated ? "EMULATED boards, which says nothing about real chips" : `real boards, ${target}`;
+	report.say(`Balsa ${VERSION} (${git?.code === 0 ? git.output.trim() : "no commit"}) on three ${kind}`);
+	await runAll(bench, ports, report, options);
+	report.say(report.hasFailed ? "The check has FAILED." : "The check has passed.");
+	writeFileSync(join(folder, "report.txt"), `${report.lines.join("\n")}\n`);
+	console.error(`The report is in ${join(folder, "report.txt")}. It has no secrets, unlike the files beside it.`);
+	return !report.hasFailed;
+}
+
+if (isProgram(import.meta.filename)) {
+	const names = STEPS.map(({ name }) => name);
+	const command = npmCommand(
+		"check -- hardware",
+		"Replaces the firmware of three boards by a test program, makes them a cluster, breaks it, and writes a report.",
+	)
+		.argument("<ports...>", "the boards' serial ports, or the consoles of blank emulated boards")
+		.requiredOption("--pin <number>", "the only pin that the boards drive; connect at most an LED", integer(0, 48))
+		.requiredOption("--ssid <name>", "the Wi-Fi network, which this computer must be in too")
+		.addOption(new Option("--password <text>", "its password; prefer the variable").env("BALSA_WIFI_PASSWORD"))
+		.option("--target <target>", TARGET_HELP, checkTarget, "esp32/esp32c6")
+		.option("--erase", "erase the whole flash first; a member loses its data, cluster key and Wi-Fi settings")
+		.option("--brief", `make ${BRIEF.writes} writes, and leave the Wi-Fi for ${BRIEF.awayMs / 1000} s`)
+		.addOption(new Option("--only <steps...>", "after the adoption, run only these steps").choices(names))
+		.option("--folder <dir>", "gets the report, the image, the key and the logs", join(BUILD, "hardware"))
+		.parse();
+	const options = command.opts<Options>();
+	// npm runs its scripts in the package's root, wherever the person has typed the command.
+	const typed = (path: string) => resolve(process.env["INIT_CWD"] ?? ".", path);
+	try {
+		if (!(await check(command.args.map(typed), { ...options, folder: typed(options.folder) }))) process.exitCode = 1;
+	} catch (error) {
+		console.error((error as Error).message);
+		process.exitCode = error instanceof CommandFailure ? error.exitCode : EXIT_REFUSED;
+	}
+}

@@ -1,0 +1,269 @@
+/** The steps of the check. Each begins and ends with three boards in the Wi-Fi, of which one drives its pin. */
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
+import { DONE, reasonName } from "../../../core/reasons";
+import { discover } from "../../../host/connect/mdns";
+import type { Target } from "../../../host/connect/target";
+import { expect, pause, waitFor } from "../../../host/emulator/expect";
+import type { BalsaClient } from "../../../platform/node/client/client";
+import type { Bench } from "./bench";
+import type { State, Terminal } from "./terminal";
+
+export interface Site {
+	readonly bench: Bench;
+	readonly boards: readonly Terminal[];
+	readonly target: Target;
+	readonly client: BalsaClient;
+	readonly writes: number;
+	/** How long the boards stay without the Wi-Fi. */
+	readonly awayMs: number;
+}
+
+export interface Step {
+	readonly name: string;
+	/** It needs the computer's own network, which emulated boards cannot reach. */
+	readonly needsNetwork?: boolean;
+	/** @param before of each board @returns its figures @throws Error if it fails */
+	run(site: Site, before: readonly State[]): Promise<string>;
+}
+
+/** For all that has no promised time. To join a network may take 30 s. */
+export const PATIENCE_MS = 60_000;
+const POLL_MS = 100;
+const VALUE_BYTES = 256;
+/** For a write that is expected to fail. */
+const REFUSAL_MS = 2000;
+const CLOCK_ERROR_MS_MAX = 5000;
+
+const isOn = ({ level }: State) => level === 1;
+const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
+const since = (startMs: number) => seconds(performance.now() - startMs);
+const without = (boards: readonly Terminal[], one: Terminal) => boards.filter((board) => board !== one);
+const each = <Result>(boards: readonly Terminal[], act: (board: Terminal) => Promise<Result>) =>
+	Promise.all(boards.map(act));
+
+/** @returns the boards' states, as soon as they are as expected */
+function until(boards: readonly Terminal[], expected: string, holds: (states: State[]) => boolean): Promise<State[]> {
+	const ask = () => pause(POLL_MS).then(() => each(boards, (board) => board.state()));
+	return waitFor(expected, PATIENCE_MS, ask, holds, JSON.stringify);
+}
+
+export async function settle({ boards }: Site): Promise<State[]> {
+	const serves = ({ address, leader, level }: State) => address !== "" && leader !== 0 && level !== undefined;
+	return until(boards, "three boards with a leader, and one high pin", (states) => {
+		for (const { error } of states) expect(error === undefined, "a pin that the chip can drive", `${error}`);
+		return states.every(serves) && states.filter(isOn).length === 1;
+	});
+}
+
+export async function put({ client }: Site, key: string, value: string): Promise<void> {
+	const { reason } = await client.put(key, value, PATIENCE_MS);
+	expect(reason === DONE, "a write from this computer to succeed", reasonName(reason));
+}
+
+async function readCount({ client }: Site): Promise<number> {
+	const { reason, value } = await client.get("check/count", PATIENCE_MS);
+	expect(reason === DONE, "a read from this computer to succeed", reasonName(reason));
+	return Number(Buffer.from(value).toString());
+}
+
+const putCount = (site: Site, count: number) => put(site, "check/count", String(count).padStart(VALUE_BYTES, "0"));
+
+/** Fails if a board has restarted, or if the job has stopped. */
+async function expectCalm({ boards }: Site, before: readonly State[]): Promise<void> {
+	for (const [at, { boot, id, reason, stops }] of (await each(boards, (board) => board.state())).entries()) {
+		expect(boot === before[at].boot, "no restart", `board ${id} has started by ${reason}`);
+		expect(stops === before[at].stops, "the job to go on", `it has stopped on board ${id}`);
+	}
+}
+
+/** Waits until a board has restarted by itself, and fails unless that has released its pin. */
+async function expectRelease(board: Terminal, before: State, cause: RegExp): Promise<void> {
+	const isBack = ({ boot, levelAtBoot }: State) => boot !== before.boot && levelAtBoot !== undefined;
+	const [{ levelAtBoot, reason }] = await until([board], "a restart", ([state]) => isBack(state));
+	expect(cause.test(reason), `a restart by ${cause.source}`, `one by ${reason}`);
+	expect(levelAtBoot === -1, "the restart to release the pin", `it was still driven, with level ${levelAtBoot}`);
+}
+
+function untilMoved(boards: readonly Terminal[], holder: Terminal): Promise<State[]> {
+	return until(without(boards, holder), "another high pin", (states) => {
+		// Its last lines would be lost if its port disappears at the restart.
+		holder.read();
+		return states.some(isOn);
+	});
+}
+
+/** Lets the holder hang, and waits for the next one. @returns the times */
+async function takeOver(boards: readonly Terminal[], holder: Terminal): Promise<string> {
+	await holder.state("hang");
+	const startMs = performance.now();
+	await untilMoved(boards, holder);
+	const [, level = "1", offMs] = /hangs with level (\S+) after (\d+) ms/.exec(holder.read()) ?? [];
+	expect(level !== "1", "the timer to switch the pin off before another board's goes on", "it stayed high");
+	return `pin off after ${seconds(Number(offMs))}, takeover after ${since(startMs)}`;
+}
+
+async function hang({ boards }: Site, before: readonly State[]): Promise<string> {
+	const at = before.findIndex(isOn);
+	const times = await takeOver(boards, boards[at]);
+	await expectRelease(boards[at], before[at], /watchdog/);
+	return times;
+}
+
+async function crash({ boards }: Site, before: readonly State[]): Promise<string> {
+	const at = before.findIndex(isOn);
+	await boards[at].state("crash");
+	const startMs = performance.now();
+	await untilMoved(boards, boards[at]);
+	const takeover = since(startMs);
+	await expectRelease(boards[at], before[at], /software/);
+	return `pin released, takeover after ${takeover}`;
+}
+
+async function load(site: Site, before: readonly State[]): Promise<string> {
+	const term = async () => (await site.client.get("check/pin", PATIENCE_MS)).term;
+	const [firstTerm, startMs] = [await term(), performance.now()];
+	for (let count = 1; count <= site.writes; count++) await putCount(site, count);
+	const time = since(startMs);
+	const count = await readCount(site);
+	expect(count === site.writes, `to read ${site.writes}`, `${count}`);
+	await expectCalm(site, before);
+	return `${site.writes} writes of ${VALUE_BYTES} bytes in ${time}, term ${firstTerm} before and ${await term()} after`;
+}
+
+/** Does some work while these boards are stopped. */
+async function whileStopped<Result>({ bench }: Site, boards: readonly Terminal[], work: () => Promise<Result>) {
+	const stops = await Promise.allSettled(boards.map(bench.stop));
+	try {
+		for (const stop of stops) if (stop.status === "rejected") throw stop.reason;
+		return await work();
+	} finally {
+		await each(boards, bench.start);
+	}
+}
+
+function majority(site: Site, [{ leader }]: readonly State[]): Promise<string> {
+	const first = site.boards[leader - 1];
+	return whileStopped(site, [first], async () => {
+		const startMs = performance.now();
+		await putCount(site, 0);
+		const time = since(startMs);
+		const { reason } = await whileStopped(site, without(site.boards, first).slice(1), () =>
+			site.client.put("check/alone", "", REFUSAL_MS),
+		);
+		expect(reason !== DONE, "one board alone to accept no write", "it has accepted one");
+		return `a write ${time} after the leader's end, and none with one board left`;
+	});
+}
+
+async function reset(site: Site, before: readonly State[]): Promise<string> {
+	let [acknowledged, isWriting] = [0, true];
+	await putCount(site, acknowledged);
+	const writing = (async () => {
+		while (isWriting)
+			if ((await site.client.put("check/count", String(acknowledged + 1), REFUSAL_MS)).reason === DONE) acknowledged++;
+	})();
+	await pause(1000);
+	await whileStopped(site, site.boards, () => {
+		isWriting = false;
+		return writing;
+	}).finally(() => (isWriting = false));
+	const after = await settle(site);
+	for (const [at, { boot, id }] of after.entries())
+		expect(boot !== before[at].boot, `a reset of board ${id}`, "none; its port may lack the lines DTR and RTS");
+	const count = await readCount(site);
+	expect(count >= acknowledged, `all ${acknowledged} acknowledged writes`, `${count}`);
+	const times = after.map(({ readyMs = 0 }) => seconds(readyMs)).join(", ");
+	return `none of ${acknowledged} writes lost; from the boot until ready: ${times}`;
+}
+
+function untilSpareWorks({ boards }: Site): Promise<State[]> {
+	const reachesBoth = ({ spare }: State) => /^reaches \d \d;/.test(spare);
+	return until(boards, "a spare path between all boards", (states) => states.every(reachesBoth));
+}
+
+/** The job must go on, and then move. Its old holder must catch up with long frames. @returns the times */
+async function withoutWifi(site: Site, before: readonly State[]): Promise<string> {
+	const { awayMs, boards } = site;
+	const at = before.findIndex(isOn);
+	await each(boards, (board) => board.state("leave"));
+	await pause(awayMs);
+	await until(boards, "boards without an address", (states) => states.every(({ address }) => address === ""));
+	await expectCalm(site, before);
+	const times = await takeOver(boards, boards[at]);
+	await without(boards, boards[at])[0].state("write");
+	await until([boards[at]], "a restart", ([{ boot = before[at].boot }]) => boot !== before[at].boot);
+	await boards[at].state("leave");
+	await until(boards, "long writes on all boards", (states) => states.every((state) => state.hasLongWrites));
+	return times;
+}
+
+async function spare(site: Site): Promise<string> {
+	const { awayMs, bench, boards } = site;
+	const before = await untilSpareWorks(site);
+	await bench.router(false);
+	const times = await withoutWifi(site, before).finally(async () => {
+		await bench.router(true);
+		await each(boards, (board) => board.state("return"));
+	});
+	const startMs = performance.now();
+	await settle(site);
+	const back = since(startMs);
+	// A board remembers for a while whom it has reached.
+	await pause(awayMs / 2);
+	const frames = (await untilSpareWorks(site)).map((state) => state.spare.split("; ").at(-1)).join("; ");
+	return `the job ran for ${seconds(awayMs)} without Wi-Fi; ${times}; back in the Wi-Fi after ${back}; ${frames}`;
+}
+
+async function time({ boards }: Site): Promise<string> {
+	const isRight = ({ utcMs = 0 }: State) => Math.abs(utcMs - Date.now()) < CLOCK_ERROR_MS_MAX;
+	await until(boards, "this computer's time, for which a board needs the internet", (states) => states.every(isRight));
+	return "all boards have the time of day";
+}
+
+async function mdns({ boards, target }: Site): Promise<string> {
+	const search = async () => (await discover(target, () => false)).members.length;
+	await waitFor("three boards to answer", PATIENCE_MS, search, (count) => count === boards.length);
+	return "all boards answer by multicast";
+}
+
+async function syslog({ boards: [board] }: Site, [{ address }]: readonly State[]): Promise<string> {
+	let heard = "";
+	const [route, server] = [createSocket("udp4"), createSocket("udp4", (message) => (heard += message))];
+	try {
+		// This sends nothing. It finds the address at which the board reaches this computer.
+		route.connect(1, address);
+		await once(route, "connect");
+		await once(server.bind(0, route.address().address), "listening");
+		const line = `syslog ${server.address().address}:${server.address().port}`;
+		const ask = () => board.ask(line, /^syslog \S+$/m).then(() => pause(500).then(() => heard));
+		await waitFor("a message, which a firewall may stop", 10_000, ask, (text) => text.startsWith("<133>1 - balsa-"));
+		return "a message has arrived";
+	} finally {
+		for (const socket of [route, server]) socket.close();
+		await board.ask("syslog off", /^syslog off$/m);
+	}
+}
+
+async function memory({ boards }: Site): Promise<string> {
+	const lines = await each(boards, async (board) => {
+		const [, used, all, free] = await board.ask("show", /^memory +(\d+) of (\d+) .*\nfree +(.*)$/m);
+		const inXs = Number(all) - Number(used);
+		return `board ${board.id}: worst turn ${Math.ceil(board.turnMs)} ms; free in XS ${inXs} bytes, and outside ${free}`;
+	});
+	return lines.join("\n");
+}
+
+export const STEPS: readonly Step[] = [
+	{ name: "hang", run: hang },
+	{ name: "crash", run: crash },
+	{ name: "load", run: load },
+	// A reset clears the lowest free memory, so this follows the load.
+	{ name: "memory", run: memory },
+	{ name: "majority", run: majority },
+	{ name: "reset", run: reset },
+	{ name: "spare", run: spare },
+	{ name: "time", run: time },
+	{ name: "mdns", run: mdns, needsNetwork: true },
+	{ name: "syslog", run: syslog, needsNetwork: true },
+];
