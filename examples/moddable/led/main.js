@@ -7,6 +7,7 @@
  *    client on a `SharedNetwork` cannot have one.
  * 2. Flash this program without erasing the flash: `mcconfig -m -p esp32 ssid=NAME password=WORD`.
  */
+import Digital from "embedded:io/digital";
 import { Client } from "core/client/client";
 import { BOARD_CLIENT_LIMITS } from "core/client/limits";
 import { Election } from "core/client/recipes/election";
@@ -15,7 +16,6 @@ import { BoardDriver } from "core/replica/board-driver";
 import { Replica } from "core/replica/replica";
 import { learnMembers, SharedNetwork } from "core/replica/shared-network";
 import config from "mc/config";
-import Digital from "pins/digital";
 import { DeviceClock } from "platform/moddable/clock";
 import { DeviceEntropy } from "platform/moddable/entropy";
 import { DeviceFlash } from "platform/moddable/flash";
@@ -28,14 +28,15 @@ const SECONDS = 5;
 const BLINK_MS = 500;
 
 async function driveLed(driver, name) {
+	const led = new Digital({ pin: Number(config.led), mode: Digital.Output });
 	const election = new Election(driver, "led");
 	for (;;) {
 		const leadership = await election.campaign(name, { seconds: SECONDS });
 		for (let isOn = 1; leadership.isHeld(); isOn = 1 - isOn) {
-			Digital.write(config.led, isOn);
+			led.write(isOn);
 			await driver.sleep(BLINK_MS);
 		}
-		Digital.write(config.led, 0);
+		led.write(0);
 	}
 }
 
