@@ -31,7 +31,7 @@ import { LoneCampaign } from "./lone-campaign";
 import { Presence } from "./presence";
 import { Commit, Deletion, EphemeralPut, Put, promise, Read, rejecting } from "./promised";
 import type { Runtime } from "./runtime";
-import { Draft, programOf, type Transaction } from "./transaction";
+import { Draft, draftOf, type Transaction } from "./transaction";
 import { Wait } from "./waiting";
 import { type OnChange, Watcher } from "./watcher";
 
@@ -273,7 +273,8 @@ export class Cluster {
 		return rejecting(() => {
 			// After `close`, a worker may still finish its item.
 			if (!(transaction instanceof Draft)) this.#check("transaction", true);
-			const { changed, program } = programOf(transaction, this.#runtime.host.limits);
+			const { changed, program } =
+				transaction instanceof Draft ? transaction : draftOf(transaction, this.#runtime.host.limits);
 			return new Commit(this.#runtime, program, changed).start(checkCall(withoutIndex(options)));
 		});
 	}

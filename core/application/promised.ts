@@ -49,17 +49,17 @@ export function rejecting<Result>(begin: () => Promise<Result>): Promise<Result>
 	}
 }
 
-abstract class Promised<Result> extends Request implements Activity {
+export abstract class Promised<Result> extends Request implements Activity {
 	declare isOver: boolean;
 	protected readonly runtime: Runtime;
 	/** Gets a promise also for a result, so that results and errors reach the program in their order. */
-	private resolve!: (outcome: Promise<Result>) => void;
+	protected resolve!: (outcome: Promise<Result>) => void;
 	/**
 	 * The result and its revision. The promise resolves only when this board's copy has reached that revision, so that
 	 * `get` shows what `put` has written.
 	 */
-	declare private answer?: { readonly result: Result; readonly revision: number };
-	declare private isClosed?: true;
+	declare protected answer?: { readonly result: Result; readonly revision: number } | undefined;
+	declare protected isClosed?: boolean;
 
 	constructor(runtime: Runtime) {
 		super();
@@ -98,9 +98,15 @@ abstract class Promised<Result> extends Request implements Activity {
 			this.answer = { result: this.result(call), revision: call.revision };
 			return;
 		}
+		this.fail(this.isClosed && call === null ? CLOSED : reason);
+	}
+
+	protected fail(reason: number): void {
+		this.reject(new ClusterError(reason, this.subject, !this.isClosed && this.failed?.(reason)));
+	}
+
+	protected reject(error: ClusterError): void {
 		this.isOver = true;
-		const goesOn = !this.isClosed && this.failed?.(reason);
-		const error = new ClusterError(this.isClosed && call === null ? CLOSED : reason, this.subject, goesOn);
 		this.resolve(Promise.reject(error));
 	}
 
@@ -108,9 +114,13 @@ abstract class Promised<Result> extends Request implements Activity {
 		const { answer, deadlineMs } = this;
 		if (!answer) return Infinity;
 		if (this.runtime.side.isBehind(answer.revision) && nowMs < deadlineMs) return deadlineMs;
-		this.isOver = true;
-		this.resolve(Promise.resolve(answer.result));
+		this.settle(answer.result);
 		return Infinity;
+	}
+
+	protected settle(result: Result): void {
+		this.isOver = true;
+		this.resolve(Promise.resolve(result));
 	}
 }
 
@@ -267,10 +277,9 @@ export class Commit extends Promised<boolean> {
 	private readonly program: ArrayBufferLike;
 	private readonly changed: readonly Uint8Array[];
 
-	/** @param program must fill its buffer */
-	constructor(runtime: Runtime, program: Uint8Array, changed: readonly Uint8Array[]) {
+	constructor(runtime: Runtime, program: ArrayBufferLike, changed: readonly Uint8Array[]) {
 		super(runtime);
-		this.program = program.buffer;
+		this.program = program;
 		this.changed = changed;
 	}
 

@@ -58,12 +58,15 @@ export class Draft implements Transaction {
 	readonly changed: Uint8Array[] = [];
 	private readonly limits: Limits;
 	private state: Builder | Uint16Array | undefined;
+	/** The program, until the next change. */
+	declare private finished?: ArrayBufferLike | undefined;
 
 	constructor(limits: Limits) {
 		this.limits = limits;
 	}
 
 	get builder(): TransactionBuilder {
+		if (this.finished) this.finished = undefined;
 		if (this.state instanceof Builder) return this.state;
 		const builder = new Builder(this.limits.commandBytes - COMMAND_OVERHEAD_BYTES);
 		if (this.state) builder.restore(this.state);
@@ -74,6 +77,16 @@ export class Draft implements Transaction {
 	/** Frees the builder until the next change. Call it before waiting, because a builder takes about 2 KB on a board. */
 	shrink(): void {
 		if (this.state instanceof Builder) this.state = this.state.save();
+	}
+
+	/** Is made only once. Repeated attempts come in an outage, when waiting calls leave no room for a builder. */
+	get program(): ArrayBufferLike {
+		if (this.finished) return this.finished;
+		const { builder } = this;
+		this.shrink();
+		builder.finish();
+		this.finished = builder.bytes.slice(builder.offset, builder.offset + builder.length).buffer;
+		return this.finished;
 	}
 
 	/**
@@ -124,13 +137,4 @@ export function draftOf(transaction: Transaction, limits: Limits): Draft {
 	for (const name of transaction.delete ?? []) draft.remove(keyFrom(name, limits));
 	for (const [name, data] of Object.entries(put)) draft.set(keyFrom(name, limits), valueFrom(data, limits));
 	return draft;
-}
-
-/** @returns the program, and the keys that it changes */
-export function programOf(transaction: Transaction, limits: Limits): { program: Uint8Array; changed: Uint8Array[] } {
-	const draft = transaction instanceof Draft ? transaction : draftOf(transaction, limits);
-	const { builder, changed } = draft;
-	draft.shrink();
-	builder.finish();
-	return { program: builder.bytes.slice(builder.offset, builder.offset + builder.length), changed };
 }

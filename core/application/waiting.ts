@@ -6,14 +6,15 @@
  * the chains of calls short. test/platform/qemu/call-memory.test.ts has the bounds.
  */
 import type { Call } from "../client/call";
+import type { Client } from "../client/client";
 import type { Verb } from "../client/recipes/driver";
 import { endOf, nextKey } from "../client/recipes/names";
 import { COUNT_ONLY } from "../range-flags";
-import { DONE, OUTCOME_UNKNOWN } from "../reasons";
+import { BUSY, CONFLICT, DONE, OUTCOME_UNKNOWN } from "../reasons";
 import { PAGE_PAIR, PageReader } from "../wire/page";
 import { type CallOptions, timeoutFrom } from "./data";
-import { CANCELLED, CLOSED, ClusterError, TIMEOUT } from "./errors";
-import { promise } from "./promised";
+import { CANCELLED, CLOSED, ClusterError, isPassing, TIMEOUT } from "./errors";
+import { CALLS_MAX, Promised } from "./promised";
 import type { Activity, Runtime } from "./runtime";
 import { type Entry, entryAt } from "./view";
 
@@ -33,21 +34,36 @@ export interface WaitOptions extends CallOptions {
 
 export class Wait {
 	readonly runtime: Runtime;
-	/** The call in words, for its error. */
-	readonly subject: string;
-	endMs: number;
 	/** True while a write of this call may have been applied. */
 	declare isInDoubt?: boolean;
+	declare private readonly words?: string;
+	declare private deadlineMs?: number;
 	declare private readonly signal?: WaitOptions["signal"];
 	private readonly closings: number;
 
-	/** @param closings the wait ends when `Runtime.closings` exceeds this */
+	/**
+	 * @param subject empty if a subclass has its own
+	 * @param closings the wait ends when `Runtime.closings` exceeds this
+	 */
 	constructor(runtime: Runtime, subject: string, options: WaitOptions = {}, closings = runtime.closings) {
 		this.runtime = runtime;
-		this.subject = subject;
-		this.endMs = runtime.nowMs + (timeoutFrom(options) ?? Infinity);
+		if (subject !== "") this.words = subject;
+		this.endBy(runtime.nowMs + (timeoutFrom(options) ?? Infinity));
 		if (options.signal) this.signal = options.signal;
 		this.closings = closings;
+	}
+
+	/** The call in words, for its error. */
+	get subject(): string {
+		return this.words ?? "";
+	}
+
+	get endMs(): number {
+		return this.deadlineMs ?? Infinity;
+	}
+
+	protected endBy(endMs: number): void {
+		if (endMs < this.endMs) this.deadlineMs = endMs;
 	}
 
 	/** Why the wait is over; DONE while it is not. */
@@ -111,17 +127,18 @@ export class Wait {
 		return this.pause(PAUSE_MS);
 	}
 
+	protected request<Result>(make: () => Step<Result>): Promise<Result> {
+		return this.insist(() => make().once());
+	}
+
 	/** Makes a request that does no harm when it is repeated. */
 	call<Result>(verb: Verb, result: (call: Call) => Result): Promise<Result> {
-		return this.insist(() => promise(this.runtime, { subject: this.subject, timeoutMs: this.timeoutMs, verb, result }));
+		return this.request(() => new Asking(this, verb, result));
 	}
 
 	/** Reads a key linearizably. */
 	read(key: Uint8Array): Promise<Entry | undefined> {
-		return this.call(
-			(client, call) => client.get(call, key, 0, key.length),
-			(call) => (call.reason === DONE ? entryOf(call, key) : undefined),
-		);
+		return this.request(() => new Lookup(this, key));
 	}
 
 	/**
@@ -129,27 +146,16 @@ export class Wait {
 	 * @param key any that this client may read
 	 */
 	revision(key: Uint8Array): Promise<number> {
-		return this.call(
-			(client, call) => client.get(call, key, 0, key.length),
-			(call) => call.revision,
-		);
+		return this.request(() => new Probe(this, key));
 	}
 
 	/**
 	 * Sets a key unless it has changed.
-	 * @param refusals further codes of errors for which it returns undefined
+	 * @param refusal a further reason for which it returns undefined
 	 * @returns undefined if it has changed, which an unanswered attempt of this call may have done
 	 */
-	replace(
-		key: Uint8Array,
-		old: Entry | undefined,
-		value: Uint8Array,
-		...refusals: string[]
-	): Promise<Entry | undefined> {
-		return this.call(
-			(client, call) => client.compareAndPut(call, old?.modRevision ?? 0, key, 0, key.length, value, 0, value.length),
-			(call) => ({ ...entryOf(call, key), modRevision: call.revision, value }),
-		).catch(ignoring("CONFLICT", ...refusals));
+	replace(key: Uint8Array, old: Entry | undefined, value: Uint8Array, refusal = CONFLICT): Promise<Entry | undefined> {
+		return this.request(() => new Replacement(this, key, old?.modRevision ?? 0, value, refusal));
 	}
 
 	/** Asks the leader how many keys have a prefix. A store on flash counts a large range in parts. */
@@ -193,6 +199,165 @@ export class Wait {
 			return more && answerLength > 0 && !isDone();
 		};
 		while (await this.call((client, call) => client.range(call, 0, from, 0, from.length, to, 0, to.length), readPage));
+	}
+}
+
+/**
+ * A request of a wait. It can repeat itself by the rules of `Wait.insist`, and is then one record that makes neither an
+ * error nor a promise for each attempt.
+ */
+export abstract class Step<Result> extends Promised<Result> {
+	protected readonly wait: Wait;
+	/** When the next attempt is due; -1 during an attempt. */
+	private dueMs = -1;
+	declare private isOnce?: true;
+
+	constructor(wait: Wait) {
+		super(wait.runtime);
+		this.wait = wait;
+	}
+
+	get subject(): string {
+		return this.wait.subject;
+	}
+
+	private get isPaused(): boolean {
+		return this.dueMs >= 0;
+	}
+
+	/** Makes one attempt. @throws ClusterError BUSY if too many calls wait */
+	once(): Promise<Result> {
+		this.isOnce = true;
+		return this.start(this.timeoutMs);
+	}
+
+	/** Makes attempts until the cluster has answered, or the wait is over. */
+	insist(): Promise<Result> {
+		const result = new Promise<Result>((resolve) => (this.resolve = resolve));
+		this.attempt();
+		if (!this.isOver) this.runtime.begin(this);
+		return this.runtime.traced(result);
+	}
+
+	override close(): void {
+		if (!this.isPaused) super.close();
+		else if (this.wait.reason !== DONE) this.turn(0);
+	}
+
+	override turn(nowMs: number): number {
+		if (this.isOver) return Infinity;
+		const dueMs = super.turn(nowMs);
+		if (!this.isPaused) return dueMs;
+		const { reason } = this.wait;
+		if (reason !== DONE) this.reject(this.wait.error(reason));
+		else if (nowMs < this.dueMs) return Math.min(this.dueMs, this.wait.endMs);
+		else {
+			this.dueMs = -1;
+			void Promise.resolve().then(() => this.resume());
+		}
+		return Infinity;
+	}
+
+	override end(reason: number, call: Call | null): void {
+		super.end(reason, call);
+		// Within a turn, `wake` has no effect.
+		if (this.isPaused) void Promise.resolve().then(() => this.runtime.host.wake());
+	}
+
+	/** Runs after the turn, as the next step of an async function would. */
+	private resume(): void {
+		this.attempt();
+		this.runtime.host.wake();
+	}
+
+	/** How long the next attempt may take. */
+	protected get timeoutMs(): number {
+		return this.wait.timeoutMs;
+	}
+
+	private attempt(): void {
+		const { calls, nowMs } = this.runtime;
+		const { reason } = this.wait;
+		if (reason !== DONE) return this.reject(this.wait.error(reason));
+		if (this.isClosed) this.isClosed = false;
+		if (calls.count < CALLS_MAX) calls.add(this, nowMs + this.timeoutMs);
+		else this.fail(BUSY);
+	}
+
+	/** Call it in place of `settle`, to make a further request. */
+	protected repeat(): void {
+		this.answer = undefined;
+		this.dueMs = 0;
+	}
+
+	protected override fail(reason: number): void {
+		// Closing also ends the requests of a wait that outlasts it.
+		if (!this.isOnce && (isPassing(reason) || reason === CLOSED)) this.dueMs = this.runtime.nowMs + PAUSE_MS;
+		else super.fail(reason);
+	}
+}
+
+class Asking<Result> extends Step<Result> {
+	readonly begin: Verb;
+	protected readonly result: (call: Call) => Result;
+
+	constructor(wait: Wait, verb: Verb, result: (call: Call) => Result) {
+		super(wait);
+		this.begin = verb;
+		this.result = result;
+	}
+}
+
+/** Reads a key, unless a subclass does something else with it. */
+export abstract class KeyRequest<Result> extends Step<Result> {
+	protected readonly key: Uint8Array;
+
+	constructor(wait: Wait, key: Uint8Array) {
+		super(wait);
+		this.key = key;
+	}
+
+	begin(client: Client, call: number): number {
+		return client.get(call, this.key, 0, this.key.length);
+	}
+}
+
+class Lookup extends KeyRequest<Entry | undefined> {
+	protected result(call: Call): Entry | undefined {
+		return call.reason === DONE ? entryOf(call, this.key) : undefined;
+	}
+}
+
+class Probe extends KeyRequest<number> {
+	protected result(call: Call): number {
+		return call.revision;
+	}
+}
+
+class Replacement extends KeyRequest<Entry | undefined> {
+	private readonly revision: number;
+	private readonly value: Uint8Array;
+	private readonly refusal: number;
+
+	constructor(wait: Wait, key: Uint8Array, revision: number, value: Uint8Array, refusal: number) {
+		super(wait, key);
+		this.revision = revision;
+		this.value = value;
+		this.refusal = refusal;
+	}
+
+	override begin(client: Client, call: number): number {
+		const { key, value } = this;
+		return client.compareAndPut(call, this.revision, key, 0, key.length, value, 0, value.length);
+	}
+
+	protected result(call: Call): Entry {
+		return { ...entryOf(call, this.key), modRevision: call.revision, value: this.value };
+	}
+
+	protected override fail(reason: number): void {
+		if (reason === CONFLICT || reason === this.refusal) this.settle(undefined);
+		else super.fail(reason);
 	}
 }
 

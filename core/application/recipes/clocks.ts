@@ -3,18 +3,61 @@
  * was the Raft leader at its push. A board that has read that clock can tell later, by its own clock, whether the time
  * may have come. For any other board the age is unknown, and the item has expired.
  */
+import type { Call } from "../../client/call";
+import type { Client } from "../../client/client";
 import type { Note } from "../../client/keys";
 import { OPERATION_METRICS } from "../../wire/client-messages";
 import { DRIFT } from "../expiry";
 import { type Report, reportOf } from "../member/report";
-import { promise } from "../promised";
 import type { Runtime } from "../runtime";
-import { Wait } from "../waiting";
+import { KeyRequest, Wait } from "../waiting";
 
 /** How many leaders' clocks a board remembers. */
 const CLOCKS_MAX = 3;
 /** The question goes to one member, which may have died. */
 const ANSWER_MS = 2000;
+
+interface Reading {
+	readonly report: Report;
+	readonly revision: number;
+}
+
+/** Finds the leader with a read, and then asks it for its clock. After a failure it begins again with the read. */
+class Question extends KeyRequest<Reading | undefined> {
+	private readonly clocks: Clocks;
+	/** From the answer to the read; -1 before it. */
+	private revision = -1;
+
+	constructor(wait: Wait, key: Uint8Array, clocks: Clocks) {
+		super(wait, key);
+		this.clocks = clocks;
+	}
+
+	protected override get timeoutMs(): number {
+		return Math.min(this.wait.timeoutMs, this.revision < 0 ? Infinity : ANSWER_MS);
+	}
+
+	override begin(client: Client, call: number): number {
+		return this.revision < 0 ? super.begin(client, call) : client.ask(call, client.question(OPERATION_METRICS));
+	}
+
+	protected result(call: Call): Reading | undefined {
+		if (this.revision >= 0) return { report: reportOf(call, this.runtime.host.limits), revision: this.revision };
+		this.revision = call.revision;
+		return undefined;
+	}
+
+	protected override settle(reading: Reading | undefined): void {
+		if (!reading) return this.repeat();
+		this.clocks.keep(reading.report);
+		super.settle(reading);
+	}
+
+	protected override fail(reason: number): void {
+		this.revision = -1;
+		super.fail(reason);
+	}
+}
 
 export class Clocks {
 	private reports: Report[] = [];
@@ -25,26 +68,12 @@ export class Clocks {
 	 * Reads the leader's clock.
 	 * @param key as for `Wait.revision`
 	 */
-	async ask(wait: Wait, key: Uint8Array): Promise<{ report: Report; revision: number }> {
-		const { runtime, subject } = wait;
-		for (;;) {
-			wait.check();
-			let pause: Promise<void>;
-			try {
-				const revision = await wait.revision(key);
-				const report = await promise(runtime, {
-					subject,
-					timeoutMs: Math.min(wait.timeoutMs, ANSWER_MS),
-					verb: (client, call) => client.ask(call, client.question(OPERATION_METRICS)),
-					result: (call) => reportOf(call, runtime.host.limits),
-				});
-				this.reports = [report, ...this.reports.filter(({ clock }) => clock !== report.clock)].slice(0, CLOCKS_MAX);
-				return { report, revision };
-			} catch (error) {
-				pause = wait.recover(error);
-			}
-			await pause;
-		}
+	ask(wait: Wait, key: Uint8Array): Promise<Reading> {
+		return new Question(wait, key, this).insist() as Promise<Reading>;
+	}
+
+	keep(report: Report): void {
+		this.reports = [report, ...this.reports.filter(({ clock }) => clock !== report.clock)].slice(0, CLOCKS_MAX);
 	}
 
 	/** Reads a note's clock in the background, while its member still leads. The item may return after an election. */

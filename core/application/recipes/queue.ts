@@ -117,20 +117,27 @@ class Push extends Queued<void> {
 	constructor(taker: Taker, capacity: number, value: Kept, options: PushOptions, closings: number) {
 		const { runtime } = taker.receipts;
 		const expiresMs = runtime.nowMs + 1000 * (options.ttlSeconds ?? Infinity);
-		super(runtime, `the push to ${taker.name}`, options, closings);
-		this.endMs = Math.min(this.endMs, expiresMs);
+		super(runtime, "", options, closings);
+		this.endBy(expiresMs);
 		this.taker = taker;
 		this.capacity = capacity;
 		this.value = value;
 		if (expiresMs < Infinity) this.expiresMs = expiresMs;
 	}
 
-	protected act(): Promise<unknown> {
-		const plan = (draft: Draft, hasReceipt: boolean) => this.plan(draft, hasReceipt);
-		return this.receipts.write(this, { contested: [this.taker.prefix], plan });
+	override get subject(): string {
+		return `the push to ${this.taker.name}`;
 	}
 
-	private async plan(draft: Draft, hasReceipt: boolean): Promise<Draft> {
+	get contested(): Uint8Array[] {
+		return [this.taker.prefix];
+	}
+
+	protected act(): Promise<unknown> {
+		return this.receipts.write(this, this);
+	}
+
+	async plan(draft: Draft, hasReceipt: boolean): Promise<Draft> {
 		const { prefix, receipts } = this.taker;
 		const { clocks, runtime } = receipts;
 		const { expiresMs = Infinity } = this;

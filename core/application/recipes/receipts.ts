@@ -17,14 +17,14 @@
 import { isBookkeeping, RECEIPTS, spellingOf } from "../../client/keys";
 import { bytesOf } from "../../client/recipes/names";
 import { TARGET_MOD_REVISION } from "../../program";
-import { BUSY, DONE, OUTCOME_UNKNOWN } from "../../reasons";
+import { BUSY, DONE, NO_SPACE, OUTCOME_UNKNOWN } from "../../reasons";
 import { Cluster } from "../cluster";
 import { ClusterError } from "../errors";
 import { CALLS_MAX } from "../promised";
 import type { Activity, Runtime } from "../runtime";
 import { Draft } from "../transaction";
 import type { Entry } from "../view";
-import { Wait } from "../waiting";
+import { type Step, Wait } from "../waiting";
 import { Clocks } from "./clocks";
 import { TICKET, Tickets, ticketFor } from "./tickets";
 
@@ -62,8 +62,23 @@ export interface Write<Result> {
 	plan(draft: Draft, hasReceipt: boolean): Promise<Result | undefined>;
 }
 
+function halfStamp(random: number): string {
+	return (random >>> 1).toString(36).padStart(6, "0");
+}
+
 function hasStamp(receipt: Entry | undefined, stamp: string): boolean {
 	return receipt !== undefined && spellingOf(receipt.value).endsWith(stamp);
+}
+
+/**
+ * Notes that an attempt to send a transaction has failed. Await the result outside the `catch`, as for `Wait.recover`.
+ * @returns the pause before the next attempt; undefined if there is none, and only a read can end the doubt
+ */
+function pauseAfter(wait: Wait, error: unknown): Promise<void> | undefined {
+	if (!(error instanceof ClusterError)) throw error;
+	wait.isInDoubt ||= error.mayHaveHappened;
+	// A refusal does not show whether an earlier attempt was applied.
+	return wait.isInDoubt && !error.isPassing && error.code !== "CLOSED" ? undefined : wait.recover(error);
 }
 
 export class Receipts {
@@ -137,29 +152,46 @@ export class Receipts {
 	 * Applies a transaction exactly once. Call it only in the wait's turn.
 	 * @returns what the plan has returned for the attempt that was applied; undefined if it has given up
 	 */
-	async write<Result>(wait: Wait, { contested, holdsOnce, plan }: Write<Result>): Promise<Result | undefined> {
+	async write<Result>(wait: Wait, write: Write<Result>): Promise<Result | undefined> {
+		const { holdsOnce } = write;
+		const isContested = write.contested.length > 0;
 		const { key, runtime, tickets } = this;
 		const { entropy, limits } = runtime.host;
-		const stamp = [0, 1].map(() => (entropy.random32() >>> 1).toString(36).padStart(6, "0")).join("");
+		const stamp = halfStamp(entropy.random32()) + halfStamp(entropy.random32());
 		let receipt = runtime.side.local()?.get(key) ?? (await wait.read(key));
 		let result: Result | undefined;
 		for (let losses = 0; !hasStamp(receipt, stamp); ) {
 			const needsTicket = losses > 0 || (this.count > 1 && tickets.hasLost(runtime.nowMs));
-			if (receipt && needsTicket && contested.length > 0)
-				receipt = await this.mark(wait, receipt, ticketFor(contested));
+			if (receipt && needsTicket && isContested)
+				receipt = (await this.mark(wait, receipt, ticketFor(write.contested))) ?? (await wait.read(key));
 			if (hasStamp(receipt, stamp)) break;
-			await tickets.giveWay(wait, contested, receipt);
+			await tickets.giveWay(wait, write.contested, receipt);
 			const draft = new Draft(limits);
-			result = await plan(draft, receipt !== undefined);
+			result = await write.plan(draft, receipt !== undefined);
 			if (result === undefined) break;
-			if (!receipt) draft.shrink();
-			receipt ??= await this.mark(wait, receipt, SWEEPABLE);
+			if (!receipt) {
+				draft.shrink();
+				await this.sweep(wait);
+				receipt = (await this.mark(wait, receipt, SWEEPABLE)) ?? (await wait.read(key));
+			}
 			// In a full store the receipt may still be missing, and the write itself may free the room for it. The write's
 			// condition is then that the receipt is missing. A sweep would make that true again, so such a receipt is not swept.
 			const text = receipt || holdsOnce ? SWEEPABLE + stamp : stamp;
 			if (!holdsOnce) draft.expect(key, TARGET_MOD_REVISION, receipt?.modRevision ?? 0);
-			if (await this.send(wait, draft.set(key, bytesOf(text)))) break;
-			if (wait.isInDoubt || !receipt || contested.length === 0) receipt = await this.reread(wait, receipt, stamp);
+			draft.set(key, bytesOf(text));
+			// This is `send` without its async function, for which a C3 has no slots while sixteen calls wait.
+			for (let pause: Promise<void> | undefined; ; await pause) {
+				wait.check();
+				try {
+					if (!(await this.cluster.transaction(draft, { timeoutMs: wait.timeoutMs }))) break;
+					wait.isInDoubt = false;
+					return result;
+				} catch (error) {
+					pause = pauseAfter(wait, error);
+				}
+				if (!pause) break;
+			}
+			if (wait.isInDoubt || !receipt || !isContested) receipt = await this.reread(wait, receipt, stamp);
 			tickets.lostMs = runtime.nowMs;
 			// The winner does not heed tickets, so avoid colliding with it again.
 			if (++losses > 1) await wait.pause(entropy.random32() % BACKOFF_MS).catch(() => {});
@@ -172,21 +204,16 @@ export class Receipts {
 	 * @returns false if a condition did not hold. If the wait is then in doubt, an earlier attempt may be the reason
 	 */
 	async send(wait: Wait, draft: Draft): Promise<boolean> {
-		for (;;) {
+		for (let pause: Promise<void> | undefined; ; await pause) {
 			wait.check();
-			let pause: Promise<void>;
 			try {
 				const holds = await this.cluster.transaction(draft, { timeoutMs: wait.timeoutMs });
 				if (holds) wait.isInDoubt = false;
 				return holds;
 			} catch (error) {
-				if (!(error instanceof ClusterError)) throw error;
-				wait.isInDoubt ||= error.mayHaveHappened;
-				// A refusal does not show whether an earlier attempt was applied.
-				if (wait.isInDoubt && !error.isPassing && error.code !== "CLOSED") return false;
-				pause = wait.recover(error);
+				pause = pauseAfter(wait, error);
 			}
-			await pause;
+			if (!pause) return false;
 		}
 	}
 
@@ -204,12 +231,11 @@ export class Receipts {
 	}
 
 	/**
-	 * Creates the receipt or sets its value, unless it has changed meanwhile or the store is full.
-	 * @returns the receipt as it is now
+	 * Creates the receipt or sets its value.
+	 * @returns undefined if it has changed meanwhile, or the store is full
 	 */
-	private async mark(wait: Wait, receipt: Entry | undefined, text: string): Promise<Entry | undefined> {
-		if (!receipt) await this.sweep(wait);
-		return (await wait.replace(this.key, receipt, bytesOf(text), "NO_SPACE")) ?? wait.read(this.key);
+	private mark(wait: Wait, receipt: Entry | undefined, text: string): Promise<Entry | undefined> {
+		return wait.replace(this.key, receipt, bytesOf(text), NO_SPACE);
 	}
 
 	/** Deletes the least recently used receipts of this board's kind, until one more is within their bound. */
@@ -261,6 +287,11 @@ export abstract class Queued<Result> extends Wait implements Activity {
 
 	protected get receipts(): Receipts {
 		return this.runtime.receipts as Receipts;
+	}
+
+	/** The async function of `insist` would not fit beside sixteen waiting calls. */
+	protected override request<Answer>(make: () => Step<Answer>): Promise<Answer> {
+		return make().insist();
 	}
 
 	/** Does the work in the call's turn, and sets `result`. */

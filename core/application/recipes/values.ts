@@ -43,8 +43,12 @@ abstract class Change<Result> extends Queued<Result> {
 	private readonly keptKey: Kept;
 
 	constructor(runtime: Runtime, key: Kept, options: CallOptions) {
-		super(runtime, `the update of ${textOf(bytesOfKept(key))}`, options);
+		super(runtime, "", options);
 		this.keptKey = key;
+	}
+
+	override get subject(): string {
+		return `the update of ${textOf(this.key)}`;
 	}
 
 	protected get key(): Uint8Array {
@@ -53,10 +57,16 @@ abstract class Change<Result> extends Queued<Result> {
 
 	protected abstract change(value: Uint8Array | undefined): Data | undefined;
 
+	get contested(): Uint8Array[] {
+		return [this.key];
+	}
+
+	plan(draft: Draft): Promise<true> {
+		return planUpdate(this, draft, this.key, (old) => this.change(old));
+	}
+
 	protected act(): Promise<unknown> {
-		const { key } = this;
-		const plan = (draft: Draft) => planUpdate(this, draft, key, (old) => this.change(old));
-		return this.receipts.write(this, { contested: [key], plan });
+		return this.receipts.write(this, this);
 	}
 }
 

@@ -1,4 +1,4 @@
-/** Makes calls, and reports the memory in use. The last byte of the flash chooses the script. */
+/** Makes calls, and reports the memory in use. The last two bytes of the flash are an outage's minutes and the script. */
 import { Cluster } from "../../../core/application/cluster";
 import { ClusterError } from "../../../core/application/errors";
 import { add, pulseCounter, Queue, update } from "../../../core/application/recipes/all";
@@ -12,16 +12,17 @@ import { CLUSTER, run } from "../../../scripts/measure/esp32/budget.firmware";
 import { report } from "../../../scripts/measure/firmware/footprint.firmware";
 
 const STEP_MS = 20;
-/** Longer than all timeouts. Each further minute costs several seconds, because the engine collects all the time. */
-const OUTAGE_MS = 60_000;
 
 /** Yields how long the board runs next. All promises settle between two steps, as on a chip. */
 type Script = Generator<number, void, void>;
 
-function* start(program: () => void): Generator<number, Cluster, void> {
+function start(program: () => void, begin: (cluster: Cluster) => void): void {
 	state().boot = program;
-	yield 10_000;
-	return (globalThis as { balsa?: Cluster }).balsa as Cluster;
+	setTurn(() => {
+		run(10_000);
+		begin((globalThis as { balsa?: Cluster }).balsa as Cluster);
+		return 0;
+	});
 }
 
 function* follow(cluster: Cluster, stage: string, key: string, value: string): Script {
@@ -35,12 +36,14 @@ async function takeAndFinish(queue: Queue, count: number): Promise<void> {
 	for (let left = count; left > 0; left--) await (await queue.take()).finish({ add: { done: 1 } });
 }
 
-/** Makes each kind of call beside examples/pump. */
-function* measure(): Script {
-	const cluster = yield* start(pump);
+/** Makes each kind of call beside examples/pump. It is no generator, whose stack would count as a chunk. */
+function measure(cluster: Cluster): void {
 	report("idle");
 	void cluster.put("n", "1");
-	yield* follow(cluster, "put", "n", "1");
+	play(follow(cluster, "put", "n", "1"), () => play(measureRecipes(cluster)));
+}
+
+function* measureRecipes(cluster: Cluster): Script {
 	void add(cluster, "n");
 	yield* follow(cluster, "add", "n", "2");
 	void update(cluster, "n", () => "3");
@@ -87,8 +90,7 @@ const CALLS: Readonly<Record<string, (cluster: Cluster, key: string, queue: Queu
 	});
 
 /** Makes eight calls of each kind beside examples/pump in an outage, and reports the memory after each call. */
-function* pileUp(): Script {
-	const cluster = yield* start(pump);
+function* pileUp(cluster: Cluster): Script {
 	const queue = new Queue(cluster, "q");
 	let pending = 0;
 	const onEnd = () => pending--;
@@ -106,23 +108,26 @@ function* pileUp(): Script {
 }
 
 /** A program that calls `add`, `push` and `put` ten times a second, from before an outage until after it. */
-function* flood(): Script {
-	const cluster = yield* start(() => new MemberCluster(Replica, PROFILE_A));
+function* flood(cluster: Cluster): Script {
 	const queue = new Queue(cluster, "q", { capacity: 100 });
 	let [errors, added] = [0, 0];
 	const count = (outcome: unknown) => (outcome instanceof ClusterError ? errors++ : added++);
-	// With this start, the outage interrupts a push, which takes more memory than an `add`.
-	for (let ms = -1200; ms < OUTAGE_MS + 5000; ms += 100) {
+	const outageMs = byteFromEnd(2) * 60_000;
+	// With this start, the outage interrupts the transaction of the first write, where the calls take most memory.
+	for (let ms = -140; ms < outageMs + 5000; ) {
 		if (ms === 0) cut(cluster, "send");
-		if (ms === OUTAGE_MS / 2) cut(cluster, "hasLeader");
-		if (ms === OUTAGE_MS) cut(cluster);
-		add(cluster, "visitors").then(count, count);
-		queue.push("water bed 3").catch(count);
-		cluster.put("sensors/cellar", "12.5").catch(count);
+		if (ms === 0.75 * outageMs) cut(cluster, "hasLeader");
+		if (ms === outageMs) cut(cluster);
+		if (ms % 100 === (ms < 0 ? -40 : 0)) {
+			add(cluster, "visitors").then(count, count);
+			queue.push("water bed 3").catch(count);
+			cluster.put("sensors/cellar", "12.5").catch(count);
+		}
 		// Longer steps save time while nothing gets through.
-		const stepMs = ms >= 0 && ms < OUTAGE_MS ? 100 : STEP_MS;
-		for (let left = 100; left > 0; left -= stepMs) yield stepMs;
+		const stepMs = ms >= 0 && ms < outageMs ? 100 : STEP_MS;
+		yield stepMs;
 		if (ms % 7000 === 0) report("flood");
+		ms += stepMs;
 	}
 	for (let step = 0; step < 100; step++) yield STEP_MS;
 	void Promise.all([add(cluster, "visitors").then(count), queue.push("last")]).then(() => cluster.put("n", "1"));
@@ -134,18 +139,27 @@ export default function main(): void {
 	stopWatchdog();
 	flashSetTimes(0, 0);
 	Object.assign(state().settings, { ssid: "barn", mac: "000000000000", identity: `${CLUSTER}/1.1` });
-	play([measure, pileUp, flood][lastByte()]());
+	const script = byteFromEnd(1);
+	if (script === 0) start(pump, measure);
+	else if (script === 1) start(pump, (cluster) => play(pileUp(cluster)));
+	else start(bareCluster, (cluster) => play(flood(cluster)));
 }
 
-function lastByte(): number {
+function bareCluster(): Cluster {
+	return new MemberCluster(Replica, PROFILE_A);
+}
+
+function byteFromEnd(place: number): number {
 	const byte = new Uint8Array(1);
-	flashRead(flashSize() - 1, byte, 0, 1);
+	flashRead(flashSize() - place, byte, 0, 1);
 	return byte[0];
 }
 
-function play(script: Script): void {
+function play(script: Script, onEnd: () => void = () => exit(0)): void {
 	setTurn(() => {
-		run(script.next().value ?? exit(0));
+		const { done, value } = script.next();
+		if (done) onEnd();
+		else run(value);
 		return 0;
 	});
 }

@@ -8,12 +8,10 @@ import { runOnBoard, standIns } from "../../../scripts/measure/esp32/budget";
 import { imageOf, namesOf, PUMPS } from "../../../scripts/measure/esp32/pump";
 import { describeXs } from "../../xs-tools";
 
-/** A suspended generator of the firmware keeps its stack in a chunk, which that release's script did not need. */
-const SCRIPT_BYTES = 400;
 /** A chip's pools are fixed, so a higher peak could end a program. Each bound is below the need of release 0.3.0. */
 const PEAKS = {
-	idle: { slots: 4100, chunkBytes: 63_696 + SCRIPT_BYTES },
-	put: { slots: 4150, chunkBytes: 64_240 + SCRIPT_BYTES },
+	idle: { slots: 4100, chunkBytes: 63_696 },
+	put: { slots: 4150, chunkBytes: 64_240 },
 	add: { slots: 4480, chunkBytes: 67_000 },
 	update: { slots: 4450, chunkBytes: 67_000 },
 	"three adds": { slots: 4500, chunkBytes: 67_500 },
@@ -37,8 +35,8 @@ const WAITING = {
 };
 /** What the program's own `then` or `catch` takes. */
 const HANDLER_SLOTS = 20;
-/** Sixteen pending calls and the errors of three more can take slightly more than a C3's default slots. */
-const EXTRA_SLOTS = 200;
+/** Timeouts and retries first coincide in the second minute. Each takes seconds, because the engine collects all the time. */
+const OUTAGE_MINUTES = Number(process.env["BALSA_OUTAGE_MINUTES"] ?? 2);
 /** As the firmware numbers them. */
 const SCRIPTS = ["measure", "pileUp", "flood"] as const;
 
@@ -48,7 +46,7 @@ describeXs("calls on XS", () => {
 	let elf: string;
 
 	before(async () => {
-		const pools = { slots: creation.heap.initial + EXTRA_SLOTS, chunkBytes: creation.chunk.initial };
+		const pools = { slots: creation.heap.initial, chunkBytes: creation.chunk.initial };
 		const { path } = await buildBoard({
 			entry: join(import.meta.dirname, "call-memory.firmware.ts"),
 			name: "call-memory",
@@ -62,7 +60,7 @@ describeXs("calls on XS", () => {
 	/** @returns a function that gives the reports of a stage */
 	async function play(script: (typeof SCRIPTS)[number]): Promise<(stage: string) => Record<string, number>[]> {
 		const image = imageOf("A");
-		image[image.length - 1] = SCRIPTS.indexOf(script);
+		image.set([OUTAGE_MINUTES, SCRIPTS.indexOf(script)], image.length - 2);
 		const output = await runOnBoard(elf, image);
 		assert.doesNotMatch(output, /^engine:/m);
 		const steps = (output.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line));
@@ -97,9 +95,9 @@ describeXs("calls on XS", () => {
 	it("that nobody awaits get errors in an outage, keep their memory bounded, and work again", async () => {
 		const stepsOf = await play("flood");
 		const [{ added, counter, errors }] = stepsOf("end");
-		assert.ok(errors > 1700, `${errors} errors`);
+		assert.ok(errors > 1700 * OUTAGE_MINUTES, `${errors} errors`);
 		assert.ok(added > 10, `${added} calls of add have succeeded`);
 		assert.equal(counter, added);
-		for (const { slots } of stepsOf("flood")) assert.ok(slots <= creation.heap.initial - 100, `${slots} slots`);
+		for (const { slots } of stepsOf("flood")) assert.ok(slots <= creation.heap.initial - 200, `${slots} slots`);
 	});
 });
