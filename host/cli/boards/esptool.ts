@@ -9,6 +9,11 @@ import { FLASH_BAUD } from "../../build/moddable/tools";
 import { refused } from "../../terminal/exit";
 
 const TABLE_FILE = "partition-table.bin";
+const BOOT_FILE = "bootloader.bin";
+/** The upper half of this byte of an image is the binary logarithm of the megabytes of flash that it needs. */
+const FLASH_SIZE_AT = 3;
+/** Every chip that Balsa supports has this much flash. */
+const MEGABYTES_MIN = 4;
 
 export interface Flashing {
 	readonly image: Pick<Image, "chip" | "files">;
@@ -18,15 +23,40 @@ export interface Flashing {
 	readonly env: NodeJS.ProcessEnv;
 }
 
-function esptool({ env, folder, image }: Flashing, port: string, order: readonly string[]): void {
+/** @returns what esptool has printed, if `isRead` */
+function esptool({ env, folder, image }: Flashing, port: string, order: readonly string[], isRead = false): string {
 	const baud = env["ESPTOOL_BAUD"] || FLASH_BAUD;
 	const words = ["-m", "esptool", "--chip", image.chip, "--port", resolve(port), "--baud", baud, ...order];
 	// The progress of esptool is for people, so it goes to stderr.
-	const { status } = spawnSync("python", words, { cwd: folder, env, stdio: ["ignore", 2, 2] });
+	const { status, stdout } = spawnSync("python", words, {
+		cwd: folder,
+		env,
+		stdio: ["ignore", isRead ? "pipe" : 2, 2],
+	});
 	if (status !== 0)
 		throw refused(
 			`NOT_FLASHED: ${port}: esptool has failed, and the ports after this one were not tried. Close other programs on the port, check your right to use it (group dialout), and run this command again. If the transfer broke off, set ESPTOOL_BAUD=115200`,
 		);
+	return String(stdout ?? "");
+}
+
+/** ESP-IDF does not start on a smaller flash than the image names. esptool only checks that the files fit. */
+function checkSize(flashing: Flashing, port: string): void {
+	if (!flashing.image.files.includes(BOOT_FILE)) return;
+	const wanted = 2 ** (readFileSync(join(flashing.folder, BOOT_FILE))[FLASH_SIZE_AT] >> 4);
+	if (wanted <= MEGABYTES_MIN) return;
+	const printed = esptool(flashing, port, ["--after", "no-reset", "flash-id"], true);
+	const found = Number(/^Detected flash size: (\d+)MB/m.exec(printed)?.[1] ?? wanted);
+	if (found >= wanted) return;
+	release(flashing, port);
+	throw refused(
+		`FLASH_TOO_SMALL: ${port}: the board has ${found} MB of flash, and the image needs ${wanted} MB. Nothing was written to it, and the ports after this one were not tried. Build again with --flash 4, or without --flash (docs/esp32.md#layouts-of-the-flash)`,
+	);
+}
+
+/** This changes nothing, and ends with the reset that lets the member run again. */
+function release(flashing: Flashing, port: string): void {
+	esptool(flashing, port, ["read-mac"]);
 }
 
 /** The board stays in its boot loader, because a person may have brought it there with its buttons. */
@@ -48,15 +78,15 @@ function checkJournal(flashing: Flashing, port: string): void {
 	const wanted = journalPlace(readFileSync(join(flashing.folder, TABLE_FILE))) ?? "no offset";
 	const found = journalPlace(readTable(flashing, port, files[files.indexOf(TABLE_FILE) - 1]));
 	if (found === undefined || found === wanted) return;
-	// This changes nothing, and ends with the reset that lets the member run again.
-	esptool(flashing, port, ["read-mac"]);
+	release(flashing, port);
 	throw refused(
 		`OTHER_LAYOUT: ${port}: the board has its journal at ${found}, and the image at ${wanted}. Nothing was written to it, and the ports after this one were not tried. To keep the journal, build with the --flash of the board's firmware. To change the layout, save the keys with \`balsa backup\`, and then replace the members one at a time with \`balsa esp32 flash --erase\` and \`balsa adopt --replace\` (docs/esp32.md#change-the-layout)`,
 	);
 }
 
-/** @throws CommandFailure NOT_FLASHED, or OTHER_LAYOUT unless the board is to be erased */
+/** @throws CommandFailure NOT_FLASHED, FLASH_TOO_SMALL, or OTHER_LAYOUT unless the board is to be erased */
 export function flashBoard(flashing: Flashing, port: string, erases: boolean): void {
+	checkSize(flashing, port);
 	if (!erases) checkJournal(flashing, port);
 	esptool(flashing, port, ["write-flash", ...(erases ? ["--erase-all"] : []), ...flashing.image.files]);
 }

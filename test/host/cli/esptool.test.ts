@@ -18,6 +18,7 @@ while :; do case $1 in
 esac; shift 2; done
 case $1 in
 	read-mac) ;;
+	flash-id) echo "Detected flash size: $(cat "$port.size")" ;;
 	read-flash) [ ! -f "$port.deaf" ] && dd if="$port" of="$4" bs=1024 skip=$(($2 / 1024)) count=$(($3 / 1024)) 2>/dev/null || exit 2 ;;
 	write-flash) shift; [ $1 = --erase-all ] && shift && : > "$port"
 		while [ $# -gt 0 ]; do dd if=$2 of="$port" bs=1024 seek=$(($1 / 1024)) conv=notrunc 2>/dev/null; shift 2; done ;;
@@ -54,14 +55,15 @@ describe("flashing a board", () => {
 	afterEach(() => rmSync(folder, { recursive: true }));
 
 	/** @returns "written", or the error of a board that is unchanged */
-	function flash(old: Buffer, csv: string, erases = false): string {
+	function flash(old: Buffer, csv: string, erases = false, imageMegabytes = 4): string {
 		const port = join(folder, "port");
 		const before = Buffer.alloc(TABLE_AT + 0x1000, 0xff);
 		before.set(old, TABLE_AT);
 		writeFileSync(port, before);
 		writeFileSync(`${port}.state`, "runs\n");
 		writeFileSync(join(folder, "partition-table.bin"), tableOf(csv));
-		const image = { chip: "esp32c6", files: ["0x8000", "partition-table.bin"] };
+		writeFileSync(join(folder, "bootloader.bin"), Uint8Array.of(0xe9, 3, 2, Math.log2(imageMegabytes) << 4));
+		const image = { chip: "esp32c6", files: ["0x0", "bootloader.bin", "0x8000", "partition-table.bin"] };
 		try {
 			flashBoard({ image, folder, env: { PATH: folder + delimiter + process.env["PATH"] } }, port, erases);
 		} catch (error) {
@@ -90,6 +92,14 @@ describe("flashing a board", () => {
 		const foreign = tableOf(ONE_SLOT.replace("balsa, ", "balsa2, ").replace("factory, ", "balsa, "));
 		for (const old of [Buffer.alloc(0), foreign, Buffer.alloc(0xc00), Buffer.alloc(0xc00, "aa50", "hex")])
 			assert.equal(flash(old, SMALL), "written");
+	});
+
+	it("refuses an image for more flash than it has, even if it is to be erased", () => {
+		const outcomes = { "4MB": /^FLASH_TOO_SMALL: .* has 4 MB .* needs 8 MB/, "8MB": /^written$/, Unknown: /^written$/ };
+		for (const [size, outcome] of Object.entries(outcomes)) {
+			writeFileSync(join(folder, "port.size"), size);
+			for (const erases of [false, true]) assert.match(flash(tableOf(ONE_SLOT), LARGE, erases, 8), outcome);
+		}
 	});
 
 	it("writes nothing if its table cannot be read", () => {
