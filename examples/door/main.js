@@ -1,7 +1,7 @@
 // Each board has a button that asks for entry, and is wired to the door's opener. Each entry is counted exactly once.
+import Digital from "embedded:io/digital";
 import Cluster from "balsa";
 import { Queue } from "balsa/recipes";
-import Digital from "pins/digital";
 import Timer from "timer";
 
 const OPEN_MS = 500;
@@ -9,8 +9,8 @@ const OPEN_MS = 500;
 const WAIT_SECONDS = 15;
 
 export default function main() {
-	const button = new Digital(0, Digital.InputPullUp);
-	const opener = new Digital(4, Digital.Output);
+	const button = new Digital({ pin: 0, mode: Digital.InputPullUp });
+	const opener = new Digital({ pin: 4, mode: Digital.Output });
 	const cluster = new Cluster();
 	const requests = new Queue(cluster, "door/requests");
 

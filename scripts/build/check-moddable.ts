@@ -135,6 +135,7 @@ function* casesOf(sdk: string, scratch: string, applications: boolean): Generato
 	yield* firmwareCases(sdk, scratch, "firmware", MANIFEST);
 	if (!applications) return;
 	yield* firmwareCases(sdk, scratch, "firmware-f", PROFILE_F);
+	yield* firmwareCases(sdk, scratch, "hardware-check", join(ROOT, "scripts/verify/hardware/program/manifest.json"));
 	for (const name of PROJECTS) yield* projectCases(sdk, scratch, name);
 }
 

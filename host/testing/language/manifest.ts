@@ -4,7 +4,7 @@ import type { Plugin } from "esbuild";
 import { manifestIn } from "../../build/project";
 
 /** esbuild names each file of a bundle in a comment. These stand in for the modules that manifest-io.json brings. */
-const OF_IO = /^\s*\/\/ .*simulated\/modules\/(analog|digital|i2c|provider|pwm|serial|smbus|sntp)\.ts$/m;
+const OF_IO = /^\s*\/\/ .*simulated\/modules\/(analog|i2c|provider|pwm|serial|smbus|sntp)\.ts$/m;
 
 /** The settings that Balsa reads from a manifest, each with the form of its value. */
 const SETTINGS = [

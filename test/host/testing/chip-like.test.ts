@@ -87,6 +87,8 @@ describe("a simulated board", () => {
 		await assert.rejects(withIncludes("trace(device.pin)", "manifest-application-m.json"), /add .*manifest-io/);
 		await withIncludes(analog, "manifest-application.json", "manifest-io.json");
 		await withIncludes(`${IDLE} new Digital(4, Digital.Output).write(Time.ticks);`, "manifest-application.json");
+		const digital = 'import Pin from "embedded:io/digital"; new Pin({ pin: 4, mode: Pin.Output });';
+		await withIncludes(`${IDLE} ${digital}`, "manifest-application.json");
 	});
 
 	it("has its Cluster right after the start", async () => {
