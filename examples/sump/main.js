@@ -1,5 +1,7 @@
 // Two boards each have a pump and a float of their own, and take turns to empty one pit. A third board only votes.
 import Cluster from "balsa";
+import { sendAlerts } from "balsa/alerts";
+import { alarm } from "balsa/recipes";
 import Digital from "pins/digital";
 import Timer from "timer";
 
@@ -9,9 +11,12 @@ const REST_SECONDS = 5;
 const TURN_SECONDS = 60;
 /** The board that has pumped last asks so much later, so the other one is first. */
 const COURTESY_SECONDS = 3;
+/** Both pumps have had their turn by then. */
+const ALARM_SECONDS = 150;
 
 export default function main() {
 	const cluster = new Cluster();
+	sendAlerts(cluster);
 	if (!BOARDS_WITH_PUMP.includes(cluster.id)) return;
 	const float = new Digital(0, Digital.InputPullUp);
 	const me = String(cluster.id);
@@ -21,6 +26,7 @@ export default function main() {
 	let heldSeconds = 0;
 	Timer.repeat(() => {
 		wetSeconds = float.read() === 0 ? wetSeconds + 1 : 0;
+		alarm(cluster, "pit", wetSeconds > ALARM_SECONDS ? "the water does not fall" : undefined);
 		// Without a majority there is no token, and no turn ends.
 		heldSeconds = job?.token ? heldSeconds + 1 : 0;
 		if (heldSeconds === REST_SECONDS) cluster.put("sump/last", me).catch(() => {});

@@ -55,6 +55,15 @@ it("keeps the cellar dry with one board, if the other pump is broken and its boa
 	await boards.advance(400_000);
 });
 
+it("posts an alarm if no pump lowers the water, and its end", async () => {
+	const boards = await Boards.start({ program });
+	const posted = (message) => boards.all.some(({ posts }) => posts.some((post) => post.message === message));
+	boards.all[1].setPin(FLOAT, 0);
+	await boards.until(() => posted("pit: the water does not fall (board 2)"), 160_000);
+	boards.all[1].setPin(FLOAT, 1);
+	await boards.until(() => posted("Over: pit (board 2)"));
+});
+
 for (const broken of [{ pump: 1 }, { floatDown: 2 }, { pump: 2, floatUp: 2 }])
 	it(`keeps the cellar dry under random faults, with ${JSON.stringify(broken)} broken`, () =>
 		tryFaults({ program, seeds: 2, extraMs: 400_000, model: pit(broken), rule, strict: true }));

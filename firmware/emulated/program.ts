@@ -7,6 +7,7 @@ import { connectWiring, say, wiring } from "../../platform/qemu/application/wiri
 import { print } from "../../platform/qemu/board";
 import type { Guest } from "../../platform/qemu/device/loop";
 import { provided } from "../../platform/simulated/provided";
+import { sendAlerts } from "../application/alerts.js";
 import * as recipes from "../application/recipes.js";
 import start from "../application/start.js";
 
@@ -20,7 +21,7 @@ export class Program implements Guest {
 		seedRandom();
 		connectWiring();
 		const { timers } = wiring.platform;
-		const modules = provided({ Cluster: BoardCluster, ClusterError, recipes, timers, wiring });
+		const modules = provided({ Cluster: BoardCluster, ClusterError, recipes, sendAlerts, timers, wiring });
 		// For platform/qemu/application/main.js.
 		Object.assign(globalThis, { balsaProgram: () => program(modules, (...texts) => this.trace(texts.join(""))) });
 		start();

@@ -15,6 +15,7 @@ const { "./wiring": _, ...NAMESPACES } = provided({
 	Cluster: null,
 	ClusterError: null,
 	recipes,
+	sendAlerts: null,
 	timers: null,
 	wiring: null,
 });

@@ -6,6 +6,7 @@ import { ROOT, VERSION } from "../paths";
 import { CommandFailure, EXIT_CODES, EXIT_DONE, EXIT_REFUSED, EXIT_USAGE } from "../terminal/exit";
 import { type Input, PROCESS_INPUT } from "../terminal/input";
 import { logOf, type Output, PROCESS_OUTPUT } from "../terminal/output";
+import { addAlertsCommand } from "./alerts-command";
 import { addAdoptCommand } from "./boards/adopt-command";
 import { addEsp32Commands } from "./boards/esp32-commands";
 import { addNewCommand } from "./boards/new-command";
@@ -101,6 +102,7 @@ export function program(output: Output, input: Input): Command {
 	addStatusCommand(balsa, output);
 	addLogCommand(balsa, output);
 	addTraceCommand(balsa, output);
+	addAlertsCommand(balsa, output);
 	addViewCommand(balsa, logOf(output));
 	addLeaderCommands(balsa, output);
 	addMemberCommands(balsa, output);

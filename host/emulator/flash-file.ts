@@ -19,6 +19,7 @@ const SEED_BYTES = 16;
 const INPUTS_OFFSET = CONTROL_OFFSET + 32;
 const MILLIVOLTS_OFFSET = CONTROL_OFFSET + 96;
 const SECONDS_OFFSET = CONTROL_OFFSET + 224;
+const POST_ANSWER_OFFSET = CONTROL_OFFSET + 228;
 /** The supply of a board, and so the most that an analog input may get. */
 export const MILLIVOLTS_MAX = 3300;
 /** The number of pins that a board has for its application. */
@@ -106,6 +107,11 @@ export function writeMillivolts(path: string, pin: number, millivolts: number): 
 /** Tells the board the host's time. Its application takes that at each boot. */
 export function writeTime(path: string): void {
 	writeWord(path, SECONDS_OFFSET, Math.round(Date.now() / 1000));
+}
+
+/** Tells the board the outcome of a post. */
+export function writePostAnswer(path: string, number: number, outcome: number): void {
+	writeWord(path, POST_ANSWER_OFFSET, 1024 * number + outcome);
 }
 
 /** Leaves all inputs to their pull-up or pull-down, and the analog ones at 0 V. */

@@ -5,6 +5,7 @@ import { BoardProcess } from "./board-process";
 import { BoundedLog } from "./bounded-log";
 import { checkFlash } from "./flash-file";
 import type { Machine } from "./machines/machine";
+import { carriesPost } from "./posts";
 import type { MemberRecord, MemberState } from "./state";
 
 const LOG_BYTES_MAX = 4 * 1024 * 1024;
@@ -45,7 +46,7 @@ export class Member {
 		this.#board = new BoardProcess(machine, new BoundedLog(record.log, LOG_BYTES_MAX), {
 			line: (text) => {
 				if (!NOT_BOOTED.test(text) && !isOfStart(text)) this.#booted?.();
-				this.output.hear(text);
+				if (!carriesPost(text, record.flash)) this.output.hear(text);
 			},
 			died: (reason) => this.#died(reason),
 		});

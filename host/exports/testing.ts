@@ -5,6 +5,7 @@
  * "pump". Unless an example starts its own boards, `boards` is three boards that run this program, and one of them
  * already drives the pump. `assert` is that of `node:assert/strict`.
  */
+export type { Post } from "../../core/application/alerts/post";
 export type { Connections, I2CDevice, SerialDevice } from "../../platform/simulated/wiring";
 export type { Board, Link } from "../testing/board";
 export { Boards, type BoardsOptions, type Rule } from "../testing/boards";

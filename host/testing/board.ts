@@ -1,4 +1,5 @@
 /** One simulated ESP32 with an application, as a test sees it. */
+import type { Post } from "../../core/application/alerts/post";
 import type { Cluster } from "../../core/application/cluster";
 import { checkOptions } from "../../core/application/data";
 import type { Runtime } from "../../core/application/runtime";
@@ -155,6 +156,14 @@ export class Board implements Connections {
 	/** True while a board that is only a client is in deep sleep. `isOn` is false then. */
 	get isAsleep(): boolean {
 		return this.chip.wakeMs < Infinity;
+	}
+
+	/**
+	 * The last thousand posts that `sendAlerts` has delivered from this board. A test sends nothing, and needs no URL. Posts
+	 * fail while the board has no internet.
+	 */
+	get posts(): readonly Post[] {
+		return this.chip.server.posts;
 	}
 
 	/** How often the board has booted. It is 1 at first, and rises with each restart and each waking from deep sleep. */
@@ -468,6 +477,7 @@ export class Board implements Connections {
 				Cluster: observed(library["default"] as never, observer),
 				ClusterError: library["ClusterError"],
 				recipes: observedRecipes(library as never, observer),
+				sendAlerts: library["sendAlerts"],
 				config,
 				timers: flash.guarded(this.#monitor.timers, "a timer"),
 				wiring: flash.guarded(this.#wiring, "pins, buses or the clock"),

@@ -5,15 +5,17 @@ interface Provisions {
 	readonly Cluster: unknown;
 	readonly ClusterError: unknown;
 	readonly recipes: object;
+	readonly sendAlerts: unknown;
 	readonly config?: unknown;
 	readonly timers: unknown;
 	readonly wiring: unknown;
 }
 
 /** @returns the namespaces by name. Only the files in modules/ can import "./wiring" */
-export function provided({ Cluster, ClusterError, config = {}, recipes, timers, wiring }: Provisions) {
+export function provided({ Cluster, ClusterError, config = {}, recipes, sendAlerts, timers, wiring }: Provisions) {
 	return {
 		balsa: { default: Cluster, ClusterError },
+		"balsa/alerts": { sendAlerts },
 		"balsa/recipes": recipes as Record<string, unknown>,
 		"mc/config": { default: config },
 		timer: { default: timers },

@@ -4,10 +4,11 @@
  * does. It ends with 1 after a problem, and with 3 without an SDK.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { type Build, BuildFailed, buildIn, configure, run, withSdk } from "../../host/build/moddable/build";
 import { checkModules } from "../../host/build/moddable/check";
 import { chipOf } from "../../host/build/moddable/chips";
+import { extrasOf } from "../../host/build/moddable/extras";
 import {
 	creationOf,
 	findDevice,
@@ -124,7 +125,10 @@ function projectCases(sdk: string, scratch: string, name: string): Case[] {
 			return judge(sdk, join(project, "build/check"), join(project, "manifest.json"), target, isPlain);
 		},
 	});
-	return [...TARGETS.map((target) => caseOf(target, false)), caseOf(TARGETS[0], true)];
+	const example = join(ROOT, "examples", name, "manifest.json");
+	const needsMoreRam = existsSync(example) && extrasOf(example, TARGETS[0]).length > 0;
+	const targets = TARGETS.filter((target) => !needsMoreRam || chipOf(basename(target)).hasMoreRam);
+	return [...targets.map((target) => caseOf(target, false)), caseOf(targets[0], true)];
 }
 
 function* casesOf(sdk: string, scratch: string, applications: boolean): Generator<Case> {

@@ -4,6 +4,7 @@ import { basename, dirname, join } from "node:path";
 import { transformSync } from "esbuild";
 import { Refusal } from "../../../platform/node/refusal";
 import { SIMULATED } from "../board-modules";
+import { EXTRAS, lackOf } from "../moddable/extras";
 import { importsOf, nativesOf } from "../moddable/imports";
 import { isBalsas, type Manifest, readManifest } from "../moddable/manifest";
 import { OTHER_COPY, writeTranslated } from "../moddable/translated";
@@ -57,6 +58,8 @@ export function loadedBy(manifest: Manifest): Map<string, Module | undefined> {
 		loaded.set(name, undefined);
 		const path = manifest.modules.get(name);
 		if (path === undefined && OF_SDK.includes(name)) return;
+		const extra = EXTRAS.find(({ module }) => module === name);
+		if (path === undefined && extra) throw new Refusal("NO_MODULE", lackOf(extra));
 		if (path === undefined)
 			throw new Refusal(
 				"NO_MODULE",

@@ -24,6 +24,7 @@ const STAND_INS: ReadonlyMap<string, string> = new Map([
 	["embedded:network/interface/wifi", "wifi"],
 	["embedded:storage/key-value", "key-value"],
 	["timer", "timer"],
+	["platform/moddable/alerts/natives", "posts"],
 	...["gauges", "natives", "sleep/natives"].map((name) => [join(ROOT, "platform/moddable", name), "natives"] as const),
 ]);
 

@@ -4,6 +4,7 @@ import { basename, dirname, join } from "node:path";
 import { Refusal } from "../../../platform/node/refusal";
 import { targetIn } from "../project";
 import { BuildFailed, configure } from "./build";
+import { extrasOf } from "./extras";
 import { findStack, hasTree } from "./findings";
 import { contentsOf, partsOf } from "./manifest";
 import { findUnchecked, PORTABLE_IMAGE } from "./release";
@@ -61,7 +62,8 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 	const { interpreter, manifest, target, warn } = order;
 	const unchecked = findUnchecked(sdk);
 	if (unchecked !== undefined) warn(`${unchecked} ${PORTABLE_IMAGE}`);
-	const variant = { ...order, profile: layoutOf(order), isClient: includes(order, "manifest-client.json") };
+	const extras = extrasOf(manifest, target, order.flash);
+	const variant = { ...order, extras, profile: layoutOf(order), isClient: includes(order, "manifest-client.json") };
 	const plain = { ...writeSettings(sdk, scratch, target, variant, work), manifest };
 	const tested = targetIn(dirname(manifest))?.chip ?? plain.chip;
 	if (tested !== plain.chip)

@@ -8,6 +8,7 @@ import { BUILD, ROOT } from "../../paths";
 import type { BoardProfile } from "../board-options";
 import { configure } from "./build";
 import { chipOf } from "./chips";
+import { type Extra, settingsOf } from "./extras";
 
 const FILE = "sdkconfig.defaults";
 const OWN = join(ROOT, "platform/moddable/sdkconfig", FILE);
@@ -58,6 +59,7 @@ export interface Variant {
 	/** Megabytes. */
 	readonly flash?: string;
 	readonly isClient?: boolean;
+	readonly extras?: readonly Extra[];
 }
 
 export interface Settings {
@@ -67,9 +69,14 @@ export interface Settings {
 }
 
 /** @returns the target's settings, with Balsa's over them @throws BuildFailed for a chip whose levels are not known here */
-export function mergeSdkconfig({ chip, hasUsb, sdkconfig }: Target, flashMegabytes?: number, isClient = false): string {
+export function mergeSdkconfig(
+	{ chip, hasUsb, sdkconfig }: Target,
+	flashMegabytes?: number,
+	isClient = false,
+	extras: readonly Extra[] = [],
+): string {
 	const { brownOutLevel, settings = [] } = chipOf(chip);
-	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${brownOutLevel}=y`, ...settings];
+	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${brownOutLevel}=y`, ...settings, ...settingsOf(extras, chip)];
 	if (isClient) ofChip.push(...OF_CLIENT);
 	if (flashMegabytes === 4) ofChip.push(...LEFT_OUT_OF_SMALL_SLOTS);
 	if (hasUsb) ofChip.push("CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG=y");
@@ -123,7 +130,12 @@ export function writeSettings(
 	const target = describeTarget(sdk, scratch, name);
 	const hasTree = variant.profile === "F";
 	const flash = variant.flash ?? (hasTree ? "8" : undefined);
-	const text = mergeSdkconfig(target, flash === undefined ? undefined : Number(flash), variant.isClient);
+	const text = mergeSdkconfig(
+		target,
+		flash === undefined ? undefined : Number(flash),
+		variant.isClient,
+		variant.extras,
+	);
 	mkdirSync(folder, { recursive: true });
 	writeFileSync(join(folder, FILE), text);
 	const twoSlots = flash === "4" ? "partitions-ota-4mb.csv" : "partitions-ota.csv";

@@ -13,6 +13,7 @@ import { SimulatedOutputs } from "../../../platform/simulated/outputs";
 import { provided } from "../../../platform/simulated/provided";
 import { Timers } from "../../../platform/simulated/timers";
 import { Wiring } from "../../../platform/simulated/wiring";
+import { sendAlerts } from "../../exports/alerts";
 import type { Output } from "../../terminal/output";
 import { compileProgram, type Program, programPath } from "../../testing/program";
 
@@ -57,7 +58,14 @@ class Application {
 		});
 		return new Promise((resolve, reject) => {
 			const Own = this.#clusterClass(resolve);
-			const modules = provided({ Cluster: Own, ClusterError, recipes, timers: this.#timers, wiring: this.#wiring });
+			const modules = provided({
+				Cluster: Own,
+				ClusterError,
+				recipes,
+				sendAlerts,
+				timers: this.#timers,
+				wiring: this.#wiring,
+			});
 			const trace = (...texts: unknown[]) => this.#output.out(program.locate(texts.join("")));
 			const ended = program.run(modules, { __proto__: null, trace, globalThis: Object.create(globalThis) });
 			const refusal = new Refusal("NO_CLUSTER", "the program must call `new Cluster()` before its default export ends");

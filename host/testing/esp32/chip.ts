@@ -1,5 +1,6 @@
 /** A simulated ESP32 that runs the real firmware. Its power can fail in the middle of any write to flash or settings. */
 
+import type { Poster } from "../../../core/application/alerts/post";
 import { RESET_DEEP_SLEEP, RESET_POWER_ON, RESET_SOFTWARE } from "../../../core/text/resets";
 import type { AbortHook } from "../../../firmware/board/abort";
 import type * as Natives from "../../../platform/moddable/natives";
@@ -14,6 +15,7 @@ import { cutsErase, SimulatedFlash, TORN_FAULTS } from "../../../sim/flash/simul
 import { Random } from "../../../sim/random";
 import { type Air, type Datagram, TICK_MS } from "./air";
 import { type FirmwareName, type Modules, startFirmware } from "./firmware";
+import { PostServer } from "./posts";
 import { Radio } from "./radio";
 
 /** As in console.c. */
@@ -26,6 +28,7 @@ export class Chip {
 	readonly mac: string;
 	readonly flash: SimulatedFlash;
 	readonly nvs = new Map<string, string>();
+	readonly server = new PostServer();
 	/** The level of each pin. A pin that nothing drives is pulled up. */
 	readonly pins: number[] = [];
 	/** As ESP-IDF names the kind of chip. */
@@ -278,7 +281,7 @@ export class Chip {
 		};
 	}
 
-	private natives(resetReason: number): typeof Natives & typeof Sleep {
+	private natives(resetReason: number): typeof Natives & typeof Sleep & Poster {
 		const { flash } = this;
 		const timeServer = new SimulatedTimeServer({
 			dateMs: () => this.air.startMs + this.turnMs,
@@ -286,6 +289,7 @@ export class Chip {
 		});
 		return {
 			...this.radio.natives(),
+			...this.server.natives(this),
 			milliseconds: () => this.uptimeMs,
 			random32: () => this.random.next(),
 			macAddress: (target) => target.set(Buffer.from(this.mac, "hex")),

@@ -1,6 +1,7 @@
 /** The manifest.json beside a program says what its image will have. */
 import { basename, dirname } from "node:path";
 import type { Plugin } from "esbuild";
+import { EXTRAS, lackOf } from "../../build/moddable/extras";
 import { manifestIn } from "../../build/project";
 
 /** esbuild names each file of a bundle in a comment. These stand in for the modules that manifest-io.json brings. */
@@ -54,11 +55,18 @@ export function listedBeside(mainFile: string, list: "include" | "preload"): str
  */
 export function checkingIncludes(mainFile: string): Plugin {
 	const includes = listedBeside(mainFile, "include").map((path) => basename(String(path)));
-	const lacksIo = includes.length === 1 && /^manifest-(application(-[mf])?|client)\.json$/.test(includes[0]);
+	const others = includes.filter((name) => EXTRAS.every(({ manifest }) => manifest !== name));
+	const lacksIo = others.length === 1 && /^manifest-(application(-[mf])?|client)\.json$/.test(others[0]);
+	const isPlain = includes.length > 0 && includes.every((name) => /^manifest-[\w-]+\.json$/.test(name));
+	const lacking = EXTRAS.filter(({ manifest }) => isPlain && !includes.includes(manifest));
 	return {
 		name: "includes",
 		setup: (builder) =>
 			builder.onEnd(({ outputFiles = [] }) => {
+				const extra = lacking.find(({ module }) =>
+					outputFiles.some(({ text }) => text.includes(`// board:${module}\n`)),
+				);
+				if (extra) return { errors: [{ text: lackOf(extra) }] };
 				const [, name] = (lacksIo && outputFiles.map(({ text }) => OF_IO.exec(text)).find(Boolean)) || [];
 				if (name === undefined) return;
 				const text = `a chip would lack ${name === "provider" ? "device" : name}: add "./node_modules/balsa/manifest-io.json" to the include of manifest.json`;

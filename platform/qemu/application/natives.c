@@ -51,3 +51,5 @@ void application_hostSeconds(txMachine* the)
 {
 	fxUnsigned(the, mxResult, CONTROL->seconds);
 }
+
+void application_postAnswer(txMachine* the) { fxUnsigned(the, mxResult, CONTROL->postAnswer); }

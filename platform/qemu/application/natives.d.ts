@@ -18,6 +18,9 @@ export function inputMillivolts(pin: number): number;
 /** @returns the host's time in seconds since 1970, up to a second old */
 export function hostSeconds(): number;
 
+/** @returns the word of that name in board/control.h */
+export function postAnswer(): number;
+
 /** As `OutputDriver` of core/application/host.ts. */
 export function outputOpen(pin: number, offLevel: number): void;
 export function outputDrive(pin: number, untilMs: number): boolean;

@@ -5,6 +5,7 @@ export function seedRandom() @ "application_seedRandom";
 export function inputLevel(pin) @ "application_inputLevel";
 export function inputMillivolts(pin) @ "application_inputMillivolts";
 export function hostSeconds() @ "application_hostSeconds";
+export function postAnswer() @ "application_postAnswer";
 export function outputOpen(pin, offLevel) @ "application_outputOpen";
 export function outputDrive(pin, untilMs) @ "application_outputDrive";
 export function outputLevel(pin) @ "application_outputLevel";

@@ -24,6 +24,8 @@ typedef struct {
 	volatile uint16_t millivolts[64];
 	/* +224: the host's time, in seconds since 1970 */
 	volatile uint32_t seconds;
+	/* +228: the number of the post that the host has sent last, times 1024, plus its outcome */
+	volatile uint32_t postAnswer;
 } Control;
 
 enum { INPUT_LOW = 1, INPUT_HIGH = 2 };

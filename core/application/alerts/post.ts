@@ -1,0 +1,65 @@
+/** A post: its body, the port that sends it, and its outcome. */
+import type { Problem } from "../problems/reporter";
+
+/** The body of a post, which is sent as JSON. */
+export interface Post {
+	/** One line for a person, such as "cellar: too warm (board 2)". */
+	readonly message: string;
+	/** A problem has `begun` or `ended`. `alive` is a sign of life, and `trial` comes from `balsa alerts`. */
+	readonly state: "begun" | "ended" | "alive" | "trial";
+	/** The member that has the problem, or that sends the sign of life or the trial. */
+	readonly board: number;
+	/** As in the list of problems. */
+	readonly code?: string;
+	/** As in the list of problems. */
+	readonly name?: string;
+}
+
+// An outcome is the status of the answer, or one of these. platform/moddable/alerts/post.c has the same numbers.
+
+export const UNDER_WAY = 0;
+export const NO_URL = 1;
+export const NO_MEMORY = 2;
+export const NO_CONNECTION = 3;
+export const NO_TLS = 4;
+export const NO_STATUS = 5;
+
+const WORDS = Object.freeze([
+	"no URL is set; run `balsa alerts --url`",
+	"the board is short of memory",
+	"the server cannot be reached",
+	"the TLS handshake fails; the server's certificate may not be trusted",
+	"the server does not answer",
+]);
+
+/** Sends one post at a time, and never blocks. */
+export interface Poster {
+	/**
+	 * @param url "" if none is set. A simulated board records the post all the same
+	 * @returns false if the post before it is still under way
+	 */
+	postBegin(url: string, body: Uint8Array): boolean;
+	/** @returns the outcome of the latest post */
+	postOutcome(): number;
+}
+
+/** A redirect is not followed, because it would hand the message to a server that the user has not named. */
+export function isDelivered(outcome: number): boolean {
+	return outcome >= 200 && outcome < 300;
+}
+
+export function outcomeText(outcome: number): string {
+	return WORDS[outcome - NO_URL] ?? `the server answers with status ${outcome}`;
+}
+
+/** @returns the text in one line */
+export function flat(text: string): string {
+	// biome-ignore lint/suspicious/noControlCharactersInRegex: it looks for them
+	return text.replace(/[\0-\x1f\x7f-\x9f\u2028\u2029]/g, " ");
+}
+
+export function postOf({ board, code, name, text }: Problem, state: "begun" | "ended"): Post {
+	const subject = code === "ALARM" ? name : `${code} ${name}`.trim();
+	const words = state === "ended" ? `Over: ${subject}` : text === "" ? subject : `${subject}: ${text}`;
+	return { message: `${words} (board ${board})`, state, board, code, name };
+}

@@ -1,0 +1,5 @@
+/** The types of the module "balsa/alerts" on a board, for the SDK's build and for tsconfig-application.json. */
+import type { Cluster } from "../../../core/application/cluster";
+
+/** Posts each problem of the site, its end, and a sign of life to the URLs of `balsa alerts`. Call it on every member. */
+export function sendAlerts(cluster: Cluster): { close(): void };

@@ -1,0 +1,106 @@
+/** The command alerts: sets the URLs to which the boards post, and lets a board send a trial message to each. */
+import { randomInt } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Command, Option } from "commander";
+import { isDelivered, outcomeText } from "../../core/application/alerts/post";
+import { type Purpose, sealUrl, TRIAL, URL_BYTES_MAX, URLS } from "../../core/application/alerts/records";
+import { PROBLEMS_LEVEL } from "../../core/level";
+import { DONE, KEY_NOT_FOUND } from "../../core/reasons";
+import type { Answer, BalsaClient } from "../../platform/node/client/client";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
+import { addConnectionOptions, type ConnectionOptions, withClient } from "../connect/connection";
+import type { Target } from "../connect/target";
+import { failureOf, refused, usage } from "../terminal/exit";
+import { example } from "../terminal/help";
+import type { Output } from "../terminal/output";
+
+interface AlertsOptions extends ConnectionOptions {
+	url?: string;
+	aliveUrl?: string;
+}
+
+/** A board leaves a trial for 30 s to each member before it, whose program may not run. */
+const TIMEOUT_MS = 75_000;
+const CALL_MS = 10_000;
+const POLL_MS = 250;
+const OFF = "off";
+const LOW_LEVEL = `below cluster level ${PROBLEMS_LEVEL}, nobody posts a dead board; \`balsa member set --level ${PROBLEMS_LEVEL}\` raises the level (docs/update.md)`;
+const TITLES = { problems: "problems", alive: "sign of life" };
+
+/** @returns the URL as a board needs it. No error repeats it @throws CommandFailure */
+function checked(text: string | undefined, option: string): string | undefined {
+	if (text === undefined || text === OFF) return text;
+	const url = /^https?:\/\/\S+$/i.test(text.trim()) && URL.canParse(text) ? new URL(text) : undefined;
+	if (url === undefined) throw usage(`${option} takes a URL that begins with https:// or http://, or the word ${OFF}`);
+	if (url.username + url.password !== "")
+		throw usage(`${option} takes no user or password; ntfy takes a token in the parameter auth (docs/operate.md)`);
+	// ESP-IDF's parser refuses other characters in a host.
+	if (!/^[a-z0-9.-]+$/.test(url.hostname))
+		throw usage(`the host of ${option} must be an IPv4 address, or a name of letters, digits, dots and hyphens`);
+	const sent = url.origin + url.pathname + url.search;
+	if (sent.length > URL_BYTES_MAX) throw usage(`${option} has ${sent.length} bytes, and may have ${URL_BYTES_MAX}`);
+	return sent;
+}
+
+/** @returns the answer, whose key may be missing @throws CommandFailure */
+function done(answer: Answer): Answer {
+	if (answer.reason !== DONE && answer.reason !== KEY_NOT_FOUND) throw failureOf(answer.reason);
+	return answer;
+}
+
+async function set(client: BalsaClient, { key }: Target, purpose: Purpose, url: string): Promise<void> {
+	if (url === OFF) return void done(await client.delete(URLS + purpose));
+	if (key === undefined || key.user !== undefined)
+		throw refused("NO_KEY: the URLs are sealed with the cluster's key; give its file with --secret-file");
+	done(await client.put(URLS + purpose, sealUrl(NODE_CIPHER, key, () => randomInt(256), url) as Uint8Array));
+}
+
+/** @returns the board that has tried the URL, and its outcome @throws CommandFailure */
+async function trial(client: BalsaClient, purpose: Purpose, timeoutMs: number): Promise<number[]> {
+	done(await client.put(TRIAL, purpose));
+	try {
+		for (const endMs = performance.now() + timeoutMs; performance.now() < endMs; await sleep(POLL_MS)) {
+			const answer = Buffer.from(done(await client.get(TRIAL)).value).toString();
+			if (/^\d+ \d+$/.test(answer)) return answer.split(" ").map(Number);
+		}
+	} finally {
+		await client.delete(TRIAL);
+	}
+	throw refused(
+		"NO_SENDER: the URLs are kept, but no board has sent the trial message. The program must call sendAlerts of balsa/alerts on every member (docs/operate.md)",
+	);
+}
+
+async function run(options: AlertsOptions, output: Output): Promise<void> {
+	const urls = { problems: checked(options.url, "--url"), alive: checked(options.aliveUrl, "--alive-url") };
+	const purposes = Object.keys(urls) as Purpose[];
+	let hasFailed = false;
+	await withClient({ ...options, timeout: Math.min(options.timeout, CALL_MS) }, async (client, target) => {
+		for (const purpose of purposes) if (urls[purpose]) await set(client, target, purpose, urls[purpose]);
+		const level = (await client.members()).membership?.configuration.level ?? PROBLEMS_LEVEL;
+		if (level < PROBLEMS_LEVEL) output.error(LOW_LEVEL);
+		for (const purpose of purposes) {
+			const isSet = done(await client.get(URLS + purpose)).reason === DONE;
+			const [board, outcome] = isSet ? await trial(client, purpose, options.timeout) : [];
+			const result = isDelivered(outcome) ? "has sent a trial message" : `cannot post: ${outcomeText(outcome)}`;
+			output.out(`${TITLES[purpose]}: ${isSet ? `board ${board} ${result}` : OFF}\n`);
+			hasFailed ||= isSet && !isDelivered(outcome);
+		}
+	});
+	if (hasFailed) throw refused("NOT_POSTED: the URLs are kept. Correct the URL or the network, and repeat the command");
+}
+
+export function addAlertsCommand(balsa: Command, output: Output): void {
+	addConnectionOptions(balsa.command("alerts"), TIMEOUT_MS)
+		.addOption(
+			new Option("--url <url>", `where the boards post each problem and its end, or ${OFF}`).env("BALSA_ALERTS_URL"),
+		)
+		.addOption(
+			new Option("--alive-url <url>", `where they post every five minutes while all is well, or ${OFF}`).env(
+				"BALSA_ALIVE_URL",
+			),
+		)
+		.description("Set the URLs to which the boards post their problems, and let a board send a trial message to each.")
+		.addHelpText("after", example("alerts --url https://ntfy.sh/a-topic-that-nobody-guesses"))
+		.action((options: AlertsOptions) => run(options, output));
+}

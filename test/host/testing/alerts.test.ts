@@ -1,0 +1,262 @@
+/** `sendAlerts` on simulated boards. BALSA_ALERT_SEEDS=100 gives the test with random faults more seeds. */
+import assert from "node:assert/strict";
+import { NO_STATUS, type Post } from "../../../core/application/alerts/post";
+import { POSTED, sealUrl, TRIAL, URLS } from "../../../core/application/alerts/records";
+import { clusterKeysOf } from "../../../core/application/member/roster";
+import type { sendAlerts } from "../../../host/exports/alerts";
+import type { Board } from "../../../host/testing/board";
+import type { BoardsOptions } from "../../../host/testing/boards";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import { Random } from "../../../sim/random";
+import { type Kit, ProblemSite } from "./problem-site";
+
+const SEEDS = Number(process.env["BALSA_ALERT_SEEDS"] ?? 3);
+const FIRST_SEED = Number(process.env["BALSA_SEED"] ?? 1);
+const MINUTE_MS = 60_000;
+const SECRET = { id: 1, bytes: new Uint8Array(32).fill(0xab) };
+const URL_OF_TEST = "https://phone.invalid/secret-topic";
+
+/** @param mute the ids of the boards whose program does not call `sendAlerts` */
+async function start(options: Partial<BoardsOptions> = {}, mute: readonly number[] = []) {
+	/** By board: its alarms, which the program raises again after each boot. */
+	const alarms = new Map<number, Record<string, string | undefined>>();
+	/** Each post that has reached the server, and those of them that it has taken. */
+	const tries: (Post & { from: number; url: string; atMs: number })[] = [];
+	const taken: typeof tries = [];
+	const server = { answer: (_: Post, _from: number): number => 200 };
+	const main = (kit: Kit, { id }: Board) => {
+		if (!mute.includes(id)) (kit as Kit & { sendAlerts: typeof sendAlerts }).sendAlerts(kit.cluster);
+		kit.Timer.repeat(() => {
+			for (const [name, text] of Object.entries(alarms.get(id) ?? {})) kit.alarm(kit.cluster, name, text);
+		}, 1000);
+	};
+	const program = new URL("./alerts.program.js", import.meta.url);
+	const site = await ProblemSite.start({ program, ...options }, (one) => (one.main = main));
+	const { boards } = site;
+	for (const { chip, id } of boards.all)
+		chip.server.answer = (post, url) => {
+			const outcome = server.answer(post, id);
+			tries.push({ ...post, from: id, url, atMs: boards.nowMs });
+			// A server that does not answer may have acted.
+			if (outcome === 200 || outcome === NO_STATUS) taken.push(tries[tries.length - 1]);
+			return outcome;
+		};
+	const alarm = (id: number, name: string, text?: string) => alarms.set(id, { ...alarms.get(id), [name]: text });
+	const messages = () => taken.filter(({ state }) => state !== "alive").map(({ message }) => message);
+	const posted = (message: string, withinMs = MINUTE_MS) => boards.until(() => messages().includes(message), withinMs);
+	const put = (key: string, value: string | Uint8Array) => boards.wait(site.leader.cluster.put(key, value));
+	return { alarm, alarms, boards, messages, posted, put, server, site, taken, tries };
+}
+
+describe("sendAlerts", () => {
+	it("posts an alarm and its end once, whatever the text, the elections and a restart do", async () => {
+		const { alarm, boards, messages, posted, site } = await start();
+		alarm(3, 'a"\n+1 ALARM b', '41 °C\r\nX-Evil: 1\r\n\r\n","state":"\\🌱\ud800');
+		await boards.advance(10_000);
+		const message = 'a" +1 ALARM b: 41 °C  X-Evil: 1    ","state":"\\🌱\ufffd (board 3)';
+		const post = { message, state: "begun", board: 3, code: "ALARM", name: 'a" +1 ALARM b' };
+		assert.deepEqual(boards.all[0].posts.at(-1), post);
+		site.leader.pause(4000);
+		await boards.advance(20_000);
+		for (const board of boards.all) await site.restart(board).then(() => boards.advance(15_000));
+		alarm(3, 'a"\n+1 ALARM b');
+		await posted('Over: a" +1 ALARM b (board 3)');
+		await boards.advance(2 * MINUTE_MS);
+		assert.equal(messages().length, 2);
+		assert.equal(boards.all[0].cluster.get(POSTED), "");
+	});
+
+	it("posts a dead board, never calls its alarm over, and sends signs of life only while all is well", async () => {
+		const { alarm, boards, messages, posted, taken } = await start();
+		const signs = () => taken.filter(({ state }) => state === "alive").length;
+		await boards.advance(6 * MINUTE_MS);
+		assert.equal(signs(), 6);
+		alarm(1, "pit", "full");
+		await posted("pit: full (board 1)");
+		await boards.advance(3000);
+		boards.all[0].cutPower();
+		await boards.advance(6 * MINUTE_MS);
+		assert.deepEqual(messages(), ["pit: full (board 1)", "NO_ANSWER: the leader does not hear the board (board 1)"]);
+		assert.equal(signs(), 6);
+		alarm(1, "pit");
+		boards.all[0].powerOn();
+		await boards.advance(2 * MINUTE_MS);
+		assert.deepEqual(messages().slice(2).sort(), ["Over: NO_ANSWER (board 1)", "Over: pit (board 1)"]);
+		assert.equal(signs(), 9);
+	});
+
+	it("posts short alarms once, too", async () => {
+		const { alarm, boards, messages } = await start();
+		for (const seconds of [3, 4, 5, 6]) {
+			alarm(3, `for ${seconds} s`, "on");
+			await boards.advance(1000 * seconds);
+			alarm(3, `for ${seconds} s`);
+			await boards.advance(40_300);
+		}
+		await boards.advance(MINUTE_MS);
+		assert.equal(messages().length, 8, messages().join());
+	});
+
+	it("lets the next board post if one has no sender, and the third if the second fails", async () => {
+		const { alarm, boards, posted, server, site, taken } = await start({}, [1]);
+		server.answer = (_, from) => (from === 2 ? 500 : 200);
+		alarm(1, "pit", "full");
+		await posted("pit: full (board 1)", 70_000);
+		await boards.advance(MINUTE_MS);
+		assert.equal(taken.filter(({ name }) => name === "pit").length, 1);
+		await site.shows("ALARM pit at 1");
+	});
+
+	it("backs off while the server refuses, shows that, and lets other posts pass", async () => {
+		const { alarm, boards, posted, server, site, tries } = await start({ boards: 1 });
+		const refusals = [429, 500, 302, 404];
+		server.answer = ({ name }) => (name === "bad" ? refusals[tries.length % 4] : 200);
+		alarm(1, "bad", "x");
+		await boards.advance(20 * MINUTE_MS);
+		assert.equal(tries.filter(({ name }) => name === "bad").length, 9);
+		assert.match(site.lists.get(boards.all[0])?.at(-1)?.[0].text ?? "", /^the server answers with status/);
+		alarm(1, "good", "y");
+		await posted("good: y (board 1)", 10_000);
+		alarm(1, "bad");
+		server.answer = () => 200;
+		await posted("Over: bad (board 1)", 6 * MINUTE_MS);
+		await site.shows("ALARM good at 1");
+	});
+
+	it("bounds the posts of a flapping alarm, and still posts another one at once", async () => {
+		const { alarm, boards, messages, posted } = await start({ boards: 2 });
+		for (let flap = 0; flap < 50; flap++) {
+			alarm(2, "door", flap % 2 === 0 ? "open" : undefined);
+			await boards.advance(flap % 2 === 0 ? 5000 : 70_000);
+		}
+		assert.ok(messages().length >= 16 && messages().length <= 21, `${messages().length}`);
+		alarm(2, "fire", "hot");
+		await posted("fire: hot (board 2)", 8000);
+	});
+
+	it("posts begins and ends with a full store", async () => {
+		const { alarm, boards, posted } = await start();
+		alarm(2, "old", "x");
+		await posted("old: x (board 2)");
+		await boards.advance(3000);
+		const fits = (key: string, bytes: number) =>
+			boards.wait(boards.all[0].cluster.put(key, "x".repeat(bytes))).then(
+				() => true,
+				() => false,
+			);
+		let keys = 0;
+		for (const bytes of [250, 30, 0]) while (await fits(`${keys}`, bytes)) keys++;
+		alarm(2, "new", "y");
+		await posted("new: y (board 2)");
+		alarm(2, "old");
+		await posted("Over: old (board 2)", 3 * MINUTE_MS);
+		alarm(2, "new");
+		await posted("Over: new (board 2)", 3 * MINUTE_MS);
+	});
+
+	it("posts an alarm again that returns after its end was posted by a board that died at once", async () => {
+		const { alarm, boards, messages, posted } = await start();
+		alarm(3, "pit", "full");
+		await posted("pit: full (board 3)");
+		alarm(3, "pit");
+		await posted("Over: pit (board 3)");
+		boards.all[0].cutPower();
+		alarm(3, "pit", "full again");
+		await posted("pit: full again (board 3)");
+		assert.ok(messages().length <= 4);
+	});
+
+	it("has its URL after a new cluster key, and after a common power cut that leaves one board", async () => {
+		const { alarm, boards, posted, put, site, tries } = await start({ key: true });
+		const [first, , last] = boards.all;
+		await put(`${URLS}problems`, sealUrl(NODE_CIPHER, SECRET, () => 7, URL_OF_TEST) as Uint8Array);
+		await put(TRIAL, "problems");
+		await boards.until(() => first.cluster.get(TRIAL) === "1 200");
+		assert.equal(tries.at(-1)?.url, URL_OF_TEST);
+
+		const sealed = first.cluster.get(`${URLS}problems`, { bytes: true }) as Uint8Array;
+		await put(`${URLS}alive`, Uint8Array.of(...sealed.subarray(0, -1), ~sealed[sealed.length - 1]));
+		await site.shows(/^ALARM balsa\/alerts at 1/);
+		await boards.wait(first.cluster.delete(`${URLS}alive`));
+		await boards.advance(30_000);
+		for (const board of boards.all) board.cutPower();
+		last.powerOn();
+		alarm(3, "pit", "full");
+		await posted("pit: full (board 3)");
+		assert.equal(tries.at(-1)?.url, URL_OF_TEST);
+		await posted("NO_MAJORITY: the board cannot reach a leader (board 3)");
+
+		for (const board of boards.all.slice(0, 2)) board.powerOn();
+		await posted("Over: NO_MAJORITY (board 3)", 2 * MINUTE_MS);
+		const next = { id: 2, bytes: new Uint8Array(32).fill(5) };
+		for (const board of boards.all) board.inside(({ host }) => host.node?.status.sealed?.setKeys([next]));
+		await boards.until(() => first.cluster.get(`${URLS}problems`, { bytes: true })?.[0] === 2);
+		await boards.advance(2000);
+		alarm(2, "key", "new");
+		await posted("key: new (board 2)");
+		assert.deepEqual([tries.at(-1)?.url, first.inside(({ host }) => clusterKeysOf(host)?.ids[0])], [URL_OF_TEST, 2]);
+		assert.doesNotMatch(boards.all.flatMap(({ lines }) => lines).join(), /secret-topic|phone/);
+	});
+
+	it("lets each board post its own problems at once below level 5", async () => {
+		const wire = ({ chip }: Board) => (chip.config = { ...chip.config, clusterLevel: "3" });
+		const { alarm, boards, messages, posted } = await start({ wire });
+		alarm(3, "pit", "full");
+		await posted("pit: full (board 3)", 5000);
+		await boards.advance(2 * MINUTE_MS);
+		assert.equal(messages().length, 1);
+	});
+
+	it("refuses a second call", async () => {
+		const { boards, site } = await start({ boards: 1 });
+		const again = (kit: Kit) => (kit as Kit & { sendAlerts: typeof sendAlerts }).sendAlerts(kit.cluster);
+		await assert.rejects(site.on(boards.all[0], again), /sends alerts already/);
+	});
+
+	for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++)
+		it(`loses no alarm that stands, although senders die and the majority or the server is lost, seed ${seed}`, async () => {
+			const { alarm, alarms, boards, server, taken } = await start({ seed });
+			const random = new Random(seed);
+			const pick = () => boards.all[random.below(3)];
+			const dying = new Set<Board>();
+			let isDown = false;
+			server.answer = (_, from) => {
+				if (random.below(6) === 0) dying.add(boards.all[from - 1]);
+				return isDown ? 500 : [200, 200, 200, 429, NO_STATUS][random.below(5)];
+			};
+			const faults = [
+				() => pick().cutPower(),
+				() => pick().powerOn(),
+				() => boards.all.filter(({ isOn }) => !isOn).map((board) => board.powerOn()),
+				() => boards.all.map((board) => board.powerOn()),
+				() => boards.split(pick()),
+				() => boards.heal(),
+			];
+			for (let round = 0; round < 24; round++) {
+				alarm(pick().id, "ab"[random.below(2)], random.below(2) === 0 ? "on" : undefined);
+				if (random.below(2) === 0) faults[random.below(faults.length)]();
+				await boards.pass(() => dying.size > 0, random.between(5000, MINUTE_MS));
+				for (const board of dying) board.cutPower();
+				dying.clear();
+			}
+			// Each third run ends with the boards that still run, with or without a majority.
+			if (seed % 3 !== 1) for (const board of boards.all) if (!board.isOn) board.powerOn();
+			if (seed % 3 !== 1) boards.heal();
+			if (seed % 3 === 0) {
+				isDown = true;
+				alarm(pick().id, "late", "on");
+				await boards.advance(60 * MINUTE_MS);
+			}
+			server.answer = () => 200;
+			const lost = () =>
+				[...alarms].flatMap(([id, named]) =>
+					Object.keys(named).filter((name) => {
+						const last = taken.filter((post) => post.board === id && post.name === name).at(-1);
+						return named[name] !== undefined && boards.all[id - 1].isOn && last?.state !== "begun";
+					}),
+				);
+			await boards.pass(() => boards.nowMs % 1000 === 0 && lost().length === 0, 60 * MINUTE_MS);
+			await boards.advance(2 * MINUTE_MS);
+			assert.deepEqual(lost(), []);
+		});
+});
