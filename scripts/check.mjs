@@ -42,6 +42,11 @@ const GROUPS = {
 		["gateway-load", scripts["gateway-load"], "the gateway loses and doubles no write of many clients"],
 		["hot-functions", scripts["hot-functions"], "where a board spends its instructions"],
 		["large", scripts.large, "profile F keeps 10,000 keys through a power cut and a replacement"],
+		[
+			"page",
+			"node host/build/setup.mjs --boards --browser && BALSA_FLOOD_SECONDS=600 mocha --config=test/boards/.mocharc.json --forbid-pending --reporter=list test/boards/page.test.ts",
+			"the boards' own page outlives a board, and twenty clients do not disturb the job",
+		],
 		["rolling", scripts.rolling, "members are replaced while clients write"],
 		["soak", scripts.soak, "boards serve for hours under faults"],
 		["updates", scripts.updates, "rolling updates survive bad images and power cuts"],

@@ -60,6 +60,11 @@ export class Attempts {
 		assert(this.window >= 1 && this.window <= WINDOW, "a window has 1 to 16 writes");
 	}
 
+	/** Makes room for one more read at a time. */
+	addRead(): void {
+		this.calls.push(new Call(this.calls[0].bytes.length));
+	}
+
 	/**
 	 * Finds a free record. Writes have their own limit, so a full write queue leaves room for reads.
 	 * @returns null if the limit for this kind of call is reached

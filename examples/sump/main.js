@@ -1,8 +1,10 @@
 // Two boards each have a pump and a float of their own, and take turns to empty one pit. A third board only votes.
+import Digital from "embedded:io/digital";
 import Cluster from "balsa";
 import { sendAlerts } from "balsa/alerts";
+import { servePage } from "balsa/page";
 import { alarm } from "balsa/recipes";
-import Digital from "pins/digital";
+import entities from "entities";
 import Timer from "timer";
 
 const BOARDS_WITH_PUMP = Object.freeze([1, 2]);
@@ -17,8 +19,9 @@ const ALARM_SECONDS = 150;
 export default function main() {
 	const cluster = new Cluster();
 	sendAlerts(cluster);
+	servePage(cluster, "sump", entities);
 	if (!BOARDS_WITH_PUMP.includes(cluster.id)) return;
-	const float = new Digital(0, Digital.InputPullUp);
+	const float = new Digital({ pin: 0, mode: Digital.InputPullUp });
 	const me = String(cluster.id);
 
 	let job;
@@ -31,10 +34,11 @@ export default function main() {
 		heldSeconds = job?.token ? heldSeconds + 1 : 0;
 		if (heldSeconds === REST_SECONDS) cluster.put("sump/last", me).catch(() => {});
 
-		if (job && (wetSeconds === 0 || heldSeconds > TURN_SECONDS)) {
+		const isOff = cluster.get("sump/mode") === "off";
+		if (job && (isOff || wetSeconds === 0 || heldSeconds > TURN_SECONDS)) {
 			job.close();
 			job = undefined;
-		} else if (!job && wetSeconds > (cluster.get("sump/last") === me ? COURTESY_SECONDS : 0)) {
+		} else if (!job && !isOff && wetSeconds > (cluster.get("sump/last") === me ? COURTESY_SECONDS : 0)) {
 			// A flooded cellar is worse than two pumps at once.
 			job = cluster.lead("sump", { allowManyHoldersAfterMs: 15_000 });
 			job.output(4, { restMs: 1000 * REST_SECONDS }).write(1);

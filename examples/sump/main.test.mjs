@@ -55,6 +55,16 @@ it("keeps the cellar dry with one board, if the other pump is broken and its boa
 	await boards.advance(400_000);
 });
 
+it("stops the pumps when the owner switches them off on the page", async () => {
+	const boards = await Boards.start({ program });
+	boards.all[0].setPin(FLOAT, 0);
+	await boards.until(() => boards.high(PUMP).length === 1);
+	await boards.usePage(boards.all[2], { "sump/mode": "off" });
+	await boards.until(() => boards.high(PUMP).length === 0, 2000);
+	await boards.advance(20_000);
+	assert.deepEqual(boards.high(PUMP), []);
+});
+
 it("posts an alarm if no pump lowers the water, and its end", async () => {
 	const boards = await Boards.start({ program });
 	const posted = (message) => boards.all.some(({ posts }) => posts.some((post) => post.message === message));

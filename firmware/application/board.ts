@@ -46,6 +46,8 @@ export class ApplicationBoard extends Board implements Host {
 	readonly entropy = new DeviceEntropy();
 	readonly runtime = new Runtime(this);
 	readonly firmware = firmwareBeside(this.runtime, Timer);
+	/** The name in mDNS of the boards that serve the page. Only page.ts sets it. */
+	declare alias?: string | undefined;
 	private readonly options: ClusterOptions;
 	declare protected readonly crashes: Supervisor;
 	/** The application has a timer of its own, because its `onStop` must also come when the node has ended. */

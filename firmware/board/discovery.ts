@@ -2,6 +2,8 @@
  * Multicast DNS (RFC 6762, RFC 6763), between the node's turns. Node 2 is the service `2-CLUSTER._balsa._udp.local` on the host
  * `balsa-MAC.local`. Both names are unique by construction, so the board does not probe for them.
  *
+ * The boards that serve a page also share a name. Each answers with its own address, which caches keep only for seconds.
+ *
  * A node without a leader asks for the others. Anyone can forge a response, so it is only a rumour: the node asks at that
  * address, and believes the member's own answer (docs/internals/design.md#addresses).
  */
@@ -63,11 +65,29 @@ interface Host {
 	readonly mac: string;
 	readonly address: string;
 	readonly settings: Settings;
+	/** A name that this board shares with others. */
+	readonly alias?: string | undefined;
 }
 
 function send(address: number, port: number, message: string): void {
 	const bytes = bytesOf(message);
 	multicastSend(address, port, bytes, bytes.length);
+}
+
+function record(name: string, type: number, data: string, seconds: number, isCached: boolean): string {
+	const kind = CLASS_INTERNET | (isCached && type !== TYPE_PTR ? CACHE_FLUSH : 0);
+	return encodeName(name) + shorts(type, kind, 0, seconds, data.length) + data;
+}
+
+/** @returns an answer, and an additional record */
+function addressRecords(name: string, address: number, seconds: number, isCached: boolean): string {
+	const answer = record(name, TYPE_A, shorts(address >>> 16, address), seconds, isCached);
+	return answer + record(name, TYPE_NSEC, encodeName(name) + ONLY_A, seconds, isCached);
+}
+
+/** @param question that of a program that asks once, which wants it back (§6.7); "" for a multicast */
+function responseHead(id: number, question: string, answers: number): string {
+	return shorts(id, FLAG_RESPONSE | FLAG_AUTHORITY, question === "" ? 0 : 1, answers, 0, 1) + question;
 }
 
 function instanceOf({ journal }: Member): string {
@@ -136,6 +156,8 @@ export class Discovery {
 	private readMs = 0;
 	private searchMs = SEARCH_MS_MIN;
 	private searchIntervalMs = SEARCH_MS_MIN;
+	/** The earliest time of the next multicast for the alias. */
+	declare private aliasMs?: number;
 
 	constructor(host: Host) {
 		this.host = host;
@@ -179,6 +201,7 @@ export class Discovery {
 		let asksForService = false;
 		for (let question = 0; question < Math.min(questions, NAMES_MAX); question++) {
 			const [name, type] = [reader.name(), reader.short(), reader.short()];
+			if (reader.isWhole && name === this.host.alias) return this.answerAlias(name, type, id, nowMs);
 			if (!reader.isWhole || !this.has(name, type, member)) continue;
 			if (port !== PORT)
 				return send(
@@ -191,6 +214,17 @@ export class Discovery {
 		}
 		if (asksForService && !(questions <= NAMES_MAX && knowsInstance(reader, answers, member)))
 			this.multicastAt(nowMs + SHARED_DELAY_MS_MIN + (random32() % SHARED_DELAY_MS_SPREAD));
+	}
+
+	private answerAlias(name: string, type: number, id: number, nowMs: number): void {
+		const port = multicastPort();
+		const records = addressRecords(name, parseAddress(this.host.address), ONE_SHOT_SECONDS, port === PORT);
+		if (port !== PORT)
+			send(multicastAddress(), port, responseHead(id, encodeName(name) + shorts(type, CLASS_INTERNET), 1) + records);
+		else if (nowMs >= (this.aliasMs ?? 0)) {
+			this.aliasMs = nowMs + ANNOUNCE_MS;
+			send(GROUP, PORT, responseHead(0, "", 1) + records);
+		}
 	}
 
 	/** Plans a multicast, unless one is planned: more questions must not put it off. */
@@ -207,23 +241,18 @@ export class Discovery {
 		return name === instanceOf(member) && (type === TYPE_ANY || type === TYPE_SRV || type === TYPE_TXT);
 	}
 
-	/** @param question that of a program that asks once, which wants it back (§6.7); "" for a multicast */
+	/** @param question as for `responseHead` */
 	private response(member: Member, id: number, question: string): string {
 		const isCached = question === "";
-		const record = (name: string, type: number, data: string) => {
-			const kind = CLASS_INTERNET | (isCached && type !== TYPE_PTR ? CACHE_FLUSH : 0);
-			return encodeName(name) + shorts(type, kind, 0, isCached ? CACHED_SECONDS : ONE_SHOT_SECONDS, data.length) + data;
-		};
+		const seconds = isCached ? CACHED_SECONDS : ONE_SHOT_SECONDS;
 		const instance = instanceOf(member);
-		const address = parseAddress(this.host.address);
+		const { hostName } = this;
 		return [
-			shorts(id, FLAG_RESPONSE | FLAG_AUTHORITY, isCached ? 0 : 1, 4, 0, 1),
-			question,
-			record(SERVICE, TYPE_PTR, encodeName(instance)),
-			record(instance, TYPE_SRV, shorts(0, 0, this.host.settings.port) + encodeName(this.hostName)),
-			record(instance, TYPE_TXT, labels(["txtvers=1"])),
-			record(this.hostName, TYPE_A, shorts(address >>> 16, address)),
-			record(this.hostName, TYPE_NSEC, encodeName(this.hostName) + ONLY_A),
+			responseHead(id, question, 4),
+			record(SERVICE, TYPE_PTR, encodeName(instance), seconds, isCached),
+			record(instance, TYPE_SRV, shorts(0, 0, this.host.settings.port) + encodeName(hostName), seconds, isCached),
+			record(instance, TYPE_TXT, labels(["txtvers=1"]), seconds, isCached),
+			addressRecords(hostName, parseAddress(this.host.address), seconds, isCached),
 		].join("");
 	}
 }

@@ -8,6 +8,7 @@ import { print } from "../../platform/qemu/board";
 import type { Guest } from "../../platform/qemu/device/loop";
 import { provided } from "../../platform/simulated/provided";
 import { sendAlerts } from "../application/alerts.js";
+import { servePage } from "../application/page";
 import * as recipes from "../application/recipes.js";
 import start from "../application/start.js";
 
@@ -21,7 +22,7 @@ export class Program implements Guest {
 		seedRandom();
 		connectWiring();
 		const { timers } = wiring.platform;
-		const modules = provided({ Cluster: BoardCluster, ClusterError, recipes, sendAlerts, timers, wiring });
+		const modules = provided({ Cluster: BoardCluster, ClusterError, recipes, sendAlerts, servePage, timers, wiring });
 		// For platform/qemu/application/main.js.
 		Object.assign(globalThis, { balsaProgram: () => program(modules, (...texts) => this.trace(texts.join(""))) });
 		start();

@@ -9,6 +9,7 @@ import { keptImage } from "./emulated/kept-image";
 import { bundleProgram } from "./emulated/program";
 import { defaultCreation } from "./moddable/manifest";
 import { clusterLevelIn, targetIn } from "./project";
+import { boardPage } from "./site-files";
 import type { NativeModule } from "./toolchain/bundle";
 import { inFolder } from "./toolchain/bytecode";
 import type { Report } from "./toolchain/engine";
@@ -50,10 +51,12 @@ export async function buildApplication(path: string, options: ApplicationOptions
 		memory: applicationMemory(defaultCreation(profile, targetIn(dirname(program))?.target)),
 		isInterpreted,
 	};
-	const device = { balsa, clusterLevel: profile === "client" ? undefined : clusterLevelIn(dirname(program)) };
+	const hasPage = code.includes('$provided["balsa/page"]');
+	const device = { balsa, hasPage, clusterLevel: profile === "client" ? undefined : clusterLevelIn(dirname(program)) };
+	const page = hasPage && boardPage();
 	// A new comment changes no code, but the lines that a stack names.
 	const lines = code.split("\n").map((_, at) => origin(at + 1));
-	await keptImage(path, { build, code, device, lines }, () =>
+	await keptImage(path, { build, code, device, lines, page }, () =>
 		inFolder(async (folder) => {
 			const javascript = join(folder, "program.js");
 			writeFileSync(javascript, code);

@@ -16,6 +16,7 @@ const { "./wiring": _, ...NAMESPACES } = provided({
 	ClusterError: null,
 	recipes,
 	sendAlerts: null,
+	servePage: null,
 	timers: null,
 	wiring: null,
 });

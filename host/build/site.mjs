@@ -1,8 +1,10 @@
-/** Builds the page into build/site: static files that any web server can serve. */
+/** Builds the page into build/site: static files that any web server can serve, and the overview for the boards' flash. */
 import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
@@ -11,23 +13,45 @@ const FOLDER = join(ROOT, "build", "site");
 const CONTAINED = ["preact", "@fontsource-variable/inter"];
 
 const git = spawnSync("git", ["rev-parse", "--short=8", "HEAD"], { cwd: ROOT, encoding: "utf8" });
+const SOURCES = join(ROOT, "host/page/browser");
+const OPTIONS = { absWorkingDir: SOURCES, outdir: FOLDER, bundle: true, minify: true, write: false, target: "es2022" };
 const { outputFiles } = await build({
-	absWorkingDir: join(ROOT, "host/page/browser"),
+	...OPTIONS,
 	entryPoints: [
 		...["index.html", "main.tsx", "worker.ts", "style.css"],
 		...["index.html", "main.tsx", "style.css"].map((name) => ({ in: `overview/${name}`, out: "overview" })),
 	],
-	outdir: FOLDER,
-	bundle: true,
-	minify: true,
-	write: false,
-	target: "es2022",
 	loader: { ".html": "copy", ".woff2": "dataurl" },
-	define: { COMMIT: JSON.stringify(git.stdout?.trim() || "unknown") },
+	define: { COMMIT: JSON.stringify(git.stdout?.trim() || "unknown"), ON_BOARD: "false" },
 });
 const licences = CONTAINED.map((name) => `${name}\n\n${readFileSync(join(ROOT, "node_modules", name, "LICENSE"))}`);
+
+/** @returns the overview in one file, so that it takes one connection. It has no font, which would be most of its bytes */
+async function boardPage() {
+	const { outputFiles: parts } = await build({
+		...OPTIONS,
+		entryPoints: ["overview/main.tsx", "style.css", "overview/style.css"],
+		external: ["*.woff2"],
+		define: { ON_BOARD: "true" },
+	});
+	const [script, ...styles] = parts.map(({ text }) => text.replace(/@font-face\{.*?\}/, ""));
+	const hash = createHash("sha256").update(script).digest("base64");
+	const policy = `default-src 'none'; script-src 'sha256-${hash}'; style-src 'unsafe-inline'; img-src data:; connect-src http: 'self'`;
+	return readFileSync(join(SOURCES, "overview/index.html"), "utf8")
+		.replace(/default-src[^"]*/, policy)
+		.replace(/<link rel="stylesheet".*<\/script>/s, () => `<style>${styles.join("")}</style>`)
+		.replace("</body>", () => `<script>${script}</script><!-- ${licences[0]} --></body>`);
+}
+
+const board = await boardPage();
+const bytes = gzipSync(board, { level: 9 });
+const others = Object.entries({
+	"licences.txt": licences.join("\n\n"),
+	"board.html": board,
+	"board-page.c": `#include <stdint.h>\nconst uint8_t balsaPage[] = {${bytes.join()}};\nconst uint32_t balsaPageBytes = ${bytes.length};\n`,
+}).map(([name, text]) => ({ path: join(FOLDER, name), text }));
 mkdirSync(FOLDER, { recursive: true });
-for (const { path, text } of [...outputFiles, { path: join(FOLDER, "licences.txt"), text: licences.join("\n\n") }]) {
+for (const { path, text } of [...outputFiles, ...others]) {
 	// Two commands may build at once, and neither may read half a file.
 	const draft = `${FOLDER}.${process.pid}`;
 	writeFileSync(draft, text);

@@ -32,6 +32,7 @@ import { addMigrateCommand } from "./node/migrate-command";
 import { addProvisionCommand } from "./node/provision";
 import { addRecoverCommand } from "./node/recover";
 import { addServeCommand } from "./node/serve";
+import { addPageCommand } from "./page-command";
 import { addSecretCommands } from "./secret-command";
 import { addStartCommand } from "./start-command";
 import { addStatusCommand } from "./status-command";
@@ -57,6 +58,7 @@ Examples:
   balsa log --follow                  what happens in the cluster: boots, elections, problems
   balsa trace colour                  show when the key's last write reached each member
   balsa view                          see the cluster in a browser
+  balsa page                          print the links to the page that the boards serve themselves
   balsa transfer 2                    have the leader hand over to member 2
   balsa member list                   who the members are, and how far each has copied the log
   balsa node kill 2                   cut the power of member 2 (kill -9)
@@ -104,6 +106,7 @@ export function program(output: Output, input: Input): Command {
 	addTraceCommand(balsa, output);
 	addAlertsCommand(balsa, output);
 	addViewCommand(balsa, logOf(output));
+	addPageCommand(balsa, output);
 	addLeaderCommands(balsa, output);
 	addMemberCommands(balsa, output);
 	addNodeCommands(balsa, output);

@@ -1,8 +1,8 @@
 /** The command mqtt: a bridge to an MQTT broker and to Home Assistant. */
 import { type Command, InvalidArgumentError } from "commander";
+import { isSensor } from "../../core/application/page/entity";
 import { addConnectionOptions, type ConnectionOptions, withAwaitedClient } from "../connect/connection";
 import { readEntities } from "../entities/entities-file";
-import { isSensor } from "../entities/model";
 import type { Login } from "../mqtt/broker";
 import { readText } from "../system/text-file";
 import { usage } from "../terminal/exit";

@@ -1,4 +1,4 @@
-/** Sends the posts of an emulated board, which has no TCP (platform/qemu/device/posts.ts). */
+/** Sends the posts of an emulated board, whose network does not reach any server (platform/qemu/device/posts.ts). */
 import { readFileSync } from "node:fs";
 import { post } from "../system/post";
 import { writePostAnswer } from "./flash-file";

@@ -34,6 +34,7 @@ export type ControlRequest =
 	| { command: "net"; action: "record"; path: string }
 	| { command: "net"; action: "heal" | "stop-recording" }
 	| { command: "tap"; after: number }
+	| { command: "pages" }
 	| { command: "status" };
 
 /** The target of the requests: see `Cluster`. */
@@ -85,6 +86,7 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = Object.freeze({
 	"net stop-recording": [],
 	"net heal": [],
 	tap: ["after"],
+	pages: [],
 	status: [],
 });
 
@@ -147,6 +149,8 @@ export function parseRequest(line: string): ControlRequest {
 export async function carryOut(cluster: Controlled, request: ControlRequest): Promise<string> {
 	if (request.command === "node") return carryOutNode(cluster, request);
 	if (request.command === "net") return carryOutNet(cluster, request);
+	if (request.command === "pages")
+		return JSON.stringify(await Promise.all(cluster.state().members.map(({ id }) => cluster.ethernet.pages.open(id))));
 	return JSON.stringify(request.command === "tap" ? tapped(cluster, request.after) : cluster.state());
 }
 

@@ -2,6 +2,7 @@
 import { isUtf8 } from "node:buffer";
 // The package's main file hides its imports from the bundler.
 import { getNodeValue, type Node, type ParseError, parseTree, printParseErrorCode } from "jsonc-parser/lib/esm/main.js";
+import { namesBoards } from "../../core/application/page/entity";
 import type { Warn } from "../../platform/node/drivers/names";
 import { readLimited } from "../../platform/node/files/limited-file";
 import { decoded, JSON_BYTES_MAX, markedEncoding } from "../system/text-file";
@@ -24,9 +25,8 @@ function fieldsOf({ children = [], type }: Node): Field[] {
 	return type === "object" ? children.map(({ children: [name, value] = [] }) => [name, value]) : [];
 }
 
-/** A program may have a key "boards" too. Its entity has a type, as every entity must. */
-function namesBoards([name, value]: Field): boolean {
-	return name.value === "boards" && value.type === "object" && fieldsOf(value).every(([key]) => key.value !== "type");
+function isOfBoards([name, value]: Field): boolean {
+	return namesBoards(name.value, getNodeValue(value));
 }
 
 function entitiesIn(text: string, prefix: string, warn: Warn): Declaration[] {
@@ -57,8 +57,8 @@ function entitiesIn(text: string, prefix: string, warn: Warn): Declaration[] {
 			}
 		});
 	};
-	const entities = fields.filter((field) => !namesBoards(field));
-	const boards = fields.filter(namesBoards).flatMap(([, value]) => fieldsOf(value));
+	const entities = fields.filter((field) => !isOfBoards(field));
+	const boards = fields.filter(isOfBoards).flatMap(([, value]) => fieldsOf(value));
 	return [...read(entities, (key, declared) => entityOf(key, declared, prefix)), ...read(boards, boardOf)];
 }
 

@@ -1,6 +1,7 @@
-/** The rules for an entity: what Home Assistant accepts, and the values that a person may give its key. */
+/** The rules for an entity: its fields, and what Home Assistant accepts in them. */
+import { completed, expectedInstead } from "../../core/application/page/entity";
 import { BINARY_CLASSES, QUANTITIES, STATE_CLASSES, SWITCH_CLASSES, TEXT_CLASSES, UNITS } from "./device-classes";
-import { type Declaration, type Entity, expectedInstead, isSensor } from "./model";
+import type { Declaration, Entity } from "./model";
 
 /** The smallest step that Home Assistant accepts. */
 const STEP_MIN = 0.001;
@@ -28,18 +29,12 @@ const OPTIONS: Rule = [
 ];
 
 const COMMON = { name: TEXT, default: optional(VALUE), job: optional(TEXT), icon: optional(ICON) };
-const ON_AND_OFF = { on: "on", off: "off" };
-const TYPES: Readonly<Record<string, { rules: Record<string, Rule>; defaults?: object }>> = {
-	switch: { rules: { on: STATE, off: STATE, device_class: oneOf(SWITCH_CLASSES) }, defaults: ON_AND_OFF },
-	number: {
-		rules: { min: NUMBER, max: NUMBER, step: STEP, unit: UNIT, device_class: oneOf(QUANTITIES) },
-		defaults: { step: 1 },
-	},
-	select: { rules: { options: OPTIONS } },
-	sensor: {
-		rules: { unit: UNIT, device_class: oneOf([...QUANTITIES, ...TEXT_CLASSES]), state_class: oneOf(STATE_CLASSES) },
-	},
-	binary_sensor: { rules: { on: STATE, off: STATE, device_class: oneOf(BINARY_CLASSES) }, defaults: ON_AND_OFF },
+const TYPES: Readonly<Record<string, Record<string, Rule>>> = {
+	switch: { on: STATE, off: STATE, device_class: oneOf(SWITCH_CLASSES) },
+	number: { min: NUMBER, max: NUMBER, step: STEP, unit: UNIT, device_class: oneOf(QUANTITIES) },
+	select: { options: OPTIONS },
+	sensor: { unit: UNIT, device_class: oneOf([...QUANTITIES, ...TEXT_CLASSES]), state_class: oneOf(STATE_CLASSES) },
+	binary_sensor: { on: STATE, off: STATE, device_class: oneOf(BINARY_CLASSES) },
 };
 
 /** Its field is "" if the key itself is wrong. */
@@ -84,15 +79,15 @@ export function entityOf(key: string, declared: unknown, prefix: string): Entity
 	const { type, ...given } = isObject(declared) ? declared : { type: undefined };
 	const isKnown = typeof type === "string" && Object.hasOwn(TYPES, type);
 	demand(isKnown, "type", `give it an object whose "type" is one of ${Object.keys(TYPES).join(", ")}`);
-	const rules = { ...COMMON, ...TYPES[type].rules };
+	const rules = { ...COMMON, ...TYPES[type] };
 	const names = Object.keys(rules);
-	const fields: Record<string, unknown> = { name: key, ...TYPES[type].defaults, ...given };
+	const fields = completed(key, { ...given, type });
 	for (const field of Object.keys(given))
 		demand(names.includes(field), field, `a ${type} has no "${field}"; its fields are ${names.join(", ")}`);
 	for (const [field, [holds, must]] of Object.entries(rules))
 		demand(holds(fields[field]), field, `"${field}" must be ${must}`);
 	if ("default" in fields) fields["default"] = String(fields["default"]);
-	const entity = { ...fields, key, type } as Entity;
+	const entity = fields as Entity;
 	checkWhole(entity, prefix);
 	return entity;
 }
@@ -105,11 +100,4 @@ export function boardOf(id: string, declared: unknown): Declaration {
 	const must = 'one line of at most 64 characters, other than "none"';
 	demand(isState(name) && BOARD_NAME.test(name), id, `the name of board ${id} must be ${must}`);
 	return { type: "board", key: id, name };
-}
-
-/** @throws Error that says why a person must not give the entity this value */
-export function checkCommand(entity: Entity, value: string): void {
-	if (isSensor(entity)) throw new Error("the key is declared as a sensor, which takes no commands");
-	const expected = expectedInstead(entity, value);
-	if (expected !== undefined) throw new Error(`send ${expected}`);
 }

@@ -1,23 +1,7 @@
 /** What the page, its server and the bridge share. Names and values are users' text, with escapes for all that is not plain. */
+import type { Entity } from "../../core/application/page/entity";
 
-/** A key as the page and Home Assistant show it (docs/entities.md). */
-export type Entity = {
-	readonly key: string;
-	readonly name: string;
-	/** The value that the program assumes while the key does not exist. */
-	readonly default?: string;
-	/** The job that acts on the key, and that some board should always hold. */
-	readonly job?: string;
-	readonly unit?: string;
-	readonly icon?: string;
-	readonly device_class?: string;
-	readonly state_class?: string;
-} & (
-	| { readonly type: "switch" | "binary_sensor"; readonly on: string; readonly off: string }
-	| { readonly type: "number"; readonly min: number; readonly max: number; readonly step: number }
-	| { readonly type: "select"; readonly options: readonly string[] }
-	| { readonly type: "sensor" }
-);
+export type { Entity };
 
 /** What an entities file declares: an entity, or the name of the board whose id is `key`. */
 export type Declaration = Entity | { readonly type: "board"; readonly key: string; readonly name: string };
@@ -33,11 +17,6 @@ export function boardNamesAmong(declarations: readonly Declaration[]): BoardName
 	return Object.fromEntries(declarations.flatMap(({ key, name, type }) => (type === "board" ? [[key, name]] : [])));
 }
 
-/** @returns true if it only shows something, and takes no commands */
-export function isSensor({ type }: Declaration): boolean {
-	return type === "sensor" || type === "binary_sensor" || type === "board";
-}
-
 /** Finds what has no ink. The first group is what needs no mark: parts of an emoji, and one space between two words. */
 const INVISIBLE =
 	/(\p{Extended_Pictographic}\ufe0f|\u200d(?=\p{Extended_Pictographic})|(?<=\S) (?=\S))|[\s\p{Cc}\p{Cf}\p{DI}\u2800]/gu;
@@ -46,17 +25,6 @@ const MARKS: Readonly<Record<string, string>> = { " ": "␣", "\t": "\\t" };
 /** @returns a key or a value with a mark for each character that a person would overlook, but a program does not */
 export function visible(text: string): string {
 	return text.replace(INVISIBLE, (found, kept) => kept ?? MARKS[found] ?? `\\u{${found.codePointAt(0)?.toString(16)}}`);
-}
-
-/** @returns the values that the entity allows, in words, if this value is not among them */
-export function expectedInstead(entity: Entity, value: string): string | undefined {
-	if (entity.type === "sensor") return undefined;
-	if (entity.type === "number") {
-		const isValid = /^-?\d+(\.\d+)?$/.test(value) && Number(value) >= entity.min && Number(value) <= entity.max;
-		return isValid ? undefined : `a number from ${entity.min} to ${entity.max}`;
-	}
-	const values = entity.type === "select" ? entity.options : [entity.on, entity.off];
-	return values.includes(value) ? undefined : `one of ${values.join(", ")}`;
 }
 
 /** Its value is that of its key, or else its default. */

@@ -1,6 +1,6 @@
 /** Turns the messages on command topics into writes. */
 
-import { checkCommand } from "../entities/entities";
+import { checkCommand } from "../../core/application/page/entity";
 import type { Entity } from "../entities/model";
 import type { Writer } from "../entities/writer";
 import { keyAt } from "./topics";

@@ -1,7 +1,8 @@
 /** The messages by which Home Assistant discovers the cluster: https://www.home-assistant.io/integrations/mqtt/ */
 
+import { isSensor } from "../../core/application/page/entity";
 import { QUANTITIES } from "../entities/device-classes";
-import { type BoardNames, type Entity, isSensor } from "../entities/model";
+import type { BoardNames, Entity } from "../entities/model";
 import { VERSION } from "../paths";
 import { escaped } from "../terminal/terminal-text";
 import { idOf, type Topics } from "./topics";

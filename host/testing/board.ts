@@ -17,7 +17,7 @@ import { updateNatives } from "./esp32/trial";
 import { boardScope, explainGlobals } from "./language/globals";
 import { Flash } from "./language/preloading";
 import { type Boot, enter, type LibraryName, libraryOf, on } from "./library";
-import { type Observer, observed, observedRecipes, shortened } from "./observed";
+import { checkingEntities, type Observer, observed, observedRecipes, shortened } from "./observed";
 import type { Program } from "./program";
 import { Monitor } from "./usage/monitor";
 import type { Usage } from "./usage/usage";
@@ -478,6 +478,7 @@ export class Board implements Connections {
 				ClusterError: library["ClusterError"],
 				recipes: observedRecipes(library as never, observer),
 				sendAlerts: library["sendAlerts"],
+				servePage: checkingEntities(library["servePage"] as never),
 				config,
 				timers: flash.guarded(this.#monitor.timers, "a timer"),
 				wiring: flash.guarded(this.#wiring, "pins, buses or the clock"),

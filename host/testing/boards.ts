@@ -18,6 +18,7 @@ import { preloading } from "./language/preloading";
 import { probed } from "./language/probes";
 import type { LibraryName, ProfileName } from "./library";
 import { TestNetwork } from "./network";
+import { usePage } from "./page";
 import { compileProgram, type Program, programPath } from "./program";
 import { promises, reported, settled, watchingPromises } from "./promises";
 import { freeBytesOf } from "./usage/memory";
@@ -369,6 +370,16 @@ export class Boards {
 	 */
 	setInternet(isOn: boolean): void {
 		this.network.hasInternet = isOn;
+	}
+
+	/**
+	 * Uses the page that a board serves with `servePage`, as the owner would. Simulated time passes meanwhile.
+	 * @param changes for each entity to change first, its new value
+	 * @returns the value that the page then shows for each entity
+	 * @throws an `Error` with the page's words if it refuses a change, or shows no values for ten seconds
+	 */
+	usePage(board: Board, changes: Readonly<Record<string, string>> = {}): Promise<Record<string, string | undefined>> {
+		return usePage(this, board, changes);
 	}
 
 	/** Gives all members new IP addresses, as a new router would. */

@@ -71,13 +71,14 @@ function constructed(module: string): unknown {
 	return new Proxy(Object, { construct: (_, given) => Reflect.construct(running.modules[module] as never, given) });
 }
 
-/** Call `enter` first. @returns the exports of the module, of "balsa/alerts" and of "balsa/recipes", and `promise` */
+/** Call `enter` first. @returns the exports of "balsa" and of the modules below it, and `promise` */
 export function libraryOf(profile: LibraryName): Record<string, unknown> {
 	const library =
 		libraries.get(profile) ??
 		compileFirmware(
 			`firmware/application/profile-${profile.toLowerCase()}.js`,
 			"firmware/application/alerts.js",
+			"firmware/application/page.ts",
 			"firmware/application/recipes.js",
 			"core/application/promised.ts",
 		)(

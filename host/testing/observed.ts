@@ -3,14 +3,17 @@ import type { LeadOptions } from "../../core/application/campaign";
 import type { Cluster } from "../../core/application/cluster";
 import { LEASE_SECONDS } from "../../core/application/lease";
 import type { ClusterOptions } from "../../core/application/options";
+import { namesBoards } from "../../core/application/page/entity";
 import type * as recipes from "../../core/application/recipes/all";
 import { zoneNote } from "../../core/application/time/zone";
 import type { Transaction } from "../../core/application/transaction";
+import { boardOf, entityOf } from "../entities/entities";
 
 /** The timeline shows this many characters of a value. */
 const VALUE_LENGTH_MAX = 40;
 
 type ClusterClass = new (options?: ClusterOptions) => Cluster;
+type ServePage = (cluster: Cluster, name: string, entities: Readonly<Record<string, object>>) => unknown;
 type Callback = (...given: never[]) => unknown;
 
 export interface Observer {
@@ -118,6 +121,20 @@ export function observedRecipes(real: typeof recipes, observer: Observer): typeo
 			real.fairShare(cluster, name, observedAmounts(observer, String(name), options)),
 		share: (cluster, name, options) =>
 			real.share(cluster, name, observedJob(observer, String(name), options) as typeof options),
+	};
+}
+
+/** @returns `servePage` with all rules of an entities file, for which a board has no room */
+export function checkingEntities(real: ServePage): ServePage {
+	return (cluster, name, entities) => {
+		for (const [key, declared] of Object.entries(Object(entities) === entities ? entities : {}))
+			try {
+				if (namesBoards(key, declared)) for (const [id, each] of Object.entries(declared)) boardOf(id, each);
+				else entityOf(key, declared, "");
+			} catch (error) {
+				throw new TypeError(`servePage: the key "${key}": ${(error as Error).message} (docs/entities.md)`);
+			}
+		return real(cluster, name, entities);
 	};
 }
 

@@ -2,6 +2,8 @@
  * A second UDP socket, on the port of multicast DNS. It does not wake the script: datagrams wait in a small ring of their own,
  * so that they never take the room of the node's. The threads are those of datagram.c.
  */
+#include <string.h>
+
 #include "xsmc.h"
 #include "xsHost.h"
 #include "mc.xs.h"
@@ -20,6 +22,7 @@
 #define RING_BYTES 2048U
 /* Each of our names has this word. Printers and televisions cost the script nothing. */
 #define WORD "balsa"
+#define WORD_BYTES 32
 #define NOT_FOUND 0xffff
 
 static struct {
@@ -27,7 +30,14 @@ static struct {
 	struct Ring ring;
 	struct RingDatagram last;
 	uint8_t bytes[RING_BYTES];
+	/* A second word, which the program has chosen. Its last byte stays zero, so lwIP's thread may read it at any time. */
+	char word[WORD_BYTES + 1];
 } gMulticast;
+
+static int hasWord(const struct pbuf *packet, const char *word)
+{
+	return 0 != word[0] && NOT_FOUND != pbuf_memfind(packet, word, (u16_t)strlen(word), 0);
+}
 
 static void received(void *argument, struct udp_pcb *socket, struct pbuf *packet, const ip_addr_t *address, u16_t port)
 {
@@ -36,7 +46,7 @@ static void received(void *argument, struct udp_pcb *socket, struct pbuf *packet
 	(void)argument;
 	(void)socket;
 	if (0 != port && datagram.length <= MESSAGE_BYTES && ringHasRoom(&gMulticast.ring, datagram.length)
-			&& NOT_FOUND != pbuf_memfind(packet, WORD, sizeof WORD - 1, 0))
+			&& (hasWord(packet, WORD) || hasWord(packet, gMulticast.word)))
 		socketQueue(&gMulticast.ring, &datagram, packet);
 	pbuf_free(packet);
 }
@@ -65,6 +75,12 @@ void xs_balsa_multicastJoin(xsMachine *the)
 	err_t error = tcpip_api_call(joinOnStack, &call);
 
 	xsmcSetBoolean(xsResult, ERR_OK == error);
+}
+
+/* multicastHear(word) */
+void xs_balsa_multicastHear(xsMachine *the)
+{
+	(void)xsmcToStringBuffer(xsArg(0), gMulticast.word, sizeof gMulticast.word);
 }
 
 /* multicastReceive(): the next datagram in a new ArrayBuffer, or undefined */

@@ -50,6 +50,8 @@ export function partitionErase(offset: number): void;
 
 /** Opens the socket of multicast DNS, and joins its group. Call it for each new address. @returns false if lwIP refuses */
 export function multicastJoin(): boolean;
+/** @param word of up to 32 bytes. Datagrams that have it pass too */
+export function multicastHear(word: string): void;
 /** @returns the next datagram that has the word "balsa" and at most 512 bytes; the next two name its source */
 export function multicastReceive(): ArrayBuffer | undefined;
 export function multicastAddress(): number;

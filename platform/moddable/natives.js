@@ -33,6 +33,7 @@ export function partitionProgram(offset, source, sourceOffset, length) @ "xs_bal
 export function partitionErase(offset) @ "xs_balsa_partitionErase";
 
 export function multicastJoin() @ "xs_balsa_multicastJoin";
+export function multicastHear(word) @ "xs_balsa_multicastHear";
 export function multicastReceive() @ "xs_balsa_multicastReceive";
 export function multicastAddress() @ "xs_balsa_multicastAddress";
 export function multicastPort() @ "xs_balsa_multicastPort";

@@ -6,16 +6,19 @@ interface Provisions {
 	readonly ClusterError: unknown;
 	readonly recipes: object;
 	readonly sendAlerts: unknown;
+	readonly servePage: unknown;
 	readonly config?: unknown;
 	readonly timers: unknown;
 	readonly wiring: unknown;
 }
 
 /** @returns the namespaces by name. Only the files in modules/ can import "./wiring" */
-export function provided({ Cluster, ClusterError, config = {}, recipes, sendAlerts, timers, wiring }: Provisions) {
+export function provided(provisions: Provisions) {
+	const { Cluster, ClusterError, config = {}, recipes, sendAlerts, servePage, timers, wiring } = provisions;
 	return {
 		balsa: { default: Cluster, ClusterError },
 		"balsa/alerts": { sendAlerts },
+		"balsa/page": { servePage },
 		"balsa/recipes": recipes as Record<string, unknown>,
 		"mc/config": { default: config },
 		timer: { default: timers },

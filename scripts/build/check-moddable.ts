@@ -8,7 +8,7 @@ import { basename, join } from "node:path";
 import { type Build, BuildFailed, buildIn, configure, run, withSdk } from "../../host/build/moddable/build";
 import { checkModules } from "../../host/build/moddable/check";
 import { chipOf } from "../../host/build/moddable/chips";
-import { extrasOf } from "../../host/build/moddable/extras";
+import { EXTRAS, extrasOf } from "../../host/build/moddable/extras";
 import {
 	creationOf,
 	findDevice,
@@ -34,6 +34,7 @@ const LIBRARY = join(ROOT, "manifest-library.json");
 const LSM = join(ROOT, "manifest-lsm.json");
 const PROFILE_F = join(ROOT, "manifest-profile-f.json");
 const APPLICATION = join(ROOT, "firmware/application/manifest.json");
+const OF_EXTRAS = EXTRAS.map(({ manifest }) => join(ROOT, manifest));
 /** Each project is checked for these in the default form, and for the first also in the plain form. */
 const TARGETS = ["esp32/esp32c3", "esp32/esp32c6", "esp32/esp32s3"];
 /** All four chips, with either console, with settings of their own or none, and with PSRAM. */
@@ -183,6 +184,6 @@ const options = npmCommand(
 	.opts<{ applications: boolean; only?: RegExp; writePreload?: boolean }>();
 if (options.writePreload)
 	console.log(
-		`the manifests preload ${[LIBRARY, LSM, MANIFEST, PROFILE_F, APPLICATION].reduce((sum, path) => sum + writePreload(path), 0)} modules`,
+		`the manifests preload ${[LIBRARY, LSM, MANIFEST, PROFILE_F, APPLICATION, ...OF_EXTRAS].reduce((sum, path) => sum + writePreload(path), 0)} modules`,
 	);
 else process.exitCode = await withSdk((sdk, scratch) => check(sdk, scratch, options.applications, options.only));

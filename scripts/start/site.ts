@@ -1,6 +1,7 @@
 /** `npm run site`: builds the page, and on request shows it, measures it, or takes its picture. */
 import { join, relative } from "node:path";
-import { compressedBytes, pageFiles, SITE_FOLDER } from "../../host/page/server/files";
+import { SITE_FOLDER } from "../../host/build/site-files";
+import { compressedBytes, pageFiles } from "../../host/page/server/files";
 import { openPage } from "../../host/page/server/open";
 import { ViewServer } from "../../host/page/server/server";
 import { ROOT } from "../../host/paths";

@@ -57,6 +57,8 @@ describe("the image for a chip", () => {
 			assert.equal(status, 0, stderr);
 			const { freeBytes, outputs, shrinksBytesPerHour }: Memory = JSON.parse(stdout);
 			assert.deepEqual([outputs, shrinksBytesPerHour], [pins, 0]);
+			// The page and the alerts are not for a C3.
+			if (name === "sump") return assert.ok(freeBytes > 32_768, stdout);
 			const freeOnC3 = freeBytes - (targetIn(project)?.chip === "esp32c6" ? MORE_ON_C6_BYTES : 0);
 			assert.ok(freeOnC3 > 8192 && freeOnC3 < 32_768, stdout);
 		});

@@ -1,4 +1,4 @@
-/** Runs every `@example` in the docstrings of the modules balsa, balsa/recipes and balsa/testing. */
+/** Runs every `@example` in the docstrings of the modules for boards, and of balsa/testing. */
 import assert from "node:assert/strict";
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -38,6 +38,7 @@ function examplesIn(folder: string): { title: string; code: string }[] {
 
 describe("the examples in docstrings", () => {
 	const [programs, tests] = ["core/application", "host/testing"].map(examplesIn);
+	programs.push(...examplesIn("host/exports").filter(({ title }) => /^(alerts|page)\.ts/.test(title)));
 	let folder: string;
 	let files = 0;
 

@@ -16,3 +16,9 @@ export function memberIdsOf(host: Host): number[] {
 	const configuration = host.node?.member?.raft.configuration;
 	return configuration ? Array.from(configuration.ids.subarray(0, configuration.count)).filter((id) => id !== 0) : [];
 }
+
+/** @returns the IPv4 address at which the node reaches a member; 0 if it has none */
+export function addressOf(host: Host, id: number): number {
+	const member = host.node?.member;
+	return member?.addresses.addresses[member.raft.configuration.slotOf(id)] ?? 0;
+}

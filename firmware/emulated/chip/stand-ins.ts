@@ -1,5 +1,8 @@
 /** The natives of an ESP32 and the modules of its SDK, on the emulated board. They take as little memory as they can. */
 
+import { FREE } from "../../../core/application/page/server";
+import type * as Natives from "../../../platform/moddable/natives";
+import type * as Page from "../../../platform/moddable/page/natives";
 import { flashErase, flashProgram, flashRead, flashSize, print, random32 } from "../../../platform/qemu/board";
 import { bytesOf } from "../../board/text";
 
@@ -84,7 +87,7 @@ export const SDK = {
 	},
 };
 
-const NATIVES: Partial<typeof import("../../../platform/moddable/natives")> = {
+const NATIVES: Partial<typeof Natives & typeof Page> = {
 	milliseconds: () => state().nowMs,
 	random32,
 	chipName: () => "esp32",
@@ -114,6 +117,8 @@ const NATIVES: Partial<typeof import("../../../platform/moddable/natives")> = {
 	partitionErase: flashErase,
 	espNowOpen: yes,
 	multicastJoin: yes,
+	pageListen: yes,
+	pageRead: () => FREE,
 	multicastReceive: () => (state().multicast === "" ? undefined : (bytesOf(state().multicast).buffer as ArrayBuffer)),
 };
 

@@ -2,6 +2,7 @@
 import { join, resolve } from "node:path";
 import type { Plugin } from "esbuild";
 import { QEMU, ROOT } from "../../paths";
+import { BOARD_PAGE_C } from "../site-files";
 import type { NativeModule } from "../toolchain/bundle";
 import type { BuildOptions } from "./build";
 
@@ -17,6 +18,7 @@ const NATIVES: readonly NativeModule[] = [
 	nativeModule("drivers", "device/drivers", ["drivers.c", "settings.c", "timer.c"]),
 	nativeModule("serial", "device/serial", ["serial.c"]),
 	nativeModule("radio", "device/radio", ["station.c", "../../moddable/radio.c", "../../moddable/multicast.c"]),
+	nativeModule("page", "../moddable/page/natives", ["page-port.c", BOARD_PAGE_C]),
 ];
 
 /** By the name that the firmware imports, or by its path: the file in platform/qemu/device. */
@@ -40,9 +42,11 @@ interface DeviceOptions {
 	/** The file of the module "balsa", for a firmware with a program. */
 	readonly balsa?: string;
 	readonly clusterLevel?: number | undefined;
+	/** As on a chip, only a program that imports "balsa/page" has its code. */
+	readonly hasPage?: boolean;
 }
 
-function standIns({ balsa, clusterLevel }: DeviceOptions): Plugin {
+function standIns({ balsa, clusterLevel, hasPage }: DeviceOptions): Plugin {
 	const config = { ...CONFIG, clusterLevel: clusterLevel?.toString() };
 	// The board has no LED and no button, so the firmware opens no pin.
 	const constants = new Map<string, object>([
@@ -54,7 +58,9 @@ function standIns({ balsa, clusterLevel }: DeviceOptions): Plugin {
 		name: namespace,
 		setup({ onLoad, onResolve }) {
 			onResolve({ filter: /./ }, ({ importer, path, resolveDir }) => {
-				const standIn = STAND_INS.get(path.startsWith(".") ? resolve(resolveDir, path) : path);
+				const target = path.startsWith(".") ? resolve(resolveDir, path) : path;
+				if (target === join(ROOT, "firmware/application/page") && !hasPage) return { namespace: "absent", path };
+				const standIn = STAND_INS.get(target);
 				if (standIn !== undefined) return { path: join(DEVICE, `${standIn}.ts`) };
 				if (constants.has(path)) return { namespace, path };
 				if (path === "balsa" && balsa !== undefined) return { path: balsa };
@@ -62,6 +68,7 @@ function standIns({ balsa, clusterLevel }: DeviceOptions): Plugin {
 				const isByPath = importer !== "" && /^(core|firmware)\//.test(path);
 				return isByPath ? { path: join(ROOT, `${path}.ts`) } : undefined;
 			});
+			onLoad({ filter: /./, namespace: "absent" }, () => ({ contents: "export const servePage = null;" }));
 			onLoad({ filter: /./, namespace }, ({ path }) => ({
 				contents: `export default ${JSON.stringify(constants.get(path))};`,
 			}));

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { ROOT } from "../../paths";
+import { buildSite } from "../site-files";
 import { BuildFailed } from "./build";
 import { chipOf } from "./chips";
 import { partsOf, readManifest } from "./manifest";
@@ -11,6 +12,8 @@ export interface Extra {
 	readonly manifest: string;
 	/** The file with the settings of ESP-IDF that it needs. */
 	readonly sdkconfig?: string;
+	/** Makes the files that its manifest names, and that a clone lacks. */
+	readonly prepare?: () => void;
 	/** Why it cannot have the layout of `--flash 4`. */
 	readonly notInSmallSlots?: string;
 }
@@ -22,7 +25,7 @@ export const EXTRAS: readonly Extra[] = [
 		sdkconfig: "platform/moddable/alerts/sdkconfig.defaults",
 		notInSmallSlots: "has no room for TLS and its certificates",
 	},
-	{ module: "balsa/page", manifest: "manifest-page.json" },
+	{ module: "balsa/page", manifest: "manifest-page.json", prepare: buildSite },
 ];
 
 /** @returns what to tell a program that imports the module, and lacks its manifest */

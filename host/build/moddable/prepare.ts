@@ -63,6 +63,7 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 	const unchecked = findUnchecked(sdk);
 	if (unchecked !== undefined) warn(`${unchecked} ${PORTABLE_IMAGE}`);
 	const extras = extrasOf(manifest, target, order.flash);
+	for (const extra of extras) extra.prepare?.();
 	const variant = { ...order, extras, profile: layoutOf(order), isClient: includes(order, "manifest-client.json") };
 	const plain = { ...writeSettings(sdk, scratch, target, variant, work), manifest };
 	const tested = targetIn(dirname(manifest))?.chip ?? plain.chip;

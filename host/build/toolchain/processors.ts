@@ -45,7 +45,7 @@ export const CORTEX_M: Processor = {
 	),
 	library: {
 		sources: [
-			...filesIn(join(LWIP, "src/core"), "def inet_chksum init ip mem memp netif pbuf timeouts udp"),
+			...filesIn(join(LWIP, "src/core"), "def inet_chksum init ip mem memp netif pbuf tcp tcp_in tcp_out timeouts udp"),
 			...filesIn(join(LWIP, "src"), "core/ipv4/etharp core/ipv4/icmp core/ipv4/ip4 core/ipv4/ip4_addr netif/ethernet"),
 		],
 		flags: [`-I${join(QEMU, "board/lwip")}`, `-I${join(QEMU, "esp-idf")}`, "-isystem", join(LWIP, "src/include")],

@@ -15,6 +15,8 @@ const PACKAGE = `balsa-${VERSION}.tgz`;
 const TARGET = "esp32/esp32c6";
 const ENTITIES = "entities.json";
 const TEST = "node --test main.test.mjs";
+const PAGE_HINT =
+	'// On a C6 or S3, the boards can serve a page for a phone, with `servePage` of "balsa/page" (docs/view.md).\n';
 
 function read(file: string): string {
 	return readFileSync(join(ROOT, "examples/pump", file), "utf8");
@@ -29,7 +31,7 @@ function applicationFiles(name: string, main: string): Record<string, string> {
 	const include = ["./node_modules/balsa/manifest-application.json"];
 	return {
 		// The pump is also strict TypeScript. Its test stays JavaScript, which Node.js 20 runs as it is.
-		[main]: read("main.js"),
+		[main]: `${read("main.js")}\n${PAGE_HINT}`,
 		"main.test.mjs": read("main.test.mjs").replaceAll("main.js", main),
 		"manifest.json": json({
 			...JSON.parse(read("manifest.json")),

@@ -14,6 +14,7 @@ import { provided } from "../../../platform/simulated/provided";
 import { Timers } from "../../../platform/simulated/timers";
 import { Wiring } from "../../../platform/simulated/wiring";
 import { sendAlerts } from "../../exports/alerts";
+import { servePage } from "../../exports/page";
 import type { Output } from "../../terminal/output";
 import { compileProgram, type Program, programPath } from "../../testing/program";
 
@@ -63,6 +64,7 @@ class Application {
 				ClusterError,
 				recipes,
 				sendAlerts,
+				servePage,
 				timers: this.#timers,
 				wiring: this.#wiring,
 			});

@@ -1,4 +1,4 @@
-/** Ethernet II frames with ARP (RFC 826) and UDP (RFC 768) in IPv4 (RFC 791), as far as the switch needs them. */
+/** Ethernet II frames with ARP (RFC 826), and with UDP (RFC 768) and TCP (RFC 9293) in IPv4 (RFC 791), as far as the switch needs them. */
 
 /** Shorter frames are padded (IEEE 802.3 §4.2.3.3). */
 export const FRAME_BYTES_MIN = 60;
@@ -10,6 +10,8 @@ const IPV4_BYTES = 20;
 const UDP_BYTES = 8;
 const ETHER_TYPE_IPV4 = 0x0800;
 const ETHER_TYPE_ARP = 0x0806;
+const TCP_BYTES = 20;
+const PROTOCOL_TCP = 6;
 const PROTOCOL_UDP = 17;
 const ARP_BYTES = 28;
 const ARP_REQUEST = 1;
@@ -22,6 +24,12 @@ export interface Datagram {
 	readonly destinationPort: number;
 	/** A view of the frame. */
 	readonly payload: Buffer;
+}
+
+export interface Segment extends Datagram {
+	readonly sequence: number;
+	readonly acknowledged: number;
+	readonly flags: number;
 }
 
 /** A frame with several receivers: broadcast or multicast. */
@@ -72,6 +80,7 @@ function rename(frame: Buffer, offset: number, endpoint: number): void {
 	correct(frame, 24, before, endpoint);
 	const hasChecksum = frame[14] === 0x45 && frame[23] === PROTOCOL_UDP && frame.readUInt16BE(40) !== 0;
 	if (hasChecksum) correct(frame, 40, before, endpoint);
+	if (isTcp(frame)) correct(frame, 50, before, endpoint);
 }
 
 /** Updates a checksum after a word that it covers has changed (RFC 1624, equation 3). */
@@ -102,6 +111,58 @@ export function arpReply(request: Buffer, own: number): Buffer {
 	return frame;
 }
 
+/** @param bytes of the packet behind its IPv4 header */
+function ipFrame(source: number, destination: number, protocol: number, bytes: number): Buffer {
+	// From the pool: `Buffer.alloc` would allocate memory for each frame.
+	const frame = Buffer.allocUnsafe(Math.max(ETHERNET_BYTES + IPV4_BYTES + bytes, FRAME_BYTES_MIN)).fill(0);
+	writeMac(frame, 0, destination);
+	writeMac(frame, 6, source);
+	frame.writeUInt16BE(ETHER_TYPE_IPV4, 12);
+
+	frame[14] = 0x45; // version 4, five words of header
+	frame.writeUInt16BE(IPV4_BYTES + bytes, 16);
+	frame.writeUInt16BE(0x4000, 20); // do not fragment
+	frame[22] = 64; // time to live
+	frame[23] = protocol;
+	writeAddress(frame, 26, source);
+	writeAddress(frame, 30, destination);
+	frame.writeUInt16BE(checksum(frame, 14, 34, 0), 24);
+	return frame;
+}
+
+/** The window is always open, because the switch passes on at once what it gets. */
+export function tcpFrame(source: number, destination: number, segment: Segment): Buffer {
+	const bytes = TCP_BYTES + segment.payload.length;
+	const frame = ipFrame(source, destination, PROTOCOL_TCP, bytes);
+	frame.writeUInt16BE(segment.sourcePort, 34);
+	frame.writeUInt16BE(segment.destinationPort, 36);
+	frame.writeUInt32BE(segment.sequence, 38);
+	frame.writeUInt32BE(segment.acknowledged, 42);
+	frame[46] = (TCP_BYTES / 4) << 4;
+	frame[47] = segment.flags;
+	frame.writeUInt16BE(0xffff, 48);
+	frame.set(segment.payload, 54);
+	frame.writeUInt16BE(checksum(frame, 26, 34 + bytes, PROTOCOL_TCP + bytes), 50);
+	return frame;
+}
+
+function isTcp(frame: Buffer): boolean {
+	return packetBytes(frame) > 0 && frame.length >= 34 + TCP_BYTES && frame[14] === 0x45 && frame[23] === PROTOCOL_TCP;
+}
+
+/** @returns undefined for any other frame */
+export function parseTcp(frame: Buffer): Segment | undefined {
+	if (!isTcp(frame)) return undefined;
+	return {
+		sourcePort: frame.readUInt16BE(34),
+		destinationPort: frame.readUInt16BE(36),
+		sequence: frame.readUInt32BE(38),
+		acknowledged: frame.readUInt32BE(42),
+		flags: frame[47],
+		payload: frame.subarray(34 + 4 * (frame[46] >> 4), ETHERNET_BYTES + packetBytes(frame)),
+	};
+}
+
 /** @param payload at most PAYLOAD_BYTES_MAX bytes */
 export function udpFrame(
 	source: number,
@@ -111,21 +172,7 @@ export function udpFrame(
 	payload: Uint8Array,
 ): Buffer {
 	const length = ETHERNET_BYTES + IPV4_BYTES + UDP_BYTES + payload.length;
-	// From the pool: `Buffer.alloc` would allocate memory for each frame.
-	const frame = Buffer.allocUnsafe(Math.max(length, FRAME_BYTES_MIN)).fill(0);
-	writeMac(frame, 0, destination);
-	writeMac(frame, 6, source);
-	frame.writeUInt16BE(ETHER_TYPE_IPV4, 12);
-
-	frame[14] = 0x45; // version 4, five words of header
-	frame.writeUInt16BE(IPV4_BYTES + UDP_BYTES + payload.length, 16);
-	frame.writeUInt16BE(0x4000, 20); // do not fragment
-	frame[22] = 64; // time to live
-	frame[23] = PROTOCOL_UDP;
-	writeAddress(frame, 26, source);
-	writeAddress(frame, 30, destination);
-	frame.writeUInt16BE(checksum(frame, 14, 34, 0), 24);
-
+	const frame = ipFrame(source, destination, PROTOCOL_UDP, UDP_BYTES + payload.length);
 	frame.writeUInt16BE(sourcePort, 34);
 	frame.writeUInt16BE(destinationPort, 36);
 	frame.writeUInt16BE(UDP_BYTES + payload.length, 38);

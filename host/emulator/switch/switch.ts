@@ -7,6 +7,7 @@
  *   board 3 ── unix socket ──┘              └── 127.0.0.1:q  ── a member on the host (10.77.0.4)
  *
  * A datagram to port p2 goes to member 2, whether that is a board or runs on the host. Member 2 answers from p2.
+ * On request, a TCP port of the host leads to the page of each board (page-ports.ts).
  * Each link between two members has its own faults, separately for each direction.
  *
  * The switch also plays the boards' Wi-Fi router. While that is off, only the frames of ESP-NOW pass (radio.ts). Only boards
@@ -27,13 +28,16 @@ import {
 	isBroadcast,
 	PAYLOAD_BYTES_MAX,
 	packetBytes,
+	parseTcp,
 	parseUdp,
 	renameReceiver,
 	renameSender,
+	tcpFrame,
 	udpFrame,
 } from "./frames";
 import { type Faults, Link, type LinkCounters, NO_FAULTS, type Time } from "./link";
 import { type Outside, OutsideTable } from "./outside";
+import { PagePorts } from "./page-ports";
 import { DEAF, isRadioFrame, parseRadioFrame, type RadioOutcome, radioReport } from "./radio";
 import { Recording } from "./recording";
 
@@ -41,6 +45,8 @@ const LOOPBACK = "127.0.0.1";
 const RECORDING_BYTES_MAX = 256 * 1024 * 1024;
 /** More than any address of an endpoint. */
 const ENDPOINTS = 256;
+/** Stands for all browsers among the outside processes. No process has this port. */
+const BROWSERS = 0;
 
 export interface SwitchOptions {
 	/** Ids of the members, 1 to MEMBERS_MAX, each once. */
@@ -88,6 +94,10 @@ export class Switch {
 	readonly counters: SwitchCounters = { unknown: 0, unfit: 0, long: 0 };
 	/** Called for each frame to one receiver, with the link's delay; null if the frame is lost. */
 	onFrame: ((frame: Buffer, flightMs: number | null) => void) | undefined;
+	readonly pages = new PagePorts((id, segment) => {
+		const { address } = this.#outside.of(BROWSERS);
+		if (this.#members.has(id)) this.#route(address, tcpFrame(address, this.addressOf(id), segment));
+	});
 	readonly #members = new Map<number, Member>();
 	readonly #links = new Map<number, Link>();
 	readonly #outside: OutsideTable;
@@ -245,6 +255,7 @@ export class Switch {
 			member.loopback.close();
 		}
 		this.#outside.close();
+		this.pages.close();
 	}
 
 	async #open(id: number, path: string): Promise<void> {
@@ -336,6 +347,8 @@ export class Switch {
 		}
 		const datagram = parseUdp(frame);
 		const process = this.#outside.at(to);
+		const segment = process?.port === BROWSERS ? parseTcp(frame) : undefined;
+		if (segment !== undefined) return this.pages.take(from, segment);
 		const port = member?.attachedPort ?? process?.port;
 		const virtualPort = member === undefined ? process?.port : MEMBER_PORT;
 		if (datagram === undefined || port === undefined || datagram.destinationPort !== virtualPort) {

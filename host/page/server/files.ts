@@ -1,11 +1,8 @@
 /** The files of the page. */
-import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-
-const ROOT = join(import.meta.dirname, "../../..");
-export const SITE_FOLDER = join(ROOT, "build", "site");
+import { buildSite, SITE_FOLDER } from "../../build/site-files";
 
 const TYPES = {
 	"index.html": "text/html",
@@ -21,10 +18,8 @@ const TYPES = {
 /** By name. */
 export type Files = ReadonlyMap<string, { readonly type: string; readonly bytes: Buffer }>;
 
-/** Builds the page. An installed package has it ready, without its sources. */
 export function pageFiles(): Files {
-	const builder = join(ROOT, "host/build/site.mjs");
-	if (existsSync(builder)) execFileSync(process.execPath, [builder]);
+	buildSite();
 	return new Map(
 		Object.entries(TYPES).map(([name, type]) => [name, { type, bytes: readFileSync(join(SITE_FOLDER, name)) }]),
 	);

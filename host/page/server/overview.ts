@@ -1,10 +1,11 @@
 /** Answers the overview page. It asks the cluster only while a page asks. */
+
+import { checkCommand } from "../../../core/application/page/entity";
 import { EXCLUDING, isHidden } from "../../../core/client/keys";
 import { DONE, FORBIDDEN } from "../../../core/reasons";
 import { type BalsaClient, type Pair, type RangeAnswer, withPrefix } from "../../../platform/node/client/client";
 import { nextKey } from "../../../platform/node/client/data";
 import type { Target } from "../../connect/target";
-import { checkCommand } from "../../entities/entities";
 import { Health } from "../../entities/health";
 import { type Job, jobsOf, Leases } from "../../entities/jobs";
 import {

@@ -4,6 +4,7 @@ import type { Poster } from "../../../core/application/alerts/post";
 import { RESET_DEEP_SLEEP, RESET_POWER_ON, RESET_SOFTWARE } from "../../../core/text/resets";
 import type { AbortHook } from "../../../firmware/board/abort";
 import type * as Natives from "../../../platform/moddable/natives";
+import type * as Page from "../../../platform/moddable/page/natives";
 import type * as Sleep from "../../../platform/moddable/sleep/natives";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { PARTITION_BYTES } from "../../../platform/node/drivers/flash";
@@ -281,7 +282,7 @@ export class Chip {
 		};
 	}
 
-	private natives(resetReason: number): typeof Natives & typeof Sleep & Poster {
+	private natives(resetReason: number): typeof Natives & typeof Sleep & typeof Page & Poster {
 		const { flash } = this;
 		const timeServer = new SimulatedTimeServer({
 			dateMs: () => this.air.startMs + this.turnMs,

@@ -1,9 +1,10 @@
-/** The Wi-Fi interface and the two sockets of a simulated chip, for one boot. */
+/** The Wi-Fi interface and the sockets of a simulated chip, for one boot. */
 import { CONNECTED } from "../../../platform/moddable/backoff";
 import { addressNumber } from "../../../platform/node/drivers/network";
 import type { Air, Datagram } from "./air";
 import { Association } from "./association";
 import { EspNow } from "./esp-now";
+import { PagePort } from "./page-port";
 
 export const MDNS_GROUP = addressNumber("224.0.0.251");
 export const MDNS_PORT = 5353;
@@ -26,6 +27,7 @@ class Socket {
 export class Radio {
 	readonly association: Association;
 	readonly espNow: EspNow;
+	readonly page = new PagePort();
 	address = "";
 	/** True if the access point has forgotten this station without telling it. Nothing passes until it joins again. */
 	isForgotten = false;
@@ -113,6 +115,7 @@ export class Radio {
 		return {
 			...this.association.natives(),
 			...this.espNow.natives(),
+			...this.page.natives(),
 			keepRadioAwake: () => true,
 			startIpStack: () => void (this.hasIpStack = true),
 			setNameServer: (address: string) => void (this.nameServer = address),
@@ -137,6 +140,7 @@ export class Radio {
 				multicast.port = MDNS_PORT;
 				return true;
 			},
+			multicastHear: () => {},
 			multicastReceive: () => {
 				const bytes = multicast.take();
 				return bytes && Uint8Array.from(bytes).buffer;

@@ -42,6 +42,7 @@ export {
 	espNowSend,
 	espNowSent,
 	multicastAddress,
+	multicastHear,
 	multicastJoin,
 	multicastPort,
 	multicastReceive,

@@ -1,5 +1,5 @@
 /**
- * The natives of platform/moddable/alerts on the emulated board, which has no TCP. The console shows each post. If a URL is
+ * The natives of platform/moddable/alerts on the emulated board, which reaches no server. The console shows each post. If a URL is
  * set, the host sends the post (host/emulator/posts.ts). The URL gets there through the settings, because the console is logged.
  */
 import { UNDER_WAY } from "../../../core/application/alerts/post";

@@ -7,6 +7,7 @@ export function stationDisconnect() @ "station_disconnect";
 export function stationSetAddress(address, mask, gateway) @ "station_setAddress";
 
 export function multicastJoin() @ "xs_balsa_multicastJoin";
+export function multicastHear(word) @ "xs_balsa_multicastHear";
 export function multicastReceive() @ "xs_balsa_multicastReceive";
 export function multicastAddress() @ "xs_balsa_multicastAddress";
 export function multicastPort() @ "xs_balsa_multicastPort";

@@ -18,7 +18,7 @@ const compiler = join(ROOT, "node_modules", ".bin", "tsc");
 const { status } = spawnSync(compiler, ["-p", join(import.meta.dirname, "tsconfig.json")], { stdio: ["ignore", 2, 2] });
 if (status !== 0) process.exit(1);
 // These copies import declarations in place of sources, so the options of a user's compiler do not apply to Balsa's code.
-for (const path of ["alerts", "balsa", "recipes"].map((name) => `firmware/application/types/${name}.d.ts`))
+for (const path of ["alerts", "balsa", "page", "recipes"].map((name) => `firmware/application/types/${name}.d.ts`))
 	cpSync(join(ROOT, path), join(FOLDER, path));
 // TypeScript leaves imports without a suffix as they are, and its rules for Node.js need it.
 for (const name of readdirSync(FOLDER, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"))) {
@@ -50,7 +50,7 @@ const ofTesting = {
 // The entries share their modules, so a class is the same from each of them.
 const { outputFiles } = await build({
 	...FOR_NODE,
-	entryPoints: ["alerts", "application", "application-recipes", "client", "core", "node", "testing"].map(
+	entryPoints: ["alerts", "application", "application-recipes", "client", "core", "node", "page", "testing"].map(
 		(name) => `host/exports/${name}.ts`,
 	),
 	absWorkingDir: ROOT,

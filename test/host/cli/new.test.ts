@@ -31,7 +31,8 @@ describe("balsa new", () => {
 			/^wrote main.js, main.test.mjs, manifest.json, jsconfig.json\. .*\n.*--save-dev.*\n {2}node --test main.test.mjs\n/,
 		);
 		assert.deepEqual([read("package.json"), read(".gitignore")], ["existing", "existing"]);
-		assert.equal(read("main.js"), read("examples/pump/main.js", ROOT));
+		assert.equal(read("main.js").replace(/\n\/\/ .*`servePage`.*\n$/, ""), read("examples/pump/main.js", ROOT));
+		assert.match(read("main.js"), /"balsa\/page"/);
 	});
 
 	it("names the package beside the project, and the compiler that Balsa is checked with", async () => {

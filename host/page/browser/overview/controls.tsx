@@ -1,6 +1,7 @@
 /** The entities: switches, numbers, choices and readings. A control shows what the boards have stored, not what was tapped. */
 import { useState } from "preact/hooks";
-import { type BoardHealth, type EntityRow, isSensor, type KeysReply } from "../../../entities/model";
+import { isSensor } from "../../../../core/application/page/entity";
+import type { BoardHealth, EntityRow, KeysReply } from "../../../entities/model";
 import { isInTrouble, isUnexpected, readingOf } from "./readings";
 import { Receipt, useSaving } from "./saving";
 import { holderName, isMissing, jobProblem } from "./summary";

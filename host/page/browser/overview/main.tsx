@@ -5,7 +5,8 @@ import { Control } from "./controls";
 import { Inputs } from "./inputs";
 import { Keys } from "./keys";
 import { isInTrouble } from "./readings";
-import { BOARDS, KEYS, TOKEN } from "./server";
+import { TOKEN } from "./request";
+import { BOARDS, KEYS } from "./server";
 import { holderName, isMissing, jobProblem, type Summary, stateOf, summaryOf, withAlarms } from "./summary";
 
 const DRAW_MS = 500;
@@ -20,13 +21,18 @@ const ASKING: Summary = { tone: "unknown", title: "Waiting for an answer…", ad
 const REVOKED: Summary = {
 	tone: "unknown",
 	title: "This link no longer works",
-	advice: "Ask your installer for the new link, which “balsa view” prints.",
+	advice: `Ask your installer for the new link, which “balsa ${ON_BOARD ? "page" : "view"}” prints.`,
 };
 const CUT_OFF: Summary = {
 	tone: "unknown",
 	title: "No connection",
+	advice: `The boards may still be working, but this page cannot see them. Check your Wi-Fi, and ${ON_BOARD ? "the power of the boards" : "the computer that runs “balsa view”"}.`,
+};
+const NO_MAJORITY: Summary = {
+	tone: "alarm",
+	title: "The boards have no majority",
 	advice:
-		"The boards may still be working, but this page cannot see them. Check your Wi-Fi, and the computer that runs “balsa view”.",
+		"The work has probably stopped. The boards work only while more than half of them reach each other. Check their power and the network.",
 };
 
 function Card({ children, title }: { title: string; children: ComponentChildren }) {
@@ -140,8 +146,9 @@ function Problems({ boards = [], note }: { boards: readonly BoardHealth[] | unde
 
 function summarize(keys: KeysReply | undefined, boards: readonly BoardHealth[] | undefined): Summary {
 	if (KEYS.status === 403) return REVOKED;
-	// The server has not found any board yet.
-	if (KEYS.status === 503) return summaryOf(keys, []);
+	if (KEYS.status === 409 && ON_BOARD) return { tone: "unknown", title: "The page is not set up", advice: KEYS.text };
+	// For `balsa view`, this means that it has not found any board yet.
+	if (KEYS.status === 503) return ON_BOARD ? NO_MAJORITY : summaryOf(keys, []);
 	if (KEYS.status !== 200) return CUT_OFF;
 	if (boards !== undefined) return summaryOf(keys, boards);
 	// Bad news does not wait for the other answer.
@@ -178,7 +185,7 @@ function Overview() {
 						<Boards {...BOARDS.reply} isCurrent={boards !== undefined} />
 					</Card>
 				)}
-				{keys && (
+				{!ON_BOARD && keys && (
 					<details open={keys.entities.length === 0}>
 						<summary>Keys and details</summary>
 						<Problems boards={boards} note={keys.note} />
@@ -192,7 +199,7 @@ function Overview() {
 						)}
 					</details>
 				)}
-				<a href={`index.html${location.hash}`}>Raft at work</a>
+				{!ON_BOARD && <a href={`index.html${location.hash}`}>Raft at work</a>}
 			</main>
 		</>
 	);
@@ -209,5 +216,5 @@ function start(): void {
 
 addEventListener("hashchange", () => location.reload());
 // The server does not see what follows "#", so it also sends the link of a story here.
-if (TOKEN === null) location.replace(`index.html${location.hash}`);
+if (TOKEN === null && !ON_BOARD) location.replace(`index.html${location.hash}`);
 else start();

@@ -1,5 +1,7 @@
 /** Words the value of an entity, and tells whether it means trouble. */
-import { type EntityRow, expectedInstead, isSensor, visible } from "../../../entities/model";
+
+import { expectedInstead, isSensor } from "../../../../core/application/page/entity";
+import { type EntityRow, visible } from "../../../entities/model";
 
 type Meaning = readonly [on: string, off: string, trouble?: "on" | "off"];
 

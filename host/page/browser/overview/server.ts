@@ -1,25 +1,15 @@
-/** The overview's questions and orders to `balsa view`. */
+/** The overview's questions and orders, to `balsa view` or to the boards themselves. */
 import { type BoardsReply, KEYS_FRESH_MS, type KeysReply } from "../../../entities/model";
+import { Boards } from "./boards";
+import { type Outcome, request } from "./request";
 
 const POLL_MS = 1000;
 const SILENCE_MS = 20_000;
 
-export const TOKEN = new URLSearchParams(location.hash.slice(1)).get("live");
+const boards = ON_BOARD ? new Boards() : undefined;
 
-interface Outcome {
-	/** That of HTTP, or 0 if no answer came. */
-	readonly status: number;
-	readonly text: string;
-}
-
-async function call(method: string, path: string, fields: Record<string, string> = {}): Promise<Outcome> {
-	try {
-		const url = `${path}?${new URLSearchParams({ token: `${TOKEN}`, ...fields })}`;
-		const response = await fetch(url, { method, signal: AbortSignal.timeout(SILENCE_MS) });
-		return { status: response.status, text: await response.text() };
-	} catch {
-		return { status: 0, text: "No answer came." };
-	}
+function call(method: string, path: string, fields: Record<string, string> = {}): Promise<Outcome> {
+	return boards?.call(path, fields) ?? request(method, path, fields, SILENCE_MS);
 }
 
 export function order(path: string, fields: Record<string, string>): Promise<Outcome> {
@@ -29,8 +19,9 @@ export function order(path: string, fields: Record<string, string>): Promise<Out
 /** The latest reply to a question that the page asks again and again. */
 class Polled<Reply> {
 	reply: Reply | undefined;
-	/** That of the latest outcome. */
+	/** Those of the latest outcome. */
 	status = 200;
+	text = "";
 	readonly #path: string;
 	readonly #freshMs: number;
 	#onChange = () => {};
@@ -52,7 +43,7 @@ class Polled<Reply> {
 		const asked = { question: ++this.#questions, ms: Date.now() };
 		const { status, text } = await call("GET", this.#path);
 		if (asked.question < this.#answered.question) return;
-		[this.status, this.#answered] = [status, asked];
+		[this.status, this.text, this.#answered] = [status, text, asked];
 		try {
 			if (status === 200) this.reply = JSON.parse(text);
 		} catch {

@@ -1,4 +1,4 @@
-/* lwIP without an operating system: IPv4, ARP, ICMP and UDP, with the node's socket and that of mDNS. */
+/* lwIP without an operating system: the node's UDP socket, that of mDNS, and the TCP port of the page. */
 #ifndef BALSA_LWIPOPTS_H
 #define BALSA_LWIPOPTS_H
 
@@ -9,7 +9,14 @@
 #define LWIP_ARP 1
 #define LWIP_ICMP 1
 #define LWIP_UDP 1
-#define LWIP_TCP 0
+#define LWIP_TCP 1
+/* As the SDK sets them for a chip. */
+#define TCP_MSS 1436
+#define TCP_SND_BUF (4 * TCP_MSS)
+#define TCP_LISTEN_BACKLOG 1
+#define MEMP_NUM_TCP_PCB 16
+/* Segments that wait for an earlier one would take the buffers of datagrams. */
+#define TCP_QUEUE_OOSEQ 0
 #define LWIP_RAW 0
 #define LWIP_DHCP 0
 #define LWIP_DNS 0
@@ -20,7 +27,8 @@
 #define LWIP_SOCKET 0
 #define LWIP_STATS 0
 #define MEM_ALIGNMENT 4
-#define MEM_SIZE (8 * 1024)
+/* 8 KiB for datagrams, and room for the page's replies. */
+#define MEM_SIZE (28 * 1024)
 /* Enough for the frames in the socket's queues, and for some that pass through. */
 /* The throttle sees only packets without options (datagrams.c). */
 #define IP_OPTIONS_ALLOWED 0

@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { PROFILE_F_PARTITION_BYTES } from "../../../../core/limits";
+import { EXTRAS } from "../../../../host/build/moddable/extras";
 import {
 	creationOf,
 	findDevice,
@@ -148,12 +149,13 @@ describe("what a build for Moddable must hold", () => {
 		assert.ok(modulesOf(firmware).includes("firmware/main"));
 		assert.ok(modulesOf(library).length > 50);
 		assert.ok(modulesOf(library).includes("core/bytes"), "the native twin");
-		for (const manifest of [firmware, library, lsm, `${ROOT}manifest-profile-f.json`, `${ROOT}${APPLICATION}`])
+		const others = ["manifest-profile-f.json", APPLICATION, ...EXTRAS.map(({ manifest }) => manifest)];
+		for (const manifest of [firmware, library, lsm, ...others.map((name) => ROOT + name)])
 			assert.deepEqual(preloadOf(manifest), modulesOf(manifest));
 		const files = readdirSync(`${ROOT}core`, { recursive: true, encoding: "utf8" }).filter((name) =>
 			name.endsWith(".ts"),
 		);
-		const all = read("manifest-library.json") + read("manifest-lsm.json") + read(APPLICATION);
+		const all = ["manifest-library.json", "manifest-lsm.json", ...others].map(read).join();
 		for (const folder of new Set(files.map((name) => dirname(`core/${name}`))))
 			assert.equal(
 				all.includes(`"${folder}/*"`),

@@ -1,0 +1,55 @@
+/** A key as the page and Home Assistant show it (docs/entities.md), and the values that a person may give it. */
+
+export type Entity = {
+	readonly key: string;
+	readonly name: string;
+	/** The value that the program assumes while the key does not exist. */
+	readonly default?: string;
+	/** The job that acts on the key, and that some board should always hold. */
+	readonly job?: string;
+	readonly unit?: string;
+	readonly icon?: string;
+	readonly device_class?: string;
+	readonly state_class?: string;
+} & (
+	| { readonly type: "switch" | "binary_sensor"; readonly on: string; readonly off: string }
+	| { readonly type: "number"; readonly min: number; readonly max: number; readonly step: number }
+	| { readonly type: "select"; readonly options: readonly string[] }
+	| { readonly type: "sensor" }
+);
+
+/** @returns what an entities file declares for a key, with the fields that it may leave out. Nothing is checked */
+export function completed(key: string, declared: Readonly<Record<string, unknown>>): Record<string, unknown> {
+	const { type } = declared;
+	const isBinary = type === "switch" || type === "binary_sensor";
+	const defaults = isBinary ? { on: "on", off: "off" } : type === "number" && { step: 1 };
+	return { name: key, ...defaults, ...declared, key };
+}
+
+/** A program may have a key "boards" too. Its entity has a type, as every entity must. */
+export function namesBoards(key: string, declared: unknown): boolean {
+	return key === "boards" && Object(declared) === declared && !Array.isArray(declared) && !("type" in Object(declared));
+}
+
+/** @returns true if it only shows something, and takes no commands */
+export function isSensor({ type }: { readonly type: Entity["type"] | "board" }): boolean {
+	return type === "sensor" || type === "binary_sensor" || type === "board";
+}
+
+/** @returns the values that the entity allows, in words, if this value is not among them */
+export function expectedInstead(entity: Entity, value: string): string | undefined {
+	if (entity.type === "sensor") return undefined;
+	if (entity.type === "number") {
+		const isValid = /^-?\d+(\.\d+)?$/.test(value) && Number(value) >= entity.min && Number(value) <= entity.max;
+		return isValid ? undefined : `a number from ${entity.min} to ${entity.max}`;
+	}
+	const values = entity.type === "select" ? entity.options : [entity.on, entity.off];
+	return values.includes(value) ? undefined : `one of ${values.join(", ")}`;
+}
+
+/** @throws Error that says why a person must not give the entity this value */
+export function checkCommand(entity: Entity, value: string): void {
+	if (isSensor(entity)) throw new Error("the key is declared as a sensor, which takes no commands");
+	const expected = expectedInstead(entity, value);
+	if (expected !== undefined) throw new Error(`send ${expected}`);
+}

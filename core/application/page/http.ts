@@ -1,0 +1,71 @@
+/**
+ * The part of HTTP/1.1 that the page needs. A request's first line says everything, so headers and cookies of any size are
+ * dropped unread. Each connection carries one request, and its end is the end of the reply.
+ */
+import { asciiOf } from "../../bytes";
+
+/** The longest first line, as in platform/moddable/page/page-port.c. */
+export const LINE_BYTES = 1024;
+const FIELDS_MAX = 8;
+const NEWLINE = 0x0a;
+
+export interface HttpRequest {
+	/** Such as "GET /state". */
+	readonly route: string;
+	readonly fields: Readonly<Record<string, string | undefined>>;
+}
+
+/** Ends a request with a status other than 200, and a text for the person. */
+export class Refusal {
+	readonly status: number;
+	readonly text: string;
+
+	constructor(status: number, text: string) {
+		this.status = status;
+		this.text = text;
+	}
+}
+
+function malformed(): Refusal {
+	return new Refusal(400, "This is no request of the page. Open it with http, and not with https.");
+}
+
+function fieldsOf(query: string): HttpRequest["fields"] {
+	const fields: Record<string, string> = {};
+	for (const field of query.split("&", FIELDS_MAX)) {
+		const [name, value = ""] = field.split("=", 2);
+		// XS keeps the name of each property for good, so a stranger must not choose any.
+		if (["token", "key", "value", "seen"].includes(name)) fields[name] = decodeURIComponent(value.replace(/\+/g, " "));
+	}
+	return fields;
+}
+
+/** @returns undefined while the first line may still become whole */
+export function parseRequest(bytes: Uint8Array, length: number): HttpRequest | Refusal | undefined {
+	// A browser that tries TLS first falls back only when it is refused.
+	if (length > 0 && (bytes[0] < 0x41 || bytes[0] > 0x5a)) return malformed();
+	const end = bytes.indexOf(NEWLINE);
+	if (end < 0 || end >= length) return length < LINE_BYTES ? undefined : new Refusal(414, "The address is too long.");
+	const [method, target = "", version = ""] = (asciiOf(bytes, 0, end) ?? "").split(" ", 3);
+	if (!version.startsWith("HTTP/1.")) return malformed();
+	const [path, query = ""] = target.split("?", 2);
+	try {
+		return { route: `${method} ${path}`, fields: fieldsOf(query) };
+	} catch {
+		return malformed();
+	}
+}
+
+/**
+ * Any origin may read a reply, because the page of one board asks the others. That gives a foreign page nothing: the
+ * token is no cookie, so a browser never adds it by itself.
+ * @param more further header lines
+ */
+export function headOf(status: number, type: string, more = ""): string {
+	return `HTTP/1.1 ${status} \r\ncontent-type: ${type}; charset=utf-8\r\n${more}connection: close\r\ncache-control: no-store\r\nx-content-type-options: nosniff\r\nx-frame-options: DENY\r\naccess-control-allow-origin: *\r\n\r\n`;
+}
+
+/** The driver sends a string as XS stores it. That is UTF-8, except that some builds store each surrogate by itself. */
+export function jsonOf(value: unknown): string {
+	return JSON.stringify(value).replace(/[\ud800-\udfff]/g, (half) => `\\u${half.charCodeAt(0).toString(16)}`);
+}

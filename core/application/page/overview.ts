@@ -1,0 +1,151 @@
+/** Answers the requests of the boards' own page (protocol.ts). It reads and writes only the keys of the entities. */
+import { EXCLUDING, isWaiter, WAITER_BYTES } from "../../client/keys";
+import { bytesOf } from "../../client/recipes/names";
+import { TRANSACTION } from "../../command";
+import { PROBLEMS_LEVEL } from "../../level";
+import { TARGET_LEASE, TARGET_VALUE } from "../../program";
+import { DONE } from "../../reasons";
+import { keyFrom, textOf, valueFrom } from "../data";
+import { ClusterError } from "../errors";
+import { addressOf, levelOf, memberIdsOf } from "../member/roster";
+import { Reporter } from "../problems/reporter";
+import type { Runtime } from "../runtime";
+import { Draft } from "../transaction";
+import type { Entry, View } from "../view";
+import { checkCommand, completed, type Entity, namesBoards } from "./entity";
+import { Errand, Gate, noMajority, type Pass, type Waiting } from "./gate";
+import { type HttpRequest, headOf, jsonOf, Refusal } from "./http";
+import { LINKS_KEY } from "./protocol";
+import type { Reply, Site } from "./server";
+
+/** What an entities file has (docs/entities.md): an entity for each key, and perhaps the names of the `boards`. */
+export type Entities = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+
+/** A change is dropped this long after the board has sent the state that the person saw. */
+const CHANGE_MS = 12_000;
+const WRITE_MS = 5000;
+
+function dotted(address: number): string {
+	return address > 0 ? [24, 16, 8, 0].map((shift) => (address >>> shift) & 0xff).join(".") : "";
+}
+
+/** @returns the label of the job's oldest waiter */
+function holderOf(view: View, job: string): string | undefined {
+	const prefix = bytesOf(`${job}/${EXCLUDING}00`);
+	let front: Entry | undefined;
+	for (const entry of view.entries(prefix)) {
+		const isOfJob = entry.key.length === prefix.length - 4 + WAITER_BYTES && isWaiter(entry, view);
+		if (isOfJob && entry.createRevision < (front?.createRevision ?? Infinity)) front = entry;
+	}
+	return front && textOf(front.value);
+}
+
+export class Overview implements Site {
+	private readonly runtime: Runtime;
+	private readonly name: string;
+	/** It stays in flash, and each entity is completed only for a moment. */
+	private readonly entities: Entities;
+	private readonly keys: readonly string[];
+	private readonly gate: Gate;
+	private readonly reporter: Reporter;
+	private write: Errand | undefined = undefined;
+
+	constructor(runtime: Runtime, name: string, entities: Entities) {
+		this.runtime = runtime;
+		this.name = name;
+		this.entities = entities;
+		this.keys = Object.keys(entities).filter((key) => !namesBoards(key, entities[key]));
+		for (const key of this.keys) this.check(key);
+		this.gate = new Gate(runtime);
+		this.reporter = Reporter.of(runtime);
+		this.reporter.follow();
+	}
+
+	/** Checks only what the board relies on. A test applies all rules of an entities file. */
+	private check(key: string): void {
+		keyFrom(key, this.runtime.host.limits);
+		const { job = "", options, type } = this.entities[key] ?? {};
+		const isKnown = ["switch", "number", "sensor", "binary_sensor"].includes(type as string);
+		if (typeof job !== "string" || !(isKnown || (type === "select" && Array.isArray(options))))
+			throw new TypeError(`the entity ${key} has a wrong type, job or list of options; see docs/entities.md`);
+	}
+
+	private entity(key: string): Entity {
+		return completed(key, this.entities[key]) as Entity;
+	}
+
+	*answer({ fields, route }: HttpRequest): Reply {
+		if (route === "GET /") {
+			yield headOf(200, "text/html", "content-encoding: gzip\r\n");
+			yield null;
+		} else if (route === "GET /state") yield* this.state(yield* this.gate.admit(fields["token"]));
+		else if (route === "POST /control") {
+			yield* this.control(yield* this.gate.admit(fields["token"]), fields);
+			yield headOf(200, "text/plain");
+		} else throw new Refusal(404, "There is no such page.");
+	}
+
+	/** Each problem and each entity is a piece of its own, so that no step takes long. */
+	private *state({ mayWrite }: Pass): Reply {
+		const { host, nowMs } = this.runtime;
+		if (levelOf(host) < PROBLEMS_LEVEL)
+			throw new Refusal(409, `The page needs a higher level. Run \`balsa member set --level ${PROBLEMS_LEVEL}\`.`);
+		const problems = this.reporter.list;
+		if (problems === undefined) throw noMajority();
+		const names = this.keys.includes("boards") ? undefined : this.entities["boards"];
+		const members = memberIdsOf(host).map((id) => ({ id, name: names?.[id], address: dotted(addressOf(host, id)) }));
+		const start = jsonOf({ name: this.name, uptimeMs: nowMs, mayWrite, members }).slice(0, -1);
+		yield `${headOf(200, "application/json")}${start},"problems":[`;
+		for (let at = 0; at < problems.length; at++) yield (at > 0 ? "," : "") + jsonOf(problems[at]);
+		yield '],"entities":[';
+		for (let at = 0; at < this.keys.length; at++) {
+			const view = this.runtime.side.local();
+			// The page takes a reply that is cut short for none.
+			if (view === undefined) return;
+			yield (at > 0 ? "," : "") + jsonOf(this.row(view, this.entity(this.keys[at])));
+		}
+		yield "]}";
+	}
+
+	private row(view: View, entity: Entity): object {
+		const entry = view.get(bytesOf(entity.key));
+		const value = entry ? textOf(entry.value) : entity.default?.toString();
+		return { ...entity, value, holder: entity.job && holderOf(view, entity.job) };
+	}
+
+	/** One change is under way at a time, so the program's own writes get their turns in between. */
+	private *control(pass: Pass, { key = "", seen, value = "" }: HttpRequest["fields"]): Waiting<void> {
+		const { runtime } = this;
+		if (!pass.mayWrite) throw new Refusal(403, "This link changes no value. Open the first link of `balsa page`.");
+		if (!this.keys.includes(key)) throw new Refusal(409, "the program has no such entity");
+		const program = this.change(key, value, pass.salt);
+		while (this.write !== undefined && this.write.reason === undefined) yield;
+		const leftMs = Number(seen) + CHANGE_MS - runtime.nowMs;
+		if (!(leftMs > 0 && leftMs <= CHANGE_MS)) throw new Refusal(409, "the change came too late; try again");
+		const write = new Errand(runtime, Math.min(leftMs, WRITE_MS), (client, call) =>
+			client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0),
+		);
+		this.write = write;
+		// The next state must have the new value.
+		while (write.reason === undefined || (write.reason === DONE && runtime.side.isBehind(write.revision))) yield;
+		if (write.reason !== DONE) throw new Refusal(409, new ClusterError(write.reason, "the change").message);
+		if (!write.holds) throw new Refusal(409, "a board owns this key, or the link was just revoked");
+	}
+
+	/** A put would detach a key's lease, and the key would outlive its board. @returns the transaction */
+	private change(key: string, value: string, salt: Uint8Array): Uint8Array {
+		const { limits } = this.runtime.host;
+		try {
+			checkCommand(this.entity(key), value);
+			const bytes = bytesOf(key);
+			const draft = new Draft(limits).expect(bytesOf(LINKS_KEY), TARGET_VALUE, salt).expect(bytes, TARGET_LEASE, 0);
+			return new Uint8Array(draft.set(bytes, valueFrom(value, limits)).program);
+		} catch (error) {
+			throw new Refusal(409, (error as Error).message);
+		}
+	}
+
+	close(): void {
+		this.reporter.unfollow();
+	}
+}

@@ -1,0 +1,41 @@
+/**
+ * What a board, its page and `balsa page` agree on. A page may ask a board of another release, so fields are only added.
+ *
+ *   GET  /                                   the page itself, for everybody
+ *   GET  /state?token=                       a `State` in JSON
+ *   POST /control?token=&key=&value=&seen=   sets an entity; `seen` is the `uptimeMs` of the state that the person saw
+ */
+import { bytesOf } from "../../client/recipes/names";
+import type { Cipher } from "../../ports";
+import type { Problem } from "../problems/reporter";
+import type { Entity } from "./entity";
+
+/** Its value is the salt of the tokens. A new value revokes all links, and without the key no link is valid. */
+export const LINKS_KEY = "balsa/page";
+const TOKEN_BYTES = 16;
+
+export interface State {
+	/** Without ".local". */
+	readonly name: string;
+	readonly uptimeMs: number;
+	readonly mayWrite: boolean;
+	/** The address is "" if the board does not know it. */
+	readonly members: readonly { readonly id: number; readonly name?: string; readonly address: string }[];
+	readonly problems: readonly Problem[];
+	/** With the label of the board that holds the entity's job, if one does. */
+	readonly entities: readonly (Entity & { readonly value?: string; readonly holder?: string })[];
+}
+
+/**
+ * Derives the tokens with HKDF, so that neither reveals the key or the other token. Links last for years, so the
+ * derivation must never change.
+ * @param clientKey of core/secure/keys.ts
+ * @returns the token for reading and the one for writing; undefined if the cipher has run out of memory
+ */
+export function tokensOf(cipher: Cipher, clientKey: Uint8Array, salt: Uint8Array): [string, string] | undefined {
+	const bytes = new Uint8Array(2 * TOKEN_BYTES);
+	if (cipher.derive(clientKey, salt, bytesOf(LINKS_KEY), bytes) === false) return undefined;
+	let digits = "";
+	for (let at = 0; at < bytes.length; at++) digits += (0x100 + bytes[at]).toString(16).slice(1);
+	return [digits.slice(0, 2 * TOKEN_BYTES), digits.slice(2 * TOKEN_BYTES)];
+}

@@ -1,0 +1,134 @@
+/**
+ * Moves the page's connections on between the turns of the node. A step sends one piece of one reply, and the next step
+ * comes STEP_MS later, so no number of clients can take more of the board's time. While idle, it allocates nothing.
+ */
+import type { Activity, Runtime } from "../runtime";
+import { type HttpRequest, headOf, LINE_BYTES, parseRequest, Refusal } from "./http";
+
+/** As in platform/moddable/page/page-port.c. Further clients wait until TCP tries again. */
+export const CONNECTIONS = 4;
+/** What `Port.read` returns for a slot without a connection, and for one whose client has gone. */
+export const FREE = -1;
+export const ENDED = -2;
+/** What `Port.write` returns when it has taken the last byte. */
+export const TAKEN = -1;
+
+const STEP_MS = 10;
+const IDLE_MS = 100;
+/** The time for a request's first line, and for the whole connection. */
+const LINE_MS = 2000;
+const CONNECTION_MS = 10_000;
+
+/** TCP port 80 and the name in mDNS. A slot keeps its connection until `free`. */
+export interface Port {
+	/** @returns false if the port cannot be opened */
+	open(name: string): boolean;
+	/** Also frees all slots. */
+	close(): void;
+	/** Copies the first bytes that the client has sent, up to LINE_BYTES. @returns their number, FREE or ENDED */
+	read(slot: number, target: Uint8Array): number;
+	/**
+	 * Sends as much as there is room for.
+	 * @param text null for the compressed page
+	 * @param offset in bytes
+	 * @returns the offset for the next call, or TAKEN
+	 */
+	write(slot: number, text: string | null, offset: number): number;
+	/** Tells the client that the reply is whole. */
+	end(slot: number): void;
+	/** Resets the connection if it still exists. */
+	free(slot: number): void;
+}
+
+/** Yields the `text` for `Port.write`, or undefined to wait. Before its first piece, it may throw a `Refusal`. */
+export type Reply = Generator<string | null | undefined, void, undefined>;
+
+export interface Site {
+	answer(request: HttpRequest): Reply;
+	close(): void;
+}
+
+interface Connection {
+	readonly startMs: number;
+	reply: Reply | undefined;
+	/** The piece that is being sent, and how far. */
+	piece: string | null;
+	offset: number;
+}
+
+function* replyTo(request: HttpRequest | Refusal, site: Site): Reply {
+	try {
+		if (request instanceof Refusal) throw request;
+		yield* site.answer(request);
+	} catch (error) {
+		// A request must not crash the board, whatever the program has put into its entities.
+		const { status, text } = error instanceof Refusal ? error : new Refusal(409, `The page has failed: ${error}`);
+		yield headOf(status, "text/plain") + text;
+	}
+}
+
+export class Server implements Activity {
+	isOver = false;
+	private readonly runtime: Runtime;
+	private readonly port: Port;
+	private readonly site: Site;
+	private readonly line = new Uint8Array(LINE_BYTES);
+	private readonly connections = new Array<Connection | undefined>(CONNECTIONS).fill(undefined);
+	private lastSlot = 0;
+	private dueMs = 0;
+
+	constructor(runtime: Runtime, port: Port, site: Site) {
+		this.runtime = runtime;
+		this.port = port;
+		this.site = site;
+	}
+
+	get isPassive(): boolean {
+		return true;
+	}
+
+	turn(nowMs: number): number {
+		if (this.isOver || nowMs < this.dueMs) return this.dueMs;
+		let isBusy = false;
+		for (let tries = 0; tries < CONNECTIONS && !isBusy; tries++) {
+			this.lastSlot = (this.lastSlot + 1) % CONNECTIONS;
+			isBusy = this.step(this.lastSlot, nowMs);
+		}
+		this.dueMs = this.runtime.nowMs + (isBusy ? STEP_MS : IDLE_MS);
+		return this.dueMs;
+	}
+
+	/** @returns false if the slot is free */
+	private step(slot: number, nowMs: number): boolean {
+		const length = this.port.read(slot, this.line);
+		if (length === FREE) return false;
+		this.connections[slot] ??= { startMs: nowMs, reply: undefined, piece: "", offset: TAKEN };
+		const connection = this.connections[slot];
+		if (length === ENDED || nowMs >= connection.startMs + (connection.reply ? CONNECTION_MS : LINE_MS)) {
+			this.connections[slot] = undefined;
+			this.port.free(slot);
+		} else if (connection.reply === undefined) {
+			const request = parseRequest(this.line, length);
+			connection.reply = request && replyTo(request, this.site);
+		} else this.send(slot, connection, connection.reply);
+		return true;
+	}
+
+	private send(slot: number, connection: Connection, reply: Reply): void {
+		if (connection.offset === TAKEN) {
+			const { done, value } = reply.next();
+			if (done) this.port.end(slot);
+			if (value === undefined) return;
+			connection.piece = value;
+			connection.offset = 0;
+		}
+		connection.offset = this.port.write(slot, connection.piece, connection.offset);
+	}
+
+	close(): void {
+		if (this.isOver) return;
+		this.isOver = true;
+		this.port.close();
+		this.site.close();
+	}
+}

@@ -1,0 +1,91 @@
+/** Gives the overview the answers of `balsa view` from the state of any living board (core/application/page/protocol.ts). */
+import type { State } from "../../../../core/application/page/protocol";
+import type { BoardProblem, BoardsReply, KeysReply } from "../../../entities/model";
+import { LINK, NO_ANSWER, type Outcome, request } from "./request";
+
+/** A board waits three seconds for a leader, and five more for a change. */
+const STATE_MS = 4000;
+const CHANGE_MS = 10_000;
+/** The statuses that a board gives, the most telling first. */
+const STATUSES = [200, 403, 409, 503];
+
+interface Answer extends Outcome {
+	readonly origin: string;
+	readonly state?: State;
+}
+
+function keysOf({ entities, mayWrite }: State): KeysReply {
+	const jobs = entities.flatMap(({ holder, job }) =>
+		job && holder !== undefined ? { name: job, holder, waiting: 0 } : [],
+	);
+	return { keys: [], jobs, entities, isCurrent: true, readMs: Date.now(), note: "", prefix: "", mayWrite };
+}
+
+function problemOf({ code, name, text }: State["problems"][number]): BoardProblem {
+	const words = code.startsWith("PROGRAM_") ? { error: text } : name && { subject: name, detail: text };
+	return { name: code, text: `${code} ${name}`, ...words };
+}
+
+function boardsOf({ members, problems }: State): BoardsReply {
+	const boards = members.map(({ id, name }) => {
+		const own = problems.filter(({ board }) => board === id).map(problemOf);
+		return { id, name, role: own.some((one) => one.name === "NO_ANSWER") ? "silent" : "member", problems: own };
+	});
+	return { boards: boards.sort((one, other) => one.id - other.id) };
+}
+
+/** A reply that is cut short, or that of some other device at a board's old address, counts as none. */
+async function askAt(origin: string): Promise<Answer> {
+	const outcome = await request("GET", `${origin}/state`, {}, STATE_MS);
+	try {
+		const state: State | undefined = outcome.status === 200 ? JSON.parse(outcome.text) : undefined;
+		if (state?.members.length) return { ...outcome, origin, state };
+		return { ...(STATUSES.indexOf(outcome.status) > 0 ? outcome : NO_ANSWER), origin };
+	} catch {
+		return { ...NO_ANSWER, origin };
+	}
+}
+
+export class Boards {
+	/** The board that has answered last, and its last state. */
+	#origin = location.origin;
+	#state: State | undefined;
+	#asking: Promise<Answer> | undefined;
+
+	/** A browser reaches emulated boards only through ports of their computer, which the link names. */
+	get #origins(): string[] {
+		const ports = LINK.get("ports")?.match(/\d+/g);
+		const hosts =
+			ports?.map((port) => `${location.hostname}:${port}`) ?? this.#state?.members.map((one) => one.address);
+		return [...new Set([location.origin, ...(hosts ?? []).flatMap((host) => (host ? `http://${host}` : []))])];
+	}
+
+	async call(path: string, fields: Record<string, string>): Promise<Outcome> {
+		if (path === "control") return this.#control(fields);
+		// The questions for keys and for boards share one request.
+		const { state, ...outcome } = await (this.#asking ??= this.#ask().finally(() => (this.#asking = undefined)));
+		return state ? { status: 200, text: JSON.stringify(path === "keys" ? keysOf(state) : boardsOf(state)) } : outcome;
+	}
+
+	/** A change goes to one board only, and is never repeated. */
+	async #control(fields: Record<string, string>): Promise<Outcome> {
+		const order = { ...fields, seen: `${this.#state?.uptimeMs}` };
+		const outcome = await request("POST", `${this.#origin}/control`, order, CHANGE_MS);
+		// A question that is under way may still bring the old value, and a switch would flip back.
+		await this.#asking;
+		return outcome;
+	}
+
+	async #ask(): Promise<Answer> {
+		const first = await askAt(this.#origin);
+		const others = first.state ? [] : this.#origins.filter((origin) => origin !== first.origin).map(askAt);
+		const good = others.map((asking) => asking.then((answer) => (answer.state ? answer : Promise.reject())));
+		const best = await Promise.any(good).catch(async () => {
+			const answers = [first, ...(await Promise.all(others))];
+			return STATUSES.flatMap((status) => answers.filter((one) => one.status === status))[0] ?? first;
+		});
+		this.#origin = best.origin;
+		this.#state = best.state ?? this.#state;
+		return best;
+	}
+}

@@ -1,0 +1,101 @@
+/** `balsa page`: derives the tokens of the boards' own page, and asks the boards under which name they serve it. */
+import { randomBytes } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { renderUnicodeCompact } from "uqr";
+import { LINKS_KEY, type State, tokensOf } from "../../../core/application/page/protocol";
+import { DONE, KEY_NOT_FOUND } from "../../../core/reasons";
+import { clientKey } from "../../../core/secure/keys";
+import { inert } from "../../../firmware/board/text";
+import type { BalsaClient } from "../../../platform/node/client/client";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import { type ConnectionOptions, meetMembers } from "../../connect/connection";
+import { control } from "../../connect/control";
+import type { Target } from "../../connect/target";
+import { failureOf, refused } from "../../terminal/exit";
+
+const SALT_BYTES = 12;
+const RETRY_MS = 250;
+
+export interface Links {
+	readonly write: string;
+	readonly read: string;
+	/** Each can take the place of the links' host. */
+	readonly addresses: readonly string[];
+}
+
+function check({ reason }: { reason: number }): void {
+	if (reason !== DONE && reason !== KEY_NOT_FOUND) throw failureOf(reason);
+}
+
+/** @returns the value of LINKS_KEY, which it makes if there is none */
+async function saltOf(client: BalsaClient, revokes: boolean): Promise<Uint8Array> {
+	const key = Buffer.from(LINKS_KEY);
+	// A deletion works in a full store too.
+	if (revokes) check(await client.delete(key));
+	for (;;) {
+		const stored = await client.get(key);
+		check(stored);
+		if (stored.reason === DONE) return stored.value;
+		const value = Buffer.from(randomBytes(SALT_BYTES).toString("base64url"));
+		check(
+			await client.transact([{ key, target: "version", relation: "=", than: 0 }], [{ kind: "put", key, value }], []),
+		);
+	}
+}
+
+/** @returns the hosts at which this computer reaches the members */
+async function addressesOf(client: BalsaClient, target: Target, options: ConnectionOptions): Promise<string[]> {
+	if (target.control) return JSON.parse(await control({ command: "pages" })).map((port: number) => `127.0.0.1:${port}`);
+	const ids = await meetMembers(client, options);
+	return client.connection.endpoints.filter(({ id }) => ids.includes(id)).map(({ address }) => address);
+}
+
+/** A board may need a moment to learn of a new salt. @throws the board's refusal as a string */
+async function nameAt(address: string, token: string, signal: AbortSignal): Promise<{ address: string; name: string }> {
+	for (; ; await sleep(RETRY_MS)) {
+		const response = await fetch(`http://${address}/state?token=${token}`, { signal, redirect: "error" });
+		const text = await response.text();
+		if (response.ok) return { address, name: (JSON.parse(text) as State).name };
+		if (response.status === 409) throw text;
+		if (response.status !== 403 && response.status !== 503) throw new Error(text);
+	}
+}
+
+/** @throws CommandFailure */
+export async function linksOf(
+	client: BalsaClient,
+	target: Target,
+	options: ConnectionOptions & { readonly revoke?: boolean },
+): Promise<Links> {
+	if (target.key === undefined || target.key.user !== undefined)
+		throw refused("NO_KEY: the page needs a cluster with a key, and --secret-file with that key (docs/security.md)");
+	const salt = await saltOf(client, options.revoke === true).finally(() => client.closeSession(options.timeout));
+	const [read, write] = tokensOf(NODE_CIPHER, clientKey(NODE_CIPHER, target, target.key), salt) as [string, string];
+	const addresses = await addressesOf(client, target, options);
+	const found = new AbortController();
+	const signal = AbortSignal.any([found.signal, AbortSignal.timeout(options.timeout)]);
+	const { address, name } = await Promise.any(addresses.map((each) => nameAt(each, read, signal)))
+		.catch(({ errors }: AggregateError) => {
+			const advice = errors.find((each) => typeof each === "string") ?? "Call servePage in the program (docs/view.md).";
+			const revoked = options.revoke ? "the earlier links are revoked, but " : "";
+			throw refused(`NO_PAGE: ${revoked}no member serves the page. ${inert(advice)}`);
+		})
+		.finally(() => found.abort());
+	const ports = `&ports=${addresses.map((each) => each.split(":")[1])}`;
+	const link = (token: string) =>
+		target.control ? `http://${address}/#live=${token}${ports}` : `http://${inert(name)}.local/#live=${token}`;
+	return { write: link(write), read: link(read), addresses };
+}
+
+export function linksText({ addresses, read, write }: Links): string {
+	const isEmulated = write.includes("&ports=");
+	const lines = [`Open ${write}`, `That link can change values. This one cannot: ${read}`];
+	if (isEmulated)
+		lines.push("These boards are emulated, so the links work only on this computer, until the boards end.");
+	else
+		lines.push(
+			renderUnicodeCompact(write, { border: 4 }),
+			`The QR code has the first link. If a phone does not find that name, put a board's address in its place: ${addresses.join(", ")}`,
+		);
+	return `${lines.join("\n")}\nTo revoke the links, run \`balsa page --revoke\`.\n`;
+}
