@@ -44,7 +44,7 @@ const GROUPS = {
 		["large", scripts.large, "profile F keeps 10,000 keys through a power cut and a replacement"],
 		[
 			"page",
-			"node host/build/setup.mjs --boards --browser && BALSA_FLOOD_SECONDS=600 mocha --config=test/boards/.mocharc.json --forbid-pending --reporter=list test/boards/page.test.ts",
+			"node host/build/setup.mjs --browser && BALSA_FLOOD_SECONDS=600 mocha --config=test/boards/.mocharc.json --forbid-pending --reporter=list test/boards/page.test.ts",
 			"the boards' own page outlives a board, and twenty clients do not disturb the job",
 		],
 		["rolling", scripts.rolling, "members are replaced while clients write"],

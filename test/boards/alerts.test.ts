@@ -62,7 +62,7 @@ describe("alerts from emulated boards", () => {
 
 	it("reach a server only once it is named, and nothing shows its URL", async () => {
 		const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/${TOPIC}`;
-		await launcher.until(/board 1: posts: All is well/);
+		await launcher.until(/board 1: would post: All is well/);
 		assert.equal(await balsa("alerts"), "0 problems: off\nsign of life: off");
 		for (const bad of [url.slice(7), url.replace("//", "//me:pw@"), `${url}\r\nX: 1`, url + "x".repeat(230)])
 			assert.match(await balsa("alerts", "--url", bad), /^2 balsa: --url /);

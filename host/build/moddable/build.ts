@@ -39,6 +39,18 @@ export const EXIT_NO_SDK = 3;
 export const NO_SDK = `NO_SDK: $MODDABLE does not name a Moddable SDK. To get one, run ${INSTALL_SDK} (docs/esp32.md).`;
 export const JOBS = `-j${Math.max(1, Math.min(2, cpus().length))}`;
 
+/** @returns what to do about two mistakes that a test does not show */
+function adviceFor(output: string): string[] {
+	if (/\.json:\d+: error: invalid character/.test(output))
+		return ["The SDK reads only plain JSON: remove the comments."];
+	const [, name] = /module "([^"]+)" not found/.exec(output) ?? [];
+	if (name === undefined) return [];
+	if (name.startsWith("embedded:"))
+		return ['Add "./node_modules/balsa/manifest-io.json" to the include of manifest.json.'];
+	const bare = name.replace(/^\.\/|\.(js|json)$/g, "");
+	return [`If that is a file of yours, add "./${bare}" to the modules of manifest.json, and import it as "${bare}".`];
+}
+
 /** @returns the first errors in a tool's output, each with the lines that follow it; or else its last lines */
 export function errorsOf(output: string): string {
 	// The linker of XS prints dozens of harmless warnings, such as "not frozen", in every build.
@@ -46,7 +58,7 @@ export function errorsOf(output: string): string {
 	const isError = lines.map((line) => ERROR.test(line));
 	const errors = lines.filter((_, at) => isError.slice(Math.max(0, at - SHOWN.linesAfterError), at + 1).includes(true));
 	const shown = errors.length > 0 ? errors.slice(0, SHOWN.lines) : lines.slice(-SHOWN.lines);
-	return shown.map((line) => line.slice(0, SHOWN.characters)).join("\n");
+	return [...shown.map((line) => line.slice(0, SHOWN.characters)), ...adviceFor(output)].join("\n");
 }
 
 export function run(command: string, options: readonly string[], environment: NodeJS.ProcessEnv, cwd: string): string {

@@ -14,7 +14,7 @@ let number: number;
 
 export function postBegin(url: string, body: Uint8Array): boolean {
 	const json = textFrom(body, 0, body.length);
-	say(`posts: ${JSON.parse(json).message}`);
+	say(`${url === "" ? "would post" : "posts"}: ${JSON.parse(json).message}`);
 	// It differs from the number of the answer that the host has written last, also after a restart.
 	number = url === "" ? 0 : 1 + ((postAnswer() >>> 10) % 0xfffff);
 	if (number === 0) return true;

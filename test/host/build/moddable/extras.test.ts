@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { errorsOf } from "../../../../host/build/moddable/build";
 import { extrasOf } from "../../../../host/build/moddable/extras";
 import { readManifest } from "../../../../host/build/moddable/manifest";
 import { mergeSdkconfig } from "../../../../host/build/moddable/sdkconfig";
@@ -53,5 +54,14 @@ describe("a program with balsa/alerts", () => {
 		);
 		const plain = readManifest(manifest("application"));
 		assert.deepEqual(own([...plain.modules.keys(), ...plain.sources].map((name) => name.replace(ROOT, ""))), []);
+	});
+});
+
+describe("a build that the SDK refuses", () => {
+	it("says what to do about a missing module, and about a comment in JSON", () => {
+		const advice = (output: string) => errorsOf(output).split("\n").at(-1) ?? "";
+		assert.match(advice('### ReferenceError: module "./entities.json" not found'), /add "\.\/entities".*as "entities"/);
+		assert.match(advice('### ReferenceError: module "embedded:io/analog" not found'), /manifest-io\.json/);
+		assert.match(advice("/a/entities.json:2: error: invalid character 47!"), /remove the comments/);
 	});
 });
