@@ -60,9 +60,9 @@ export class Attempts {
 		assert(this.window >= 1 && this.window <= WINDOW, "a window has 1 to 16 writes");
 	}
 
-	/** Makes room for one more read at a time. */
-	addRead(): void {
-		this.calls.push(new Call(this.calls[0].bytes.length));
+	/** Makes room for so many reads at a time. */
+	allowReads(count: number): void {
+		while (this.calls.length < this.writes + count) this.calls.push(new Call(this.calls[0].bytes.length));
 	}
 
 	/**

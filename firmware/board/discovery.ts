@@ -201,7 +201,9 @@ export class Discovery {
 		let asksForService = false;
 		for (let question = 0; question < Math.min(questions, NAMES_MAX); question++) {
 			const [name, type] = [reader.name(), reader.short(), reader.short()];
-			if (reader.isWhole && name === this.host.alias) return this.answerAlias(name, type, id, nowMs);
+			// A witness has no values to show.
+			if (reader.isWhole && name === this.host.alias && !member.raft.isWitness)
+				return this.answerAlias(name, type, id, nowMs);
 			if (!reader.isWhole || !this.has(name, type, member)) continue;
 			if (port !== PORT)
 				return send(

@@ -16,6 +16,8 @@ import { LINKS_KEY, tokensOf } from "./protocol";
 const FRESH_MS = 1000;
 /** How long a request waits for a leader. An election fits into it. */
 const PATIENCE_MS = 3000;
+/** That read and the report of problems must leave the client a record for the renewal of a lease. */
+const READS = 3;
 
 export type Waiting<Result> = Generator<undefined, Result, undefined>;
 
@@ -122,8 +124,7 @@ export class Gate {
 
 	private beginRead(): void {
 		const { key, runtime } = this;
-		// Otherwise this read and the report of problems could take both records of the client, and hold up a renewal.
-		if (this.read === undefined) runtime.calls.link.client?.attempts.addRead();
+		runtime.calls.link.client?.attempts.allowReads(READS);
 		this.read = new Errand(runtime, FRESH_MS, (client, call) => client.get(call, key, 0, key.length));
 	}
 }

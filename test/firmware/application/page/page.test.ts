@@ -178,8 +178,15 @@ describe("the page of simulated boards", () => {
 		await put("serve", "no");
 		await boards.advance(1000);
 		assert.deepEqual([await resolve(40_000, "A"), one.chip.radio.page.isOpen], [[], false]);
-		await put("serve", "yes");
-		assert.equal((await boards.usePage(one))["pump/mode"], "auto");
+		for (const value of ["yes", "no", "yes", "no", "yes"]) {
+			await put("serve", value);
+			if (value === "yes") assert.equal((await boards.usePage(one))["pump/mode"], "auto");
+		}
+		// One record for writes, and three for reads.
+		assert.equal(
+			one.inside(({ calls }) => calls.link.client?.attempts.calls.length),
+			4,
+		);
 	});
 
 	it("keeps the job and the leader while twenty clients send for ten minutes, on a lossy link", async () => {
