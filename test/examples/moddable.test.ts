@@ -23,7 +23,9 @@ describe("the examples for Moddable", () => {
 		const all = new Map(chips.map((chip) => [chip, [] as number[]]));
 		for (const [chip, pins] of all) {
 			chip.config = { ...config, ssid: air.ssid, password: air.password };
-			const digital = { write: (pin: number, level: number) => (pins[pin] = Number(level)) };
+			function digital({ pin }: { pin: number }) {
+				return { write: (level: number) => (pins[pin] = Number(level)) };
+			}
 			chip.start = (modules) => (load({ ...modules, digital }, {})["default"] as () => void)();
 			chip.boot();
 		}
