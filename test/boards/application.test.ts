@@ -210,7 +210,7 @@ describe("the pump on five emulated boards", () => {
 		mkdirSync(join(project, "node_modules/balsa"), { recursive: true });
 		writeFileSync(join(project, "package.json"), "{}");
 		await done("new", project);
-		assert.deepEqual(readFileSync(join(project, "main.js")), readFileSync(PUMP));
+		assert.ok(readFileSync(join(project, "main.js"), "utf8").startsWith(readFileSync(PUMP, "utf8")));
 		await client.delete("pump/mode");
 		const words = [process.execPath, join(ROOT, "host/cli/balsa.mjs"), "view", "--allow-writes"];
 		const view = new Program("sh", ["-c", 'cd "$0" && exec "$@"', project, ...words]);

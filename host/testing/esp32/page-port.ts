@@ -38,7 +38,7 @@ export class PagePort {
 		return this.#isOpen && slot >= 0 ? (this.#slots[slot] = new PageClient()) : undefined;
 	}
 
-	natives(): typeof Page {
+	natives() {
 		const slots = this.#slots;
 		const pageFree = (slot: number) => {
 			if (slots[slot]) slots[slot].phase = "gone";
@@ -62,6 +62,6 @@ export class PagePort {
 				if (slots[slot]?.phase === "open") slots[slot].phase = "whole";
 			},
 			pageFree,
-		};
+		} satisfies typeof Page;
 	}
 }

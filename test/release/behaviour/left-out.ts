@@ -109,7 +109,7 @@ const INTERNAL: readonly Group[] = [
 	},
 	{
 		why: "It compares a text for people, and the example with which a new project begins.",
-		tests: [["0.2.0 0.3.0", "keeps the files and the Balsa that a project has"]],
+		tests: [["0.2.0 0.3.0 0.4.0", "keeps the files and the Balsa that a project has"]],
 	},
 	{
 		why: "It puts a `Cluster` together from the release's own parts, in scripts/measure. Today's file has the same tests.",
