@@ -137,7 +137,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a refusal ends a write that is in doubt",
 		oracle: "S5",
 		why: "an earlier attempt may have been applied",
-		edits: [{ in: "Receipts.send", find: "wait.isInDoubt && !error.isPassing", replace: "false" }],
+		edits: [{ in: "pauseAfter", find: "wait.isInDoubt && !error.isPassing", replace: "false" }],
 	},
 	{
 		id: "332c",

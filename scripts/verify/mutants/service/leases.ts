@@ -93,7 +93,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
 		name: "all leases that are over end at once",
 		oracle: "B",
 		why: "the entries take the log from the clients",
-		edits: [{ in: "ENTRIES_MAX", find: "4", replace: "64" }],
+		edits: [{ in: "kv/ENTRIES_MAX", find: "4", replace: "64" }],
 	},
 	{
 		id: "130i",
