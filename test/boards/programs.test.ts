@@ -150,6 +150,7 @@ describe("the examples on emulated boards", () => {
 	it("the sump's pump rests before it starts, and both run without a majority", async () => {
 		const sump = join(folder, "sump.js");
 		writeFileSync(sump, readFileSync("examples/sump/main.js", "utf8").replace("export default ", "") + WITH_AGE);
+		copyFileSync("examples/sump/entities.json", join(folder, "entities.json"));
 		await start("--app", sump);
 		await launcher.until(/board 3: age Infinity/);
 		const wetMs = performance.now();
