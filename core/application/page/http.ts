@@ -1,6 +1,6 @@
 /**
- * The part of HTTP/1.1 that the page needs. A request's first line says everything, so headers and cookies of any size are
- * dropped unread. Each connection carries one request, and its end is the end of the reply.
+ * The part of HTTP/1.1 that the page needs. A request's first line says everything, so headers and cookies are dropped
+ * unread. Each connection carries one request, and its end is the end of the reply.
  */
 import { asciiOf } from "../../bytes";
 

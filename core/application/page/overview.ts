@@ -5,6 +5,7 @@ import { TRANSACTION } from "../../command";
 import { PROBLEMS_LEVEL } from "../../level";
 import { TARGET_LEASE, TARGET_VALUE } from "../../program";
 import { DONE } from "../../reasons";
+import { dottedAddress } from "../../text/address-check";
 import { keyFrom, textOf, valueFrom } from "../data";
 import { ClusterError } from "../errors";
 import { addressOf, levelOf, memberIdsOf } from "../member/roster";
@@ -24,10 +25,6 @@ export type Entities = Readonly<Record<string, Readonly<Record<string, unknown>>
 /** A change is dropped this long after the board has sent the state that the person saw. */
 const CHANGE_MS = 12_000;
 const WRITE_MS = 5000;
-
-function dotted(address: number): string {
-	return address > 0 ? [24, 16, 8, 0].map((shift) => (address >>> shift) & 0xff).join(".") : "";
-}
 
 /** @returns the label of the job's oldest waiter */
 function holderOf(view: View, job: string): string | undefined {
@@ -93,7 +90,10 @@ export class Overview implements Site {
 		const problems = this.reporter.list;
 		if (problems === undefined) throw noMajority();
 		const names = this.keys.includes("boards") ? undefined : this.entities["boards"];
-		const members = memberIdsOf(host).map((id) => ({ id, name: names?.[id], address: dotted(addressOf(host, id)) }));
+		const members = memberIdsOf(host).map((id) => {
+			const address = addressOf(host, id);
+			return { id, name: names?.[id], address: address > 0 ? dottedAddress(address) : "" };
+		});
 		const start = jsonOf({ name: this.name, uptimeMs: nowMs, mayWrite, members }).slice(0, -1);
 		yield `${headOf(200, "application/json")}${start},"problems":[`;
 		for (let at = 0; at < problems.length; at++) yield (at > 0 ? "," : "") + jsonOf(problems[at]);

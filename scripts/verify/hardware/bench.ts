@@ -54,6 +54,7 @@ export function realBench(target: string, folder: string): Bench {
 		must("python", ["-m", "esptool", "--port", resolve(port), "--after", after, ...order], options);
 	const reset = (board: Terminal, after: "no-reset" | "hard-reset") => {
 		board.close();
+		// Only the reset matters. `read-mac` changes nothing, and the ROM answers it without the loader that esptool would upload.
 		return esptool(board.path, after, "--no-stub", "read-mac");
 	};
 	return {
