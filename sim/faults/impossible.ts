@@ -2,7 +2,7 @@
  * Faults that cannot strike a node in a certain state, each with its reason: only these cells of the table may be
  * empty.
  */
-import { type FaultName, MESSAGE_FAULTS } from "../options/names";
+import type { FaultName } from "../options/names";
 import { STATES, type StateName } from "./states";
 
 export interface Impossible {
@@ -13,19 +13,14 @@ export interface Impossible {
 
 export const IMPOSSIBLE: readonly Impossible[] = Object.freeze([
 	{
-		faults: MESSAGE_FAULTS,
-		states: ["recovering"],
-		reason: "a datagram is struck where it is sent, and a node sends nothing before its first turn",
-	},
-	{
-		faults: ["rot"],
-		states: ["recovering"],
-		reason: "a map of all whole copies decides which record may rot, and needs the node's journal",
-	},
-	{
 		faults: ["cut in recovery"],
 		states: STATES.filter((state) => state !== "recovering"),
 		reason: "by definition",
+	},
+	{
+		faults: ["other members"],
+		states: STATES.filter((state) => state !== "recovering"),
+		reason: "a board gets its first members when it is formatted, so they strike at its first boot",
 	},
 ]);
 

@@ -1,7 +1,7 @@
 /**
- * Rot in the log or in a snapshot: bits flip in one place on a node's flash. A map of all nodes' flashes decides whether a
- * record may rot. Of each entry in it, whole copies must remain at a majority of the voters, as after a commit. Then
- * every majority has one, so that the run must end well.
+ * Rot in the log, in a snapshot or in the superblock: bits flip in one place on a node's flash. A map of all nodes'
+ * flashes decides whether a record may rot. Of each entry in it, whole copies must remain at a majority of the voters, as
+ * after a commit. Then every majority has one, so that the run must end well.
  */
 
 import { crc32c } from "../../core/bytes";
@@ -10,7 +10,9 @@ import type { Journal } from "../../core/journal/journal";
 import {
 	PROGRAM_UNIT,
 	RECORD_HEADER_BYTES,
+	SECTOR_HEADER_BYTES,
 	SNAPSHOT_HEADER_BYTES,
+	SUPERBLOCK_SECTORS,
 	TRAILER_BYTES,
 } from "../../core/journal/medium/layout";
 import { Medium } from "../../core/journal/medium/medium";
@@ -24,6 +26,7 @@ import {
 	recordBytes,
 } from "../../core/journal/medium/record";
 import { SparedFlash } from "../../core/journal/medium/spared-flash";
+import { SUPERBLOCK_BYTES } from "../../core/journal/superblock";
 import type { Flash } from "../../core/ports";
 import type { Member } from "../../core/replica/member";
 import type { MemoryFlash } from "../flash/memory-flash";
@@ -36,6 +39,8 @@ const ROTTEN_BITS_MAX = 4;
 const ALL_PERMILLE = 100;
 /** How often a snapshot rots, and not the log. */
 const SNAPSHOT_PERMILLE = 250;
+/** How often a copy of the superblock rots, and how often the header of a log sector does. */
+const HEADER_PERMILLE = 100;
 /** Longest record. */
 const RECORD_BYTES_MAX = 2048;
 
@@ -132,8 +137,15 @@ function snapshotIndexOf(node: SimulatedNode, journal: Journal): number {
 	return slots[isWhole(node, journal, newestSlot) ? newestSlot : 1 - newestSlot].index;
 }
 
+/** A record whose trailer was cut off has no second place that says which entries it has. */
+function isStrong({ flash }: SimulatedNode, { bytes, isWhole, place, type }: FlashRecord): boolean {
+	return isWhole && type !== RECORD_PACKED && !flash.isUnsettledIn(place, bytes);
+}
+
 export class RotStrikes {
 	private readonly world: World;
+	/** The node and the place of each record that follows a rotten header, and so must stay whole. */
+	private readonly spared = new Set<string>();
 
 	constructor(world: World) {
 		this.world = world;
@@ -161,6 +173,8 @@ export class RotStrikes {
 		const footer = drawTableByte(node, random, true);
 		if (footer >= 0) return this.flip(node, footer);
 		if (random.chance(SNAPSHOT_PERMILLE) && this.rotSnapshot(node, journal)) return true;
+		if (random.chance(HEADER_PERMILLE) && this.rotSuperblock(node)) return true;
+		if (random.chance(HEADER_PERMILLE) && this.rotSectorHeader(node, journal)) return true;
 		const candidates = this.spareRecords(node, member);
 		// Entries that no snapshot covers are more interesting, and so are the latest ones.
 		const needed = candidates.filter(({ last }) => last > journal.snapshotIndex);
@@ -200,10 +214,9 @@ export class RotStrikes {
 			}
 			return true;
 		};
-		// A record whose trailer was cut off has no second place that says which entries it has.
-		const isStrong = ({ bytes, isWhole, place, type }: FlashRecord) =>
-			isWhole && type !== RECORD_PACKED && !node.flash.isUnsettledIn(place, bytes);
-		return recordsOf(journal, node.flash).filter((record) => isStrong(record) && isSafe(record));
+		return recordsOf(journal, node.flash).filter(
+			(record) => isStrong(node, record) && isSafe(record) && !this.spared.has(`${node.id} ${record.place}`),
+		);
 	}
 
 	/** One of two snapshots may rot if the node can start from the other one and its log. */
@@ -222,6 +235,28 @@ export class RotStrikes {
 			node,
 			locate(journal, snapshots.placeOf(slot) + SNAPSHOT_HEADER_BYTES + this.world.random.below(size)),
 		);
+	}
+
+	/** One copy of the superblock may rot while the other one is equal to it. */
+	private rotSuperblock(node: SimulatedNode): boolean {
+		const { random } = this.world;
+		const { flash } = node;
+		const { bytes, sectorSize } = flash;
+		if (bytes.subarray(0, SUPERBLOCK_BYTES).some((byte, at) => byte !== bytes[sectorSize + at])) return false;
+		if (flash.isUnsettledIn(0, SUPERBLOCK_SECTORS * sectorSize)) return false;
+		return this.flip(node, random.below(SUPERBLOCK_SECTORS) * sectorSize + random.below(SUPERBLOCK_BYTES));
+	}
+
+	/** The header of a log sector may rot while the sector's first record is whole, because it is restored from that. */
+	private rotSectorHeader(node: SimulatedNode, journal: Journal): boolean {
+		const { random } = this.world;
+		const firsts = recordsOf(journal, node.flash).filter(
+			(record) => record.place % node.flash.sectorSize === SECTOR_HEADER_BYTES && isStrong(node, record),
+		);
+		if (firsts.length === 0) return false;
+		const { place } = firsts[random.below(firsts.length)];
+		this.spared.add(`${node.id} ${place}`);
+		return this.flip(node, place - 1 - random.below(SECTOR_HEADER_BYTES));
 	}
 
 	/** Lets some bits of one byte rot. @returns false if they have their old values again */

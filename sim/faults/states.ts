@@ -37,7 +37,7 @@ const BY_ROLE: { readonly [role: number]: StateName } = Object.freeze({
 
 /**
  * Calls `visit` for each state that a node is in. A node is recovering from the moment it has power until its first
- * turn.
+ * turn, and for as long as its flash does not let it run.
  * @param commandBytes the longest command: a log without room for it is full
  */
 export function visitStates(node: SimulatedNode, commandBytes: number, visit: (state: StateName) => void): void {

@@ -216,7 +216,7 @@ export class Sender {
 		}
 		const read = this.storage.readChunk(offset, this.buffer, at, length, slot, outbox.fields[row + SNAPSHOT_HASH]);
 		if (read === length || read < 0) return read < 0 ? NO_ROOM : at + length;
-		// Mark: a chunk is shorter than planned, because the turn's work is spent
+		// Mark: a chunk from the LSM tree is shorter than planned, because the turn's work is spent
 		const start = this.codec.encode(this.buffer, SNAPSHOT_REQUEST, outbox.row, row, read);
 		copy(this.buffer, start, this.buffer, at, read);
 		return start + read;

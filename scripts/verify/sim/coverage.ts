@@ -63,7 +63,8 @@ function markLines({ marks: hits }: Totals, marks: readonly Mark[], hasTrees: bo
 	const lines: string[] = [];
 	for (let i = 0; i < marks.length; i++) {
 		const { file, line, words } = marks[i];
-		if (file.includes("/lsm/") !== hasTrees) continue;
+		const needsTree = file.includes("/lsm/") || words.includes("LSM tree");
+		if (needsTree !== hasTrees) continue;
 		lines.push(`${String(hits[i] ?? 0).padStart(12)}  ${words}  (${file}:${line})`);
 		if ((hits[i] ?? 0) === 0) gaps.push(`never walked: ${words} (${file}:${line})`);
 	}
