@@ -68,6 +68,8 @@ export class Administration {
 	#hasPage = false;
 	/** Index of the configuration that a change with unknown outcome was based on, or -1. */
 	#unknownIndex = -1;
+	/** True if the leader has refused the last change for the time being. */
+	#wasRefused = false;
 
 	/** Starts the time limit of one command. */
 	constructor(client: BalsaClient, options: AdministrationOptions) {
@@ -245,7 +247,9 @@ export class Administration {
 	async #change(page: Membership, next: Configuration): Promise<Membership | undefined> {
 		if (!next.isSound()) throw failureOf(BAD_CONFIGURATION);
 		if (differences(page.configuration, next) > 1) this.#say("joint");
-		const answer = await this.#client.change(next, this.#leftMs());
+		// A repetition in the last moment still waits for its answer, or a plain refusal would end as an unknown outcome.
+		const answer = await this.#client.change(next, Math.max(this.#leftMs(), this.#wasRefused ? ANSWER_MS_MIN : 0));
+		this.#wasRefused = answer.membership === undefined && answer.reason !== OUTCOME_UNKNOWN;
 		if (answer.membership !== undefined) return answer.membership;
 		// The conflict may come from an earlier copy of this very change.
 		if (answer.reason === OUTCOME_UNKNOWN) this.#unknownIndex = page.configuration.index;

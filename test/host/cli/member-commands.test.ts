@@ -1,5 +1,8 @@
 /** The command `balsa member`, with members of a host. */
 import { strict as assert } from "node:assert";
+import { setTimeout as pause } from "node:timers/promises";
+import { OUTCOME_UNKNOWN } from "../../../core/reasons";
+import { Administration } from "../../../host/admin/administration";
 import { BalsaClient } from "../../../platform/node/client/client";
 import { HostCluster } from "./host-cluster";
 import type { Outcome } from "./in-process";
@@ -139,6 +142,28 @@ describe("balsa member", () => {
 		assert.ok(elsewhere.error.includes(`is a learner at ${cluster.address(4)}`));
 		assertDone(await balsa("add", "4", "--learner", "--address", cluster.address(4)), "done: 4.1 is a learner\n");
 		assertDone(await balsa("add", "4.1", "--address", cluster.address(4)), "done: 4.1 votes\n");
+	});
+
+	it("names the refusal of a change, although its last repetition is answered after the time limit", async () => {
+		await cluster.join(4, 1);
+		await balsa("add", "4", "--learner", "--address", cluster.address(4));
+		for (let page = await list(); page.members[3].match < page.index; page = await list()) await pause(20);
+		cluster.crash(4);
+		await pause((await list()).electionMsMax);
+		const timeoutMs = 1500;
+		const client = await cluster.client();
+		const change = client.change.bind(client);
+		let changes = 0;
+		// After the first refusal, the network becomes so slow that each answer takes the command's whole time.
+		client.change = async (next, waitMs = 0) => {
+			const answer = await change(next, waitMs);
+			if (++changes === 1) return answer;
+			await pause(Math.min(waitMs, timeoutMs));
+			return waitMs < timeoutMs ? { ...answer, reason: OUTCOME_UNKNOWN } : answer;
+		};
+		const administration = new Administration(client, { timeoutMs, stage: () => {} });
+		const promoted = administration.promote({ id: 4, incarnation: 1 }).finally(() => client.destroy());
+		await assert.rejects(promoted, /NOT_CAUGHT_UP/);
 	});
 
 	it("changes the timeouts, and keeps the leases within them", async () => {
