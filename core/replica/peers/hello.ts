@@ -41,7 +41,7 @@ import {
 	TERM,
 } from "../../raft/data/messages";
 import { NO_PEER } from "../../raft/data/peer-slots";
-import { LEADER } from "../../raft/data/role";
+import { CANDIDATE, LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
 import { OTHER_LIMITS, OTHER_MEMBERS } from "../../reasons";
 import type { ClientMessage } from "../../wire/client-messages";
@@ -366,12 +366,15 @@ export class Hello {
 		raft.forgetQuestions();
 		if (raft.isQuiesced) return;
 		const asksStates = this.member.comparison.upkeep();
+		// A follower may not know where another one has moved. The target of a transfer then lacks that vote each time, and
+		// is never without a leader for long enough to search. The answers of the others bring the address.
+		const lacksVotes = raft.role === CANDIDATE;
 		for (let slot = 0; slot < slots.count; slot++) {
 			if (slot === raft.self || slots.ids[slot] === 0) continue;
 			// Ask a member that has not answered since this boot, because it may know of a later boot. Also ask one without
 			// an encrypted session, because an election needs that session.
 			const isUnsure = boots.knownOf(slot) === 0 || network.lacksSession?.(slots.ids[slot], slots.incarnations[slot]);
-			if ((asksStates && this.member.comparison.lacks(slot)) || isUnsure) this.ask(slot);
+			if ((asksStates && this.member.comparison.lacks(slot)) || isUnsure || lacksVotes) this.ask(slot);
 		}
 		if (raft.role === LEADER) {
 			for (let slot = 0; slot < slots.count; slot++) {

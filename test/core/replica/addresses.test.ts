@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { DATAGRAM_BYTES, limitsFingerprint, PROFILE_M } from "../../../core/limits";
 import { QUIET_RESPONSE } from "../../../core/raft/data/messages";
+import { NO_CALL } from "../../../core/raft/data/proposals";
 import { firstFingerprint } from "../../../core/replica/format";
 import { Codec } from "../../../core/wire/codec";
 import { Frame } from "../../../core/wire/frame";
@@ -114,6 +115,30 @@ describe("the router gives boards each other's addresses", () => {
 		world.deal([1, 2, 3]);
 		world.boot(world.nodes[1]);
 		world.assertAllFollow("with board 2 at home");
+	});
+
+	// Seeds 6579 and 6853: a leader without the router handed over every ten seconds, and the target never won.
+	it("lets the target of a transfer find a voter that it needs, although only the leader knows the new addresses", () => {
+		for (let seed = 1; seed <= 10; seed++) {
+			const world = new RouterWorld(4, seed);
+			const [dead, target, voter] = world.nodes.filter((node) => node !== world.leader());
+			// The two cannot reach each other while they move, so only the leader learns both addresses.
+			world.links.cut(target.home, voter.home);
+			world.links.cut(voter.home, target.home);
+			for (const node of [target, voter]) {
+				world.router.move(node, ELSEWHERE + node.id);
+				world.run(world.nowMs + 10_000);
+			}
+			world.links.mend(target.home, voter.home);
+			world.links.mend(voter.home, target.home);
+			world.crash(dead);
+			// The first request for the vote goes to the old address.
+			for (let transfers = 0; transfers < 2 && world.leader() !== target; transfers++) {
+				world.raftOf(world.leader() ?? assert.fail()).transferLeadership(world.raftOf(target).self, NO_CALL);
+				world.run(world.nowMs + 10_000);
+			}
+			assert.equal(world.leader()?.id, target.id, `seed ${seed}`);
+		}
 	});
 });
 
