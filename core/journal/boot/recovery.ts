@@ -149,7 +149,7 @@ export class Recovery {
 			const isCovered = this.terms[0] !== NO_TERM || this.terms[1] !== NO_TERM;
 			if (status === READY) return isCovered ? READY : lost;
 			if (status === UNKNOWN_RECORD || damaged === head || (isCovered && this.isSalvage)) return status;
-			// Mark: a sector of the log is damaged, or the oldest one is partly erased
+			// A sector of the log is damaged, or the oldest one is partly erased.
 			// If only the oldest sector is lost, `openJournal` detects any resulting gap.
 			if (damaged > first || start > this.run.tail) lost = status;
 			first = damaged + 1;

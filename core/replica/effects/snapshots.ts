@@ -387,14 +387,9 @@ export class Snapshots {
 		const isNewer = isOfLaterBuild(window, 0, length, raft.limits, raft.build);
 		assert(!isNewer, "a snapshot is of a level that this build does not speak");
 		const configuration = reader === null ? null : understood(reader, raft, hello.first);
-		if (reader === null || configuration === null) {
-			// Mark: a snapshot has the sender's hash but cannot be loaded
-			return this.refuse();
-		}
-		if (!raft.persistence.isWritten(raft.log) && !writer.write()) {
-			// Mark: a snapshot is complete before the node's term is durable
-			return this.refuse();
-		}
+		if (reader === null || configuration === null) return this.refuse();
+		// The node's term must be durable before the snapshot is.
+		if (!raft.persistence.isWritten(raft.log) && !writer.write()) return this.refuse();
 		if (!this.journal.finishSnapshot(size, hash)) return raft.snapshotRefused();
 		this.loader = new StateLoader(this.journal, reader, work, true);
 		requests.forgetState(raft.appliedIndex);

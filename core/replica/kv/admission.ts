@@ -118,7 +118,6 @@ export class Admission {
 		const operation = answers.request.fields[REQUEST_OPERATION];
 		const knowsRights = this.isSettled() || guard.readsAlone(operation);
 		if (!knowsRights || (operation === OPERATION_WATCH && raft.leader === NOBODY)) {
-			// Mark: a user asks a node that does not know the present rights
 			if (!isAboutNode(operation)) answers.refuse(raft.role === LEADER ? NOT_READY : answers.whyNotLeader());
 		} else if (!guard.allows(answers.request, bytes)) answers.refuse(FORBIDDEN);
 		else return !this.isOrder(operation) || this.confirmOrder();

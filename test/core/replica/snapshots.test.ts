@@ -208,6 +208,20 @@ describe("a replica", () => {
 		assert.equal(follower.member.snapshots.taken, 1);
 	});
 
+	it("installs no snapshot that has the announced hash, but ends at another entry", () => {
+		const follower = new LoneFollower(LIMITS, 512 * 1024);
+		const sending = new Sending(follower, 3);
+		const { bytes, name } = sending.snapshot;
+		// The first ones find no erased sector.
+		for (let i = 0; i < 5; i++) {
+			follower.sendChunk(2, 1, [4, ...name.slice(1)], 0, bytes);
+			follower.settle();
+		}
+		assert.equal(follower.member.raft.snapshot.index, 0);
+		for (let i = 0; i < 5; i++) sending.chunk(0);
+		assert.equal(follower.member.raft.snapshot.index, 3);
+	});
+
 	// Seed 312674: the power failed right after the installation, and the next boot found a log newer than its term.
 	it("installs no snapshot before its own term is durable", () => {
 		const follower = new LoneFollower(LIMITS, 512 * 1024);
