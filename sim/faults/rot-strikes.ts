@@ -247,9 +247,13 @@ export class RotStrikes {
 		return this.flip(node, random.below(SUPERBLOCK_SECTORS) * sectorSize + random.below(SUPERBLOCK_BYTES));
 	}
 
-	/** The header of a log sector may rot while the sector's first record is whole, because it is restored from that. */
+	/**
+	 * The header of a log sector is restored from the end of the sector before it, and verified by its first record. So it
+	 * may rot only while that record is whole, and no interrupted record could pass for the end.
+	 */
 	private rotSectorHeader(node: SimulatedNode, journal: Journal): boolean {
 		const { random } = this.world;
+		if (node.flash.isUnsettledIn(0, node.flash.size)) return false;
 		const firsts = recordsOf(journal, node.flash).filter(
 			(record) => record.place % node.flash.sectorSize === SECTOR_HEADER_BYTES && isStrong(node, record),
 		);
