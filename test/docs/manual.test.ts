@@ -35,13 +35,13 @@ describe("the manual", () => {
 
 	it("has the README's figures among its measurements, in the section of their command", () => {
 		const [figures] = readFileSync(join(ROOT, "README.md"), "utf8").split("\n## Figures\n")[1].split("\n## ");
-		const sections = page("measurements.md").split("\n## ");
+		const sections = ["measurements.md", "esp32-budget.md"].flatMap((name) => page(name).split("\n## "));
 		const numbersIn = (text: string): string[] => text.match(/\d+([.,]\d+)*/g) ?? [];
 		const rows = rowsOf(figures);
 		assert.ok(rows.length > 0);
-		for (const [what, figure, command] of rows) {
+		for (const [what, figure, peer, command] of rows) {
 			const measured = sections.filter((section) => section.includes(command)).flatMap(numbersIn);
-			for (const number of numbersIn(figure)) assert.ok(measured.includes(number), `${what}: ${number}`);
+			for (const number of numbersIn(`${figure} ${peer}`)) assert.ok(measured.includes(number), `${what}: ${number}`);
 		}
 	});
 });
