@@ -132,7 +132,8 @@ export class LeaseReads {
 	private writeKeys(call: number, lease: number, scan: Scan): boolean {
 		const { strings } = this.answers.calls;
 		const { range, view } = this.store;
-		const room = this.room(call);
+		// During a pause, a repeated request may have asked for less than is written already.
+		const room = Math.max(this.room(call), scan.end);
 		if (!scan.isPaused) this.keys = 0;
 		range.set(strings.bytes, strings.offsets[call], strings.firstLengths[call], 0, 0);
 		range.setOpen();

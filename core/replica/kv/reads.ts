@@ -160,6 +160,8 @@ export class Reads extends Queries {
 		// Limit a count, because counting all keys on flash would hold up writes for seconds.
 		const most = (calls.flags[call] & COUNT_ONLY) !== 0 ? this.store.commandKeys : pairs;
 		const { bookmark, end, page } = scan;
-		scan.end = view.range(range, calls.revisions[call], most, calls.flags[call], page, end, limit, bookmark);
+		// During a pause, a repeated request may have asked for less than is written already.
+		const room = Math.max(limit, end);
+		scan.end = view.range(range, calls.revisions[call], most, calls.flags[call], page, end, room, bookmark);
 	}
 }

@@ -1,11 +1,13 @@
 /** Long work in slices, at whole nodes: what readers see meanwhile, and that nothing starves. */
 import assert from "node:assert/strict";
 import type { Client } from "../../../core/client/client";
+import { timeToLive } from "../../../core/client/leases";
 import { LOCAL, rangeFrom } from "../../../core/client/node-calls";
-import { deleteRange } from "../../../core/client/store-calls";
+import { deleteRange, grant } from "../../../core/client/store-calls";
 import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../../core/limits";
 import { DONE } from "../../../core/reasons";
+import type { Reads } from "../../../core/replica/kv/reads";
 import { STATUS_APPLIED_INDEX, STATUS_STATE_HASH } from "../../../core/wire/status";
 import { keyOf } from "../../../sim/bench/rig";
 import { recordsOf } from "../../../sim/faults/rot-strikes";
@@ -40,6 +42,35 @@ const remove = (from: number, to: number) => (client: Client, call: number) =>
 
 const firstKeyAt = (node: SimulatedNode) => (client: Client, call: number) =>
 	rangeFrom(client, call, node.id, LOCAL, 0, 1, keyOf(0), 0, 9, NO_END, 0, 1);
+
+// Seed 3615 with --engines: the node stopped, because its page was already longer than the new limit.
+describe("a read that takes several turns, and whose client meanwhile asks for a smaller page", () => {
+	const SMALL_PAGE_BYTES = 150;
+	const verbs = {
+		"a range": (node: SimulatedNode) => (client: Client, call: number) =>
+			rangeFrom(client, call, node.id, LOCAL, 0, 0, keyOf(0), 0, 9, NO_END, 0, 1),
+		"the keys of a lease": (_: SimulatedNode, lease: number) => (client: Client, call: number) =>
+			timeToLive(client, call, lease, keyOf(0), 0, 9),
+	};
+	for (const [name, read] of Object.entries(verbs))
+		it(`ends its page where it is, for ${name}`, () => {
+			const { w, client } = filled(PROFILE_F, 0, 200);
+			const { lease } = askNode(w, client, (one, call) => grant(one, call, 600));
+			for (let key = 0; key < 40; key++)
+				askNode(w, client, (one, call) => one.put(call, keyOf(key), 0, 9, NO_END, 0, 1, lease));
+			const { answers, reads } = memberOf(leaderOf(w)).requests;
+			const scan = (reads as Reads)["scan"];
+			const { reason, value } = ask(w, (answered) => {
+				client.call(read(leaderOf(w), lease), answered);
+				assert.ok(w.runUntil(() => scan.isPaused && scan.end > SMALL_PAGE_BYTES, w.nowMs + 1000));
+				// The client's repeated request has this effect.
+				answers.calls.pageBytes.fill(SMALL_PAGE_BYTES);
+				return true;
+			});
+			assert.equal(reason, DONE);
+			assert.ok(value.includes(text(0)) && !value.includes(text(39)), value);
+		});
+});
 
 describe("a command that takes several turns", () => {
 	for (const [name, limits] of Object.entries({ M: PROFILE_M, F: PROFILE_F })) {
