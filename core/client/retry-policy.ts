@@ -22,6 +22,7 @@ import {
 	QUORUM_AT_RISK,
 	SEQUENCE_STALE,
 	SESSION_EXPIRED,
+	SESSION_LIMIT,
 	TRANSFER_TIMEOUT,
 	TRANSFERRING,
 	UNFORMATTED,
@@ -309,6 +310,8 @@ function outcome(attempts: Attempts, call: Call, reason: number): number {
 	if (call.operation !== OPERATION_WRITE) return reason;
 	// The store no longer has the reply to this write, because the session has lost its window of replies.
 	if (reason === SEQUENCE_STALE) return OUTCOME_UNKNOWN;
+	// Members of earlier releases refuse an opening like this, even if another copy of its write has been applied.
+	if (reason === SESSION_LIMIT) return OUTCOME_UNKNOWN;
 	if (reason === SESSION_EXPIRED || (call.command === CLOSE && reason === DONE)) attempts.session.gone();
 	if (reason !== SESSION_EXPIRED) return reason;
 	// The caller wanted the session to end, and an expired session has ended too.

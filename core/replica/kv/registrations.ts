@@ -140,7 +140,8 @@ export class Registrations {
 		const { admission } = this.answers;
 		if (known !== undefined && admission?.isGuest) admission.guestSession = known.id;
 		if (known !== undefined) return DONE;
-		if (this.offers === 0) return this.promise();
+		// SESSION_LIMIT would say that the write had no effect, but another copy may have been applied, or may yet be.
+		if (this.offers === 0) return this.promise() === DONE ? DONE : BUSY;
 		this.offers--;
 		return DONE;
 	}

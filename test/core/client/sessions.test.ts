@@ -62,6 +62,14 @@ describe("client: sessions", () => {
 		assert.deepEqual(world.cluster.applied, ["applied"]);
 	});
 
+	it("does not know the outcome of a write that an earlier release refuses for lack of a session slot", () => {
+		const world = warm();
+		world.cluster.override = replies(OPERATION_WRITE, { reason: reasons.SESSION_LIMIT });
+		const put = world.put("key", "value");
+		world.run(1000);
+		assert.equal(world.answerOf(put).reason, OUTCOME_UNKNOWN);
+	});
+
 	it("closes an expired session without an error", () => {
 		const world = warm();
 		world.cluster.override = replies(OPERATION_WRITE, { reason: reasons.SESSION_EXPIRED });

@@ -3,10 +3,11 @@ import assert from "node:assert/strict";
 import { OPENINGS_LEVEL } from "../../../core/level";
 import { PROFILE_S } from "../../../core/limits";
 import { FIRST_LEVEL } from "../../../core/raft/data/levels";
-import { DONE, isRefusal, OUTCOME_UNKNOWN, SESSION_LIMIT } from "../../../core/reasons";
+import { BUSY, DONE, isRefusal, OUTCOME_UNKNOWN, SESSION_LIMIT } from "../../../core/reasons";
 import { type CrowdOptions, runCrowd } from "../../../sim/rights/crowd";
 import { Guest, OWNER, type Verb } from "../../../sim/rights/guest";
 import { put } from "../../../sim/rights/verbs";
+import { clientAddress } from "../../../sim/world/client-end";
 import { World } from "../../../sim/world/world";
 import { cases } from "../../cases";
 import { leaderOf, OPTIONS, started } from "./asked-world";
@@ -109,6 +110,26 @@ describe("a write that opens its session", () => {
 		for (const bytes of copies) leader.network.arrive({ fromAddress: 1, fromPort: 1, bytes });
 		world.run(world.nowMs + 1000);
 		assert.deepEqual([log.lastIndex, leader.replica?.member?.store.revision], [lastIndex + 1, 0]);
+	});
+
+	// Seed 5860 with --engines: the write ended with SESSION_LIMIT, after which a program repeats it.
+	it("is not refused when it comes again, after others have taken its session and all other slots", () => {
+		const world = worldAt(OPENINGS_LEVEL);
+		const leader = leaderOf(world);
+		const { store } = leader.replica?.member ?? assert.fail();
+		const { sessions } = PROFILE_S;
+		let end: number[] = [];
+		new Guest(world, sessions, OWNER).call(put("key", "x"), (call) => (end = [call.reason, call.lastRefusal]));
+		const { revision } = store;
+		assert.ok(world.runUntil(() => leader.replica?.member?.raft.proposals.count === 1, world.nowMs + 1000));
+		world.links.cut(leader.address, clientAddress(sessions));
+		const write = (guest: Guest) => guest.call(put("other", "y"), () => world.after(50, () => write(guest)));
+		assert.ok(world.runUntil(() => store.revision > revision, world.nowMs + 1000));
+		for (let at = 0; at < sessions; at++) write(new Guest(world, at, OWNER));
+		world.run(world.nowMs + 3000);
+		world.links.mend(leader.address, clientAddress(sessions));
+		world.runUntil(() => end.length > 0, world.nowMs + 20_000);
+		assert.deepEqual(end, [OUTCOME_UNKNOWN, BUSY]);
 	});
 
 	it("is not sent to a leader without a quorum, so its client knows that it was not made", () => {
