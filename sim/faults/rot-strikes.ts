@@ -257,8 +257,9 @@ export class RotStrikes {
 		const firsts = recordsOf(journal, node.flash).filter(
 			(record) => record.place % node.flash.sectorSize === SECTOR_HEADER_BYTES && isStrong(node, record),
 		);
-		if (firsts.length === 0) return false;
-		const { place } = firsts[random.below(firsts.length)];
+		// The newest header stays, because a boot needs an intact one to find the others.
+		if (firsts.length < 2) return false;
+		const { place } = firsts[random.below(firsts.length - 1)];
 		this.spared.add(`${node.id} ${place}`);
 		return this.flip(node, place - 1 - random.below(SECTOR_HEADER_BYTES));
 	}
