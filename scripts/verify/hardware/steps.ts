@@ -85,6 +85,13 @@ async function expectRelease(board: Terminal, before: State, cause: RegExp): Pro
 	expect(levelAtBoot === -1, "the restart to release the pin", `it was still driven, with level ${levelAtBoot}`);
 }
 
+/** Makes the holder fail. The program ignores that order while its pin is low, as in a short stop of the job. */
+async function fail(holder: Terminal, action: "hang" | "crash"): Promise<void> {
+	const { boot } = await holder.state();
+	const hasObeyed = (state: State) => isOn(state) || state.boot !== boot;
+	await waitFor("the holder's pin to be high", PATIENCE_MS, () => holder.state(action), hasObeyed, JSON.stringify);
+}
+
 function untilMoved(boards: readonly Terminal[], holder: Terminal): Promise<State[]> {
 	return until(without(boards, holder), "another high pin", (states) => {
 		// Its last lines would be lost if its port disappears at the restart.
@@ -95,7 +102,7 @@ function untilMoved(boards: readonly Terminal[], holder: Terminal): Promise<Stat
 
 /** Lets the holder hang, and waits for the next one. @returns the times */
 async function takeOver(boards: readonly Terminal[], holder: Terminal): Promise<string> {
-	await holder.state("hang");
+	await fail(holder, "hang");
 	const startMs = performance.now();
 	await untilMoved(boards, holder);
 	const [, level = "1", offMs] = /hangs with level (\S+) after (\d+) ms/.exec(holder.read()) ?? [];
@@ -112,7 +119,7 @@ async function hang({ boards }: Site, before: readonly State[]): Promise<string>
 
 async function crash({ boards }: Site, before: readonly State[]): Promise<string> {
 	const at = before.findIndex(isOn);
-	await boards[at].state("crash");
+	await fail(boards[at], "crash");
 	const startMs = performance.now();
 	await untilMoved(boards, boards[at]);
 	const takeover = since(startMs);
