@@ -105,9 +105,11 @@ function describeUpdate(release: Release, profile: string, hasKey: boolean): voi
 
 	if (release.level < BUILD.highest)
 		it("the level is not raised while a member runs the release", async () => {
+			// A release may format at a level below its highest one.
+			const { level } = await cluster.json(old, "member list");
 			const { code, error } = await cluster.begin(today, raise).ended;
 			assert.deepEqual([code, error.split(": ")[1]], [1, "LEVEL_NOT_SPOKEN"]);
-			assert.equal((await cluster.json(old, "member list")).level, release.level);
+			assert.equal((await cluster.json(old, "member list")).level, level);
 		});
 
 	it("members return to the release with the flash that today's code wrote", async () => {
