@@ -118,7 +118,7 @@ const OF_CLUSTER: Readonly<Record<string, Load>> = {
 		await repeat(() => cluster.transaction({ leading, put: { [own]: "on" } }));
 	}),
 	"propose and query": repeated(
-		everywhere("0.3.0"),
+		awake("0.3.0"),
 		({ cluster }) => cluster.propose(Uint8Array.of(2, 1, 0)).then(async () => void (await cluster.query("\x02"))),
 		{ needsMachine: true },
 	),
