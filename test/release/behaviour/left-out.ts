@@ -1,6 +1,7 @@
 /**
  * The tests of releases that do not run with today's code. A test belongs here only if it expects a wrong result that was
- * corrected, or if it needs something internal (docs/compatibility.md). For any other failure, change today's code.
+ * corrected, if it counts things to which a release may add, or if it needs something internal (docs/compatibility.md).
+ * For any other failure, change today's code.
  */
 
 interface Group {
@@ -79,6 +80,16 @@ const CORRECTED: readonly Group[] = [
 	},
 ];
 
+const ADDED: readonly Group[] = [
+	{
+		why: "They count the entities for Home Assistant, and two were added. Today's tests of these titles check the rest.",
+		tests: [
+			["0.4.0", "announces the boards, the job and the declared keys"],
+			["0.4.0", "says nobody for a job that lost its holder while the bridge was off"],
+		],
+	},
+];
+
 const INTERNAL: readonly Group[] = [
 	{
 		why: "They reach into a running member, or replace its clock.",
@@ -86,8 +97,8 @@ const INTERNAL: readonly Group[] = [
 			["0.1.0", "reads all 64 events of a ring in their order"],
 			["0.1.0 0.2.0 0.3.0 0.4.0", "restores a full store into a tree"],
 			["0.1.0 0.2.0 0.3.0 0.4.0", "show after an hour how long the flash lasts"],
-			["0.4.0", "writes in each waking beside 29 others"],
-			["0.4.0", "counts with the rights of its prefix, and closes a session"],
+			["0.3.0 0.4.0", "writes in each waking beside 29 others"],
+			["0.3.0 0.4.0", "counts with the rights of its prefix, and closes a session"],
 			["0.4.0", "test/host/testing/expiry.test.ts"],
 			["0.4.0", "takes a late offer at its true age"],
 		],
@@ -120,6 +131,10 @@ const INTERNAL: readonly Group[] = [
 		tests: [["0.4.0", "does not start on the journal of the firmware without an application"]],
 	},
 	{
+		why: "It calls the release's internal `tryQuietly`, which needs an internal export. Today's file has the same test.",
+		tests: [["0.4.0", "brings faults of the router into tryFaults"]],
+	},
+	{
 		why: "It knows the name of a temporary file.",
 		tests: [["0.1.0", "keeps the old flash when it is interrupted"]],
 	},
@@ -129,4 +144,4 @@ const INTERNAL: readonly Group[] = [
 	},
 ];
 
-export const LEFT_OUT = [...CORRECTED, ...INTERNAL];
+export const LEFT_OUT = [...CORRECTED, ...ADDED, ...INTERNAL];
