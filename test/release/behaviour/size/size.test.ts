@@ -23,8 +23,8 @@ function loadsOf({ version }: Release, host: Host, store: Store): string[] {
 
 function runsOf(release: Release, host: Host, store: StoreName): Run[] {
 	const names = loadsOf(release, host, STORES[store]);
-	// Client boards keep their keys in the store, so a cluster with a state machine has none.
-	if (host === "client boards" && store === "a state machine") return [];
+	// Such a host cannot run beside this store at all, as client boards beside a state machine.
+	if (names.length === 0) return [];
 	const runOf = (pace: Run["pace"]) => (loads: string[]) => ({ host, store, pace, loads });
 	const alone = names.map((name) => [name]);
 	const short = store === "an empty store" ? [] : [[], ...alone].map(runOf("15 s"));
