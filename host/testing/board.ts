@@ -213,7 +213,9 @@ export class Board implements Connections {
 
 	/** @internal */
 	get member(): Member | null {
-		return this.isOn && this.#boot.globals["balsa"] ? this.inside(({ host }) => host.node?.member ?? null) : null;
+		// `inside` would throw for a `Cluster` that is closed or has a state machine of its own.
+		const supervisor = this.#boot.globals["balsaSupervisor"] as Supervisor | undefined;
+		return this.isOn ? (supervisor?.["runtime"]?.host.node?.member ?? null) : null;
 	}
 
 	/**

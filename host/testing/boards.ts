@@ -308,6 +308,11 @@ export class Boards {
 		if (clients === undefined) return;
 		const [member] = this.all;
 		await this.until(() => this.all.every(({ chip }) => chip.address !== "" && chip.nvs.has("identity")));
+		// The store's kind is 0.
+		if (this.all.some((board) => board.member?.machine.kind))
+			throw new TypeError(
+				"clients need the key-value store; with your own state machine, leave out the option clients",
+			);
 		const site = { ssid: SSID, cluster: CLUSTER, key: KEY, members: this.all, profile };
 		await this.wait(member.cluster.ready());
 		for (const board of this.clients) await this.wait(enrol(board, clients, site));
