@@ -11,16 +11,12 @@ import { secretText } from "../../platform/node/files/secret-file";
 import { BalsaMember } from "../../platform/node/member/member";
 import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster";
 import { withVariables } from "../host/connect/variables";
-import { ROOT } from "./references";
+import { blocksOf, ROOT } from "./references";
 
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
 
 /** examples.test.ts runs the examples of these calls on a board. */
-const ONLY_ON_BOARDS = /\.output\(|lastKnown\(|confirm\(|ageOf\(|faultContact\(/;
-
-function blocksOf(page: string): string[] {
-	return Array.from(readFileSync(join(ROOT, page), "utf8").matchAll(/^```js\n(.*?)^```/gms), ([, code]) => code);
-}
+const ONLY_ON_BOARDS = /\.output\(|lastKnown\(|confirm\(|ageOf\(|alarm\(/;
 
 function examplesOf(source: string): string[] {
 	const examples = readFileSync(join(ROOT, source), "utf8").matchAll(/@example\s(.*?)\*\//gs);

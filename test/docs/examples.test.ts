@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Boards } from "../../host/exports/testing";
 import { partsOf } from "../../scripts/build/reference/docstring";
-import { ROOT } from "./references";
+import { blocksOf, ROOT } from "./references";
 
 const END = "the example has ended";
 
@@ -73,10 +73,7 @@ describe("the examples in docstrings", () => {
 		});
 
 	it("run on a board, also those of docs/recipes.md that only a member can run", async () => {
-		const blocks = readFileSync(join(ROOT, "docs/recipes.md"), "utf8").matchAll(/^```js\n(.*?)^```/gms);
-		const [share, withoutMeter, age, alarms] = Array.from(blocks, ([, code]) => code).filter((code) =>
-			/confirm\(|ageOf\(|faultContact\(/.test(code),
-		);
+		const [share, withoutMeter, age, alarms] = blocksOf("docs/recipes.md", /confirm\(|ageOf\(|faultContact\(/);
 		const program = write(`${ON_A_BOARD} ${AROUND_RECIPES} ${share} ${withoutMeter} onAmount(6); ${age} ${alarms}`);
 		const boards = await Boards.start({ program, boards: 1, key: false, strict: true });
 		const missing = () =>
@@ -84,6 +81,23 @@ describe("the examples in docstrings", () => {
 		await boards.until(() => missing().length === 0 || boards.nowMs > 30_000);
 		await boards.advance(2000);
 		assert.deepEqual(missing(), []);
+	});
+
+	it("keep an alarm through a power cut and show it to a test, as docs/recipes.md and docs/testing.md say", async () => {
+		const [lasting] = blocksOf("docs/recipes.md", /air\/leak/);
+		const [printing] = blocksOf("docs/testing.md", /problems\(/);
+		const program = write(`import { alarm } from "balsa/recipes"; ${ON_A_BOARD} ${lasting} ${printing}`);
+		const boards = await Boards.start({ program, boards: 1, key: false, strict: true });
+		const [board] = boards.all;
+		const prints = (line: string) => boards.until(() => board.lines.splice(0).some((each) => each.trim() === line));
+		await prints("problems:");
+		await boards.wait(board.cluster.put("air/leak", "no pressure"));
+		await prints("problems: leak");
+		board.cutPower();
+		board.powerOn();
+		await prints("problems: leak");
+		await boards.wait(board.cluster.delete("air/leak"));
+		await prints("problems:");
 	});
 
 	for (const { code, title } of tests)

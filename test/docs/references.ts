@@ -31,3 +31,9 @@ export function matchesIn(pattern: string, ...pathspecs: string[]): { file: stri
 	if (status !== 0 && status !== 1) throw new Error(`git grep failed: ${stderr}`);
 	return Array.from(stdout.matchAll(/^(.*)\0(.*)$/gm), ([, file, text]) => ({ file, text }));
 }
+
+/** @returns the blocks of JavaScript on a page that match a pattern */
+export function blocksOf(path: string, pattern = /^/): string[] {
+	const blocks = readFileSync(join(ROOT, path), "utf8").matchAll(/^```js\n(.*?)^```/gms);
+	return Array.from(blocks, ([, code]) => code).filter((code) => pattern.test(code));
+}
