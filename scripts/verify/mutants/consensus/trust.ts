@@ -103,11 +103,11 @@ export const TRUST_MUTANTS: readonly Mutant[] = [
 		id: "95k",
 		name: "a node installs a snapshot without checking its contents",
 		oracle: "L",
-		why: "malformed bytes stop the node, now and at every start",
+		why: "contents that are not the announced ones stop the node",
 		edits: [
 			{
-				in: "SlotIntake.readArrived",
-				find: "reader.take(inbox, 0, length, isLast && at + length === this.size) < 1",
+				in: "understood",
+				find: "reader.position !== size || reader.hash !== hash || reader.index !== index || reader.term !== term",
 				replace: "false",
 			},
 		],

@@ -1,6 +1,12 @@
 /** Mistakes in `lead`, in the recipes and in the copy of an application (core/application). */
 import type { Mutant } from "../mutant";
 
+const WITHOUT_FLOOR = {
+	in: "Copy.look",
+	find: "store === null || this.floor === UNASKED || store.revision < this.floor",
+	replace: "store === null",
+};
+
 export const APPLICATION_MUTANTS: readonly Mutant[] = [
 	{
 		id: "330",
@@ -117,7 +123,15 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "an application sees the store while a boot replays the log",
 		oracle: "S5",
 		why: "it acts on values that were replaced long ago",
-		edits: [{ in: "Copy.look", find: "this.host.node?.member?.applier.isReplaying", replace: "false" }],
+		// Each of the two checks hides those values by itself.
+		edits: [WITHOUT_FLOOR, { in: "Copy.look", find: "this.host.node?.member?.applier.isReplaying", replace: "false" }],
+	},
+	{
+		id: "331c",
+		name: "an application sees the store before it has the leader's revision",
+		oracle: "S5",
+		why: "it misses writes that had finished before its boot",
+		edits: [WITHOUT_FLOOR],
 	},
 	{
 		id: "332",
