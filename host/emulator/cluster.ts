@@ -5,6 +5,7 @@
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
+import { clusterIdText } from "../../platform/node/drivers/cluster-id";
 import { makeFolder } from "../../platform/node/files/durable-file";
 import { Refusal } from "../../platform/node/refusal";
 import { followBoard } from "./adoption";
@@ -386,6 +387,8 @@ export class Cluster {
 		try {
 			const cluster = secretFile && followBoard(flash, id, this.#identity, secretFile);
 			if (!cluster) return say?.(id, `commands reach this board only if it is member ${id} and has a key`, false);
+			// The switch and the consoles stand still during a durable write, so an ordinary restart must not cause one.
+			if (clusterIdText(cluster) === clusterIdText(this.#identity) && incarnation === member.record.incarnation) return;
 			this.#identity = writeAdoption(this.folder, this.#identity, cluster);
 			this.#beginIncarnation(member, incarnation);
 		} catch (error) {

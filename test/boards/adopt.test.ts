@@ -1,6 +1,6 @@
 /** `balsa adopt` makes a cluster of blank emulated boards over their consoles, as it does of chips. */
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SerialPort } from "../../host/cli/boards/adopt/serial-port";
@@ -158,6 +158,16 @@ describe("balsa adopt on blank emulated boards", () => {
 		assert.equal(existsSync(consolePath(folder, 2)), false);
 		await balsa(["node", "start", "2"]);
 		await ask(2, "show", /network +barn, connection 500, address 10\.77\.0\.2/);
+	});
+
+	it("does not write the cluster's identity again when a board restarts, because that holds up the switch", async () => {
+		const writtenMs = () => statSync(join(folder, "identity.json")).mtimeMs;
+		const [before, runs] = [writtenMs(), count(4, /^node running.*\n/m)];
+		await balsa(["node", "start", "4"]);
+		await launcher.until(() => count(4, /^node running.*\n/m) > runs);
+		// The launcher answers only after it has handled that line.
+		await balsa(["node", "kill", "4"]);
+		assert.equal(writtenMs(), before);
 	});
 
 	it("starts as the same cluster the next time", async () => {
