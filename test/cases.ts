@@ -1,4 +1,5 @@
 /** `npm test` runs a tenth of the random cases. `npm test -- --all` and plain mocha run all of them. */
+import { firstSeedOf } from "../scripts/verify/source-hash";
 
 /** True for a tenth. That is too few to demand that a rare thing has happened. */
 export const IS_QUICK = Boolean(process.env["BALSA_QUICK"]);
@@ -6,4 +7,13 @@ export const IS_QUICK = Boolean(process.env["BALSA_QUICK"]);
 /** @returns how many of so many cases run; it also scales what a test expects of them */
 export function cases(all: number): number {
 	return IS_QUICK ? Math.ceil(all / 10) : all;
+}
+
+/**
+ * A test that demands that a rare thing has happened keeps fixed seeds instead.
+ * @param paths the files and folders that the sweep runs, from the root
+ * @returns the first seed of a sweep: 1 in `npm test`, and otherwise a new one after each change of that source
+ */
+export function firstSeed(paths: readonly string[]): number {
+	return IS_QUICK ? 1 : firstSeedOf(paths);
 }
