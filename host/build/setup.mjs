@@ -12,16 +12,17 @@ import { setUpPrograms } from "./setup/programs.mjs";
 import { EXIT_ACTION_NEEDED, SetupFailure, say } from "./setup/run.mjs";
 import { setUpSources } from "./setup/vendor.mjs";
 
-const HELP = `usage: node host/build/setup.mjs [--help | --boards | --modules | --browser | --riscv | --xtensa | --cache DIR]
+const HELP = `usage: node host/build/setup.mjs [--help | --boards | --quick | --modules | --browser | --riscv | --xtensa | --cache DIR]
 
 Installs what Balsa needs and is not there yet:
   Debian packages   qemu-system-arm gcc-arm-none-eabi libnewlib-arm-none-eabi gcc libc6-dev xz-utils
                     for tests: libmbedtls-dev openssl curl python3
-                    (as root or with a sudo that asks nothing; else, or without apt, the lines to type are printed)
+                    (as root or with sudo, which asks for a password only on a terminal; else the lines to type are printed)
   node modules      as package-lock.json names them (node_modules/); for tests: its devDependencies
   XS, lwIP, mbedTLS C sources, pinned by hash (build/vendor/)
   other programs    for tests: Debian's etcd, Mosquitto, Prometheus, and the checkers of ops/ (unpacked in build/)
---boards leaves out all that is for tests. --modules installs only the node modules.
+--boards leaves out all that is for tests. --quick leaves out the other programs, which \`npm test\` needs only with --all.
+--modules installs only the node modules.
 --browser also installs chromium, for the tests of the page.
 --riscv also installs a compiler, picolibc and QEMU for the instruction set of the ESP32-C3 and C6 (1.5 GB).
 --xtensa also installs the same for an Xtensa lx106 (0.4 GB).
@@ -72,14 +73,14 @@ function setUp(mode) {
 	setUpModules(ROOT, isForTests);
 	if (mode === "--modules") return;
 	setUpSources(join(ROOT, "build"));
-	if (isForTests) setUpPrograms(join(ROOT, "build"));
+	if (isForTests && mode !== "--quick") setUpPrograms(join(ROOT, "build"));
 }
 
 const [argument, folder] = process.argv.slice(2);
 try {
 	if (argument === "--help") console.log(HELP);
 	else if (argument === "--cache" && folder !== undefined) setUpCache(resolve(folder));
-	else if ([undefined, "--boards", "--modules", ...Object.keys(EXTRAS)].includes(argument)) setUp(argument);
+	else if ([undefined, "--boards", "--quick", "--modules", ...Object.keys(EXTRAS)].includes(argument)) setUp(argument);
 	else throw new SetupFailure(`unknown argument ${argument}; see --help`, EXIT_ACTION_NEEDED);
 } catch (error) {
 	if (!(error instanceof SetupFailure)) throw error;

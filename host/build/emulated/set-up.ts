@@ -7,6 +7,6 @@ import { CommandFailure, EXIT_REFUSED } from "../../terminal/exit";
 /** The set-up says itself why it fails. @param progress gets its standard output */
 export function setUpBoards(progress: { readonly fd: number } = process.stdout): void {
 	const words = [join(ROOT, "host/build/setup.mjs"), ...(IS_INSTALLED ? ["--cache", BUILD] : ["--boards"])];
-	const { status } = spawnSync(process.execPath, words, { stdio: ["ignore", progress.fd, "inherit"] });
+	const { status } = spawnSync(process.execPath, words, { stdio: ["inherit", progress.fd, "inherit"] });
 	if (status !== 0) throw new CommandFailure(status ?? EXIT_REFUSED, "");
 }

@@ -1,5 +1,5 @@
 /** Programs that the firmware's build, the emulated boards and the tests need, by the names of Debian's packages. */
-import { ask, EXIT_ACTION_NEEDED, run, SetupFailure, say } from "./run.mjs";
+import { agrees, ask, EXIT_ACTION_NEEDED, run, SetupFailure, say } from "./run.mjs";
 
 /** For each package, a check whether its tools are there. A tool from another source is as good. */
 const PACKAGES = {
@@ -69,8 +69,8 @@ function missingPackages(wanted) {
 }
 
 /**
- * Installs missing packages, if that needs no password.
- * @throws {SetupFailure} with the command to type, if it needs one
+ * Installs missing packages.
+ * @throws {SetupFailure} with the command to type, if it cannot become root
  */
 export function setUpPackages(isForTests, extra = {}) {
 	const wanted = { ...PACKAGES, ...(isForTests && FOR_TESTS), ...extra };
@@ -78,7 +78,7 @@ export function setUpPackages(isForTests, extra = {}) {
 	if (missing.length === 0) return;
 	const names = missing.join(" ");
 	if (!runs("apt-get", "--version")) throw new SetupFailure(adviceWithoutApt(missing), EXIT_ACTION_NEEDED);
-	const prefix = privilege();
+	const prefix = privilege(names);
 	if (prefix === undefined)
 		throw new SetupFailure(
 			`some Debian packages are missing; type this line, then start again:\n${lineToType(names)}`,
@@ -111,10 +111,17 @@ function adviceWithoutApt(missing) {
 	].join("\n");
 }
 
-/** @returns {string[] | undefined} words before a command that run it as root; undefined if that needs a password */
-function privilege() {
+/**
+ * @param {string} names of the missing packages
+ * @returns {string[] | undefined} words before a command that run it as root; undefined if there are none
+ */
+function privilege(names) {
 	if (process.getuid() === 0) return [];
-	if (runs("sudo", "-n", "true")) return ["sudo", "-n", "--preserve-env=http_proxy,https_proxy,no_proxy"];
+	const proxies = "--preserve-env=http_proxy,https_proxy,no_proxy";
+	if (runs("sudo", "-n", "true")) return ["sudo", "-n", proxies];
+	const offer = `these Debian packages are missing: ${names}\nInstall them with sudo, which asks for your password?`;
+	// sudo talks to the terminal itself, so the set-up never sees the password.
+	if (runs("sudo", "--version") && agrees(offer) && runs("sudo", "true")) return ["sudo", proxies];
 	return undefined;
 }
 

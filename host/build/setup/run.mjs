@@ -1,5 +1,6 @@
-/** Runs other programs without questions. Their output goes to stderr, so it stands above our line about a failure. */
+/** Runs other programs. Their output goes to stderr, so it stands above our line about a failure. */
 import { spawnSync } from "node:child_process";
+import { isatty } from "node:tty";
 
 /** Something went wrong; another run may help. */
 const EXIT_FAILED = 1;
@@ -22,6 +23,18 @@ export class SetupFailure extends Error {
 /** @param {string} line of progress */
 export function say(line) {
 	console.error(`setup: ${line}`);
+}
+
+/**
+ * @param {string} question
+ * @returns {boolean} true if there is a terminal, and the answer is yes or an empty line
+ */
+export function agrees(question) {
+	if (!isatty(0) || !isatty(2)) return false;
+	process.stderr.write(`setup: ${question} [Y/n] `);
+	// A synchronous read by Node.js fails if another process has made the terminal non-blocking.
+	const { stdout } = spawnSync("sh", ["-c", 'read -r line </dev/tty && echo "$line"'], { encoding: "utf8" });
+	return /^(y|yes)?\n$/i.test(stdout);
 }
 
 /**

@@ -1,12 +1,10 @@
 /** Compiles C. Each object is stored under the hash of all its inputs. */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { basename, join } from "node:path";
 import { BUILD, ROOT } from "../../paths";
 import { must } from "../../system/process";
-
-/** Number of compilers that run at the same time. */
-const WORKERS = 2;
 
 export interface Source {
 	path: string;
@@ -90,7 +88,7 @@ export async function compileObjects(work: Compilation): Promise<string[]> {
 				work.report(`compiled ${work.title}: ${done} of ${missing.length} files`);
 		}
 	};
-	await Promise.all(Array.from({ length: WORKERS }, worker));
+	await Promise.all(Array.from({ length: availableParallelism() }, worker));
 	return objects;
 }
 

@@ -98,6 +98,51 @@ describe("setup", () => {
 		const result = start();
 		assert.equal(result.status, 0, result.stderr);
 		assert.match(result.stderr, /tests with etcd are skipped: install etcd and etcdctl/);
+		const quick = start("--quick");
+		assert.deepEqual([quick.status, quick.stderr], [0, ""]);
+	});
+
+	describe("for a user whose sudo needs a password", () => {
+		const AS_USER = "--import=data:text/javascript,process.getuid=()=>1000";
+		const LINE = /type this line, then start again:\s+sudo apt-get update && sudo apt-get install .* xz-utils/;
+		const isInstalled = () => existsSync(join(path, "xz"));
+		beforeEach(() => {
+			link("env", "cp");
+			fake("echo /", "qemu-system-arm", "arm-none-eabi-gcc", "gcc");
+			fake("mkdir node_modules", "npm");
+			fake('test "$2" != install || cp "$PATH/gcc" "$PATH/xz"', "apt-get");
+			const password = 'read -r word </dev/tty; test "$word" = right';
+			fake(`case $1 in --version) ;; -n) exit 1 ;; true) ${password} ;; *) shift; exec "$@" ;; esac`, "sudo");
+			for (const name of ["xs", "lwip", "mbedtls"]) mkdirSync(join(folder, "build/vendor", name), { recursive: true });
+		});
+
+		function type(input: string) {
+			const terminal = "import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))";
+			const command = ["-c", terminal, process.execPath, AS_USER, ...words("--boards")];
+			return spawnSync("/usr/bin/python3", command, { env: { PATH: path }, encoding: "utf8", input, timeout: 60_000 });
+		}
+
+		for (const answer of ["", "y", " Yes "])
+			it(`offers sudo on a terminal, and installs after the answer "${answer}"`, () => {
+				const { status, stdout } = type(`${answer}\nright\n`);
+				assert.match(stdout, /missing: xz-utils\s+Install them with sudo/);
+				assert.deepEqual([status, isInstalled()], [0, true], stdout);
+			});
+
+		it("prints the line to type after a no, Ctrl-D or a wrong password", () => {
+			for (const input of ["n\nright\n", "\x04right\n", "y\nwrong\n"]) {
+				const { status, stdout } = type(input);
+				assert.match(stdout, LINE);
+				assert.deepEqual([status, isInstalled()], [2, false]);
+			}
+		});
+
+		it("asks nothing without a terminal", () => {
+			const { status, stderr } = spawnSync(process.execPath, [AS_USER, ...words("--boards")], { env: { PATH: path } });
+			assert.match(String(stderr), LINE);
+			assert.doesNotMatch(String(stderr), /Y\/n/);
+			assert.equal(status, 2);
+		});
 	});
 
 	itWith("flock")("waits for another set-up in the same folder, and prints that", async () => {
