@@ -1,8 +1,8 @@
 /** Texts that people read use plain words: comments, messages, help, test titles and pages. */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { projectFiles } from "../scripts/verify/test/project-files";
 
 const ROOT = join(import.meta.dirname, "..");
 
@@ -36,9 +36,8 @@ function commentOrString(line: string): string {
 
 describe("texts", () => {
 	it("use plain words", () => {
-		const files = execFileSync("git", ["ls-files"], { cwd: ROOT, encoding: "utf8" }).split("\n");
 		const found: string[] = [];
-		for (const path of files) {
+		for (const path of projectFiles()) {
 			if (!/\.(tsx?|mjs|c|h|md|cddl|sh|yml)$/.test(path) || EXCLUDED.test(path)) continue;
 			for (const { line, text } of textsOf(path)) {
 				for (const part of text.split("\n"))

@@ -1,22 +1,16 @@
 /** What a reader must learn before installing the SDK or flashing a board. */
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CHECKED_RELEASE } from "../../host/build/moddable/release";
-import { ROOT } from "./references";
+import { matchesIn, ROOT } from "./references";
 
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
 
 describe("the instructions for an ESP32", () => {
 	it("install the checked release of the SDK, and never the newest", () => {
-		const words = ["grep", "-E", "xs-dev (setup|update)", "--", "*.md", "*.html", "*.c", "*.h"];
-		const lines = execFileSync("git", words, { cwd: ROOT, encoding: "utf8" }).trim().split("\n");
-		const other = new RegExp(`xs-dev (setup|update)(?! --device| --release ${CHECKED_RELEASE}\\b)`);
-		assert.deepEqual(
-			lines.filter((line) => other.test(line)),
-			[],
-		);
+		const other = new RegExp(`xs-dev (setup|update)(?! --device| --release ${CHECKED_RELEASE}\\b)`, "g");
+		assert.deepEqual(matchesIn(other, /\.(md|html|c|h)$/), []);
 		assert.ok(read("docs/esp32.md").includes(`xs-dev setup --release ${CHECKED_RELEASE}`));
 	});
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { projectFiles } from "../../scripts/verify/test/project-files";
 import { matchesIn, ROOT } from "./references";
 
-const PAGES = execFileSync("git", ["ls-files", "*.md"], { cwd: ROOT, encoding: "utf8" }).trim().split("\n");
+const PAGES = projectFiles().filter((path) => path.endsWith(".md"));
 
 /** @returns the anchors of a page's headings, as GitHub makes them */
 function anchorsOf(path: string): string[] {
@@ -57,7 +57,7 @@ const CITED_BY_RELEASES =
 
 describe("citations of the manual", () => {
 	it("in comments and messages lead to an existing page and heading", () => {
-		const citations = matchesIn(String.raw`(?<![\w/])docs/[\w/-]+\.md(#[\w-]+)?`, ":!*.md");
+		const citations = matchesIn(/(?<![\w/])docs\/[\w/-]+\.md(#[\w-]+)?/g, /(?<!\.md)$/);
 		assert.ok(citations.length > 100);
 		const broken = citations.filter(({ text }) => {
 			const [path, anchor] = text.split("#");

@@ -6,11 +6,11 @@ import { join } from "node:path";
 import { RELEASES } from "../release/released";
 import { matchesIn, page, ROOT, rowsOf } from "./references";
 
-const MANUAL = ["README.md", ".github/*.md", "docs/*.md", "examples/*.md", ":!docs/reference"];
+const MANUAL = /^(README|(\.github|docs|examples)\/(?!reference\/).*)\.md$/;
 
 /** Asserts that the pattern occurs in the manual, and that each match is one of the names. */
-function assertAmong(pattern: string, names: readonly string[]): void {
-	const matches = matchesIn(pattern, ...MANUAL);
+function assertAmong(pattern: RegExp, names: readonly string[]): void {
+	const matches = matchesIn(pattern, MANUAL);
 	assert.ok(matches.length > 0);
 	const unknown = matches.filter(({ text }) => !names.includes(text));
 	assert.deepEqual(unknown, []);
@@ -19,18 +19,18 @@ function assertAmong(pattern: string, names: readonly string[]): void {
 describe("the manual", () => {
 	it("names only npm scripts that exist", () => {
 		const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
-		assertAmong(String.raw`npm run \K[a-z][\w:-]*`, Object.keys(scripts));
+		assertAmong(/(?<=npm run )[a-z][\w:-]*/g, Object.keys(scripts));
 	});
 
 	it("names only checks that exist", () => {
 		const list = execFileSync(process.execPath, [join(ROOT, "scripts/check.mjs")], { encoding: "utf8" });
-		assertAmong(String.raw`npm run check -- \K[a-z][\w-]*`, list.match(/(?<=^ {2})\S+/gm) ?? []);
+		assertAmong(/(?<=npm run check -- )[a-z][\w-]*/g, list.match(/(?<=^ {2})\S+/gm) ?? []);
 	});
 
 	it("names earlier releases only on the pages about upgrading", () => {
 		const names = RELEASES.flatMap(({ commit, version }) => [commit, version.replaceAll(".", "\\.")]);
-		const others = [...MANUAL, ":!docs/compatibility.md", ":!docs/migration.md"];
-		assert.deepEqual(matchesIn(String.raw`(?<![\w.])(${names.join("|")})\b`, ...others), []);
+		const pattern = new RegExp(String.raw`(?<![\w.])(${names.join("|")})\b`, "g");
+		assert.deepEqual(matchesIn(pattern, MANUAL, /^(?!docs\/(compatibility|migration)\.md)/), []);
 	});
 
 	it("has the README's figures among its measurements, in the section of their command", () => {

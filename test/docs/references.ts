@@ -1,7 +1,8 @@
 /** Reads the pages of `docs`, for the tests that compare them with the code. */
-import { spawnSync } from "node:child_process";
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { projectFiles } from "../../scripts/verify/test/project-files";
 
 export const ROOT = join(import.meta.dirname, "../..");
 
@@ -24,12 +25,14 @@ export function rowsOf(text: string): string[][] {
 	return rows;
 }
 
-/** @returns each match of a Perl pattern in the tracked text files that the pathspecs select */
-export function matchesIn(pattern: string, ...pathspecs: string[]): { file: string; text: string }[] {
-	const words = ["grep", "-IoP", "--null", "-e", pattern, "--", ...pathspecs];
-	const { status, stderr, stdout } = spawnSync("git", words, { cwd: ROOT, encoding: "utf8" });
-	if (status !== 0 && status !== 1) throw new Error(`git grep failed: ${stderr}`);
-	return Array.from(stdout.matchAll(/^(.*)\0(.*)$/gm), ([, file, text]) => ({ file, text }));
+/** @returns each match of a pattern in the project's text files whose paths match all of `paths` */
+export function matchesIn(pattern: RegExp, ...paths: RegExp[]): { file: string; text: string }[] {
+	return projectFiles()
+		.filter((file) => paths.every((path) => path.test(file)))
+		.flatMap((file) => {
+			const bytes = readFileSync(join(ROOT, file));
+			return bytes.includes(0) ? [] : Array.from(String(bytes).matchAll(pattern), ([text]) => ({ file, text }));
+		});
 }
 
 /** @returns the blocks of JavaScript on a page that match a pattern */
