@@ -1,9 +1,10 @@
 /** Runs the steps of `npm test`, and counts their tests. */
 import { spawn } from "node:child_process";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { rootCertificates } from "node:tls";
 import { BUILD } from "../../../host/paths";
+import { count, failures, passedSoFar, slowest } from "./output";
 import type { Lane, Phase, Step } from "./steps";
 
 /**
@@ -12,15 +13,19 @@ import type { Lane, Phase, Step } from "./steps";
  */
 const WHEN_IDLE = ["sh", "-c", 'echo 19 2>/dev/null >/proc/self/autogroup; exec chrt --idle 0 "$@"', "sh"];
 const GIVING_WAY = process.platform === "linux" ? WHEN_IDLE : ["nice", "-n", "19"];
-/** A test that has passed, as mocha's reporter "list" and the tests inside XS print it. */
-const PASSED = /(?:^.*\r)?^ *✔ (.*): (\d+)ms\n/gm;
-const SLOWEST = 3;
+const PROGRESS_MS = 15_000;
 
 export interface Totals {
 	passed: number;
 	failed: number;
 	/** Names of the steps that failed or did not run. */
 	readonly left: Set<string>;
+}
+
+interface Running {
+	readonly step: Step;
+	readonly startMs: number;
+	output: string;
 }
 
 /**
@@ -35,11 +40,9 @@ function environment(): NodeJS.ProcessEnv {
 	return { npm_config_cafile: path, ...others };
 }
 
-function run(
-	command: readonly string[],
-	env: NodeJS.ProcessEnv,
-	isInBackground: boolean,
-): Promise<{ code: number; output: string }> {
+/** @returns the exit code */
+function run(running: Running, env: NodeJS.ProcessEnv, isInBackground: boolean): Promise<number> {
+	const { command } = running.step;
 	return new Promise((resolve, reject) => {
 		const [program, ...words] = isInBackground ? [...GIVING_WAY, ...command] : command;
 		const child = spawn(program, words, { env, stdio: ["ignore", "pipe", "pipe"], detached: isInBackground });
@@ -47,73 +50,70 @@ function run(
 		const end = () => process.kill((isInBackground ? -1 : 1) * (child.pid as number));
 		process.on("exit", end);
 		child.on("exit", () => process.off("exit", end));
-		let output = "";
-		const take = (piece: Buffer) => {
-			output += piece.toString();
+		const take = (piece: string) => {
+			running.output += piece;
 			if (process.env["BALSA_VERBOSE"]) process.stdout.write(piece);
 		};
-		child.stdout.on("data", take);
-		child.stderr.on("data", take);
+		child.stdout.setEncoding("utf8").on("data", take);
+		child.stderr.setEncoding("utf8").on("data", take);
 		child.on("error", reject);
-		child.on("close", (code) => resolve({ code: code ?? 1, output }));
+		child.on("close", (code) => resolve(code ?? 1));
 	});
-}
-
-/** Adds up the numbers that the runners print: mocha's "12 passing", and the others' "12 passed, 0 failed". */
-function count(output: string): { passed: number; failed: number } {
-	let passed = 0;
-	let failed = 0;
-	for (const match of output.matchAll(/^\s*(\d+) (passing|failing)\b/gm)) {
-		if (match[2] === "passing") passed += Number(match[1]);
-		else failed += Number(match[1]);
-	}
-	for (const match of output.matchAll(/^(?:\S+: )?(\d+) passed, (\d+) failed/gm)) {
-		passed += Number(match[1]);
-		failed += Number(match[2]);
-	}
-	return { passed, failed };
-}
-
-/** @returns a line for each of the slowest tests that took a second or more */
-function slowest(output: string): string[] {
-	return Array.from(output.matchAll(PASSED), ([, title, ms]) => ({ title, seconds: Number(ms) / 1000 }))
-		.filter(({ seconds }) => seconds >= 1)
-		.sort((one, other) => other.seconds - one.seconds)
-		.slice(0, SLOWEST)
-		.map(({ seconds, title }) => `${seconds.toFixed(1).padStart(9)} s  ${title}`);
 }
 
 export function stepsOf(phases: readonly Phase[]): Step[] {
 	return phases.flatMap(({ background = [], lanes, last = [] }) => [...lanes, last, ...background].flat());
 }
 
+const secondsOf = ({ startMs }: Running): number => (performance.now() - startMs) / 1000;
+
+function progressOf(running: Running): string {
+	const passed = passedSoFar(running.output);
+	return `${running.step.name} (${secondsOf(running).toFixed(0)} s${passed > 0 ? `, ${passed} passed` : ""})`;
+}
+
+/** Adds a step that has ended to the totals, and saves its output. @returns the lines about it */
+function conclude(running: Running, code: number, totals: Totals): string[] {
+	const { output, step } = running;
+	const log = join(BUILD, "steps", `${step.name}.log`);
+	mkdirSync(dirname(log), { recursive: true });
+	writeFileSync(log, output);
+	const { failed, passed } = count(step.isRepeated ? "" : output);
+	totals.passed += passed;
+	totals.failed += code === 0 ? failed : Math.max(failed, 1);
+	if (code === 0) totals.left.delete(step.name);
+	const figures = `${secondsOf(running).toFixed(1)} s${passed > 0 ? `, ${passed} passed` : ""}`;
+	const line = `${step.name}: ${step.title} … ${code === 0 ? "ok" : "FAILED"} (${figures})`;
+	if (code === 0) return [line, ...slowest(output)];
+	return [line, `${failures(output)}\nThe step ${step.name} ended with ${code}. Its whole output is in ${log}`];
+}
+
 /**
- * Prints a line for each step that ends, with its slowest tests or, if it fails, its output. After a failure, no further
- * step begins.
+ * Prints a line for each step that ends, with its slowest tests or its failures. After a failure, no further step begins.
  * @param names of the steps to run
+ * @param progressMs after so long without a line, one names the steps that run
  */
 export async function runSteps(
 	phases: readonly Phase[],
 	names: readonly string[],
 	say: (line: string) => void,
+	progressMs = PROGRESS_MS,
 ): Promise<Totals> {
 	const totals: Totals = { passed: 0, failed: 0, left: new Set(names) };
 	const env = environment();
+	const active = new Set<Running>();
+	const progress = setInterval(() => say(`  running: ${[...active].map(progressOf).join(", ")}`), progressMs).unref();
 	/** @param foreground returns the steps to which this lane gives way, as long as they run */
 	const runEach = async (steps: Lane, foreground = (): Promise<unknown> | null => null) => {
-		for (const { command, isRepeated, isUntimed, name, title } of steps) {
-			if (!isUntimed && totals.left.has(name)) await foreground();
-			if (totals.failed > 0 || !totals.left.has(name)) continue;
-			const startMs = performance.now();
-			const { code, output } = await run(command, env, foreground() !== null);
-			const { failed, passed } = count(isRepeated ? "" : output);
-			totals.passed += passed;
-			totals.failed += code === 0 ? failed : Math.max(failed, 1);
-			const figures = `${((performance.now() - startMs) / 1000).toFixed(1)} s${passed > 0 ? `, ${passed} passed` : ""}`;
-			say(`${name}: ${title} … ${code === 0 ? "ok" : "FAILED"} (${figures})`);
-			for (const line of slowest(output)) say(line);
-			if (code === 0) totals.left.delete(name);
-			else say(`${output.replace(PASSED, "")}\nThe step ${name} ended with ${code}`);
+		for (const step of steps.filter(({ name }) => names.includes(name))) {
+			if (!step.isUntimed) await foreground();
+			if (totals.failed > 0) return;
+			const running = { step, startMs: performance.now(), output: "" };
+			active.add(running);
+			const code = await run(running, env, foreground() !== null);
+			active.delete(running);
+			for (const line of conclude(running, code, totals)) say(line);
+			progress.refresh();
 		}
 	};
 	for (const { background = [], lanes, last = [] } of phases) {
@@ -127,5 +127,6 @@ export async function runSteps(
 			...background.map((lane) => runEach(lane, () => (hasForeground ? foreground : null))),
 		]);
 	}
+	clearInterval(progress);
 	return totals;
 }

@@ -1,16 +1,18 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { BUILD, ROOT } from "../../../host/paths";
 import { runSteps, stepsOf } from "../../../scripts/verify/test/schedule";
 import { ALL, COVERED, type Step, TEST_FILES } from "../../../scripts/verify/test/steps";
+import { Scratch } from "../../stored/golden";
 
 const step = (name: string, line: string): Step => ({ name, title: "", command: ["sh", "-c", line] });
 
 const GIVES_WAY = process.platform === "linux" ? "chrt -p $$ | grep SCHED_IDLE" : "ps -o nice= -p $$ | grep 19";
 
 describe("the steps of npm test", () => {
+	const scratch = new Scratch();
 	const phases = [
 		{ lanes: [[step("one", "echo 2 passing")]], background: [[{ ...step("idle", GIVES_WAY), isUntimed: true }]] },
 		{
@@ -54,7 +56,29 @@ describe("the steps of npm test", () => {
 		const lines: string[] = [];
 		const totals = await runSteps(phases, ["one", "bad", "two"], (line) => lines.push(line));
 		assert.deepEqual(totals, { passed: 2, failed: 1, left: new Set(["bad", "two"]) });
-		assert.match(lines.join("\n"), /^bad: .*FAILED.*\nwhy\n\n.* ended with 3$/m);
+		assert.match(lines.join("\n"), /^bad: .*FAILED.*\nwhy\n\n.* ended with 3\./m);
+	});
+
+	it("print only the tests that have failed, and save the rest", async () => {
+		const file = scratch.write(
+			"a.cjs",
+			'it("good", () => console.log("chatter")); it("bad", () => { throw Error("why"); });',
+		);
+		const lines: string[] = [];
+		const lanes = [[step("noisy", `node node_modules/mocha/bin/mocha.js --no-config --reporter=list ${file}`)]];
+		const totals = await runSteps([{ lanes }], ["noisy"], (line) => lines.push(line));
+		assert.deepEqual([totals.passed, totals.failed], [1, 1]);
+		const [printed, log] = lines.join("\n").split("Its whole output is in ");
+		assert.match(printed, /1\) bad:\s+Error: why/);
+		assert.doesNotMatch(printed, /chatter|good/);
+		assert.match(readFileSync(log, "utf8"), /chatter/);
+	});
+
+	it("show their progress while they run", async () => {
+		const waits = `for i in $(seq 600); do test -e ${scratch.path("seen")} && exit; sleep 0.05; done; exit 1`;
+		const look = (line: string) => /running: slow \(\d+ s, 1 passed\)/.test(line) && scratch.write("seen", "");
+		const { failed } = await runSteps([{ lanes: [[step("slow", `echo '✔ a: 1ms'; ${waits}`)]] }], ["slow"], look, 10);
+		assert.equal(failed, 0);
 	});
 
 	it("print their slowest tests", async () => {
