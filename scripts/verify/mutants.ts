@@ -5,6 +5,7 @@
  */
 import { availableParallelism } from "node:os";
 import { Command, InvalidArgumentError } from "commander";
+import { Random } from "../../sim/random";
 import { checkCatalogue, MUTANTS } from "./mutants/catalogue";
 import { mutate } from "./mutants/edit";
 import { readKillers, writeKillers } from "./mutants/killers";
@@ -18,6 +19,7 @@ interface Options {
 	readonly only?: string[];
 	readonly folder?: string;
 	readonly budget: number;
+	readonly sample?: number;
 	readonly seeds: number;
 	readonly stages: Stage[];
 	readonly simulatorAlone: boolean;
@@ -47,6 +49,7 @@ function parse(): Options {
 		.option("--only <ids>", "only these mutants, or all of a pitfall: 15,17b", (text) => text.split(","))
 		.option("--folder <path>", "only mutants that change a file in this folder: core/raft")
 		.option("--budget <minutes>", "stop after this time, and list the mutants that are left", number, Infinity)
+		.option("--sample <seed>", "shuffle the mutants, and finish each one that begins within the budget", number)
 		.option("--seeds <count>", "largest number of simulator seeds for each mutant", number, 1000)
 		.option("--stages <names>", `stages to run: ${STAGES.join(", ")}`, stages, [...STAGES])
 		.option("--simulator-alone", "the same as --stages simulator", false)
@@ -86,9 +89,10 @@ async function main(): Promise<number> {
 	const stages = options.simulatorAlone ? (["simulator"] as const) : options.stages;
 	const deadlineMs = Date.now() + options.budget * 60_000;
 	const killers = readKillers();
-	const judge = new Judge({ stages, seeds: options.seeds, deadlineMs }, new Results(), killers);
+	const { sample, seeds } = options;
+	const judge = new Judge({ stages, seeds, deadlineMs, finishes: sample !== undefined }, new Results(), killers);
 	const rows: Row[] = [];
-	const queue = [...mutants];
+	const queue = sample === undefined ? [...mutants] : new Random(sample).shuffle([...mutants]);
 	const work = async () => {
 		for (let mutant = queue.shift(); mutant !== undefined; mutant = queue.shift()) {
 			const outcome = await judge.judge(mutant);
@@ -113,6 +117,8 @@ async function main(): Promise<number> {
 	const sum = summary(rows);
 	if (options.json) console.log(JSON.stringify({ rows, ...sum }, null, "\t"));
 	else printTable(rows, sum);
+	if (sample !== undefined && sum.survivors.length > 0)
+		console.error(`Repeat it with: npm run check -- mutants --only ${sum.survivors} --stages ${stages}`);
 	return sum.survivors.length === 0 ? 0 : 1;
 }
 

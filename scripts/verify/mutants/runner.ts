@@ -19,6 +19,8 @@ export interface Plan {
 	readonly seeds: number;
 	/** Time limit, on the clock of `Date.now()`. */
 	readonly deadlineMs: number;
+	/** A mutant that begins in time gets all its tests. A survivor needs them all, so a short limit would hide it. */
+	readonly finishes?: boolean;
 }
 
 export interface Outcome {
@@ -51,14 +53,15 @@ export class Judge {
 
 	/** @throws SourceFails if what notices the mutant also fails without it */
 	async judge(mutant: Mutant): Promise<Outcome> {
-		const { deadlineMs, seeds: seedsMax, stages } = this.plan;
+		const { deadlineMs, finishes, seeds: seedsMax, stages } = this.plan;
 		const programs = [
 			...stages.flatMap((stage) => this.lastKiller(stage, mutant)),
 			...stages.flatMap((stage) => this.programs(stage, mutant)),
 		];
 		let seeds = 0;
 		for (const program of programs) {
-			if (Date.now() > deadlineMs) return { stage: undefined, by: "", seeds, isWhole: false };
+			const mayStop = !finishes || program === programs[0];
+			if (mayStop && Date.now() > deadlineMs) return { stage: undefined, by: "", seeds, isWhole: false };
 			const { stage, ask } = program;
 			const { caught, count, killer } = await ask(mutant);
 			if (stage === "simulator") seeds = count;
