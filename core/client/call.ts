@@ -67,7 +67,10 @@ export class Call {
 	notBefore = 0;
 	/** For a read, the revision at which to read, 0 for the latest. For a watch, the first revision wanted. */
 	atRevision = 0;
-	/** The flags of a read (core/range-flags.ts) or of a watch (core/watch-flags.ts). */
+	/**
+	 * The flags of a read (core/range-flags.ts) or of a watch (core/watch-flags.ts). For a write or a change of the
+	 * members, one bit for each member index: the members that may have accepted an earlier attempt.
+	 */
 	flags = 0;
 
 	/** Number of the request. All attempts carry the same one, so an answer to any of them counts. */

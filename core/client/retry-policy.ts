@@ -9,6 +9,7 @@ import {
 	CHANGE_UNDER_WAY,
 	DONE,
 	FLASH_WORN,
+	FORBIDDEN,
 	isRefusal,
 	LEVEL_NOT_SPOKEN,
 	LOG_FULL,
@@ -29,6 +30,7 @@ import {
 } from "../reasons";
 import type { ClientMessage } from "../wire/client-messages";
 import {
+	isChangeable,
 	isOfOneNode,
 	isPaged,
 	OPERATION_CHANGE,
@@ -121,6 +123,7 @@ function onResponse(attempts: Attempts, call: Call, response: ClientMessage, mem
 		onFinal(attempts, call, response, memberIndex);
 		return;
 	}
+	if (reason === OUTCOME_UNKNOWN) doubt(call, memberIndex);
 	// A temporary refusal ends one attempt, not the call. If it comes from a member that is no longer asked,
 	// or is a duplicate, it must not end the next attempt.
 	if (call.phase !== WAITING || call.target !== memberIndex) {
@@ -242,8 +245,14 @@ function backOff(attempts: Attempts, call: Call, memberIndex: number): void {
 	call.retryMs = Math.min(2 * call.retryMs, RETRY_MS_MAX);
 }
 
+/** Notes that the member at `memberIndex` may have accepted an attempt. */
+function doubt(call: Call, memberIndex: number): void {
+	if (call.operation === OPERATION_WRITE || call.operation === OPERATION_CHANGE) call.flags |= 1 << memberIndex;
+}
+
 /** Handles an attempt that timed out: the asked member is down, cut off or slow. */
 export function onSilence(attempts: Attempts, call: Call): void {
+	doubt(call, call.target);
 	if (attempts.hold(call)) return;
 	call.retryMs = Math.min(2 * call.retryMs, attempts.patienceMsMax);
 	attempts.paths.silent(call);
@@ -299,15 +308,22 @@ function onFinal(attempts: Attempts, call: Call, response: ClientMessage, member
 	}
 	call.keep(response);
 	if (isPaged(call.operation)) attempts.paths.pageCame(memberIndex);
-	attempts.answer(call, outcome(attempts, call, reason));
+	attempts.answer(call, outcome(attempts, call, reason, memberIndex));
 }
 
 /**
  * Ends the session if the answer says so.
  * @returns the reason that the caller gets
  */
-function outcome(attempts: Attempts, call: Call, reason: number): number {
+function outcome(attempts: Attempts, call: Call, reason: number, memberIndex: number): number {
+	if (call.operation === OPERATION_CHANGE && reason === FORBIDDEN && call.flags !== 0) return OUTCOME_UNKNOWN;
 	if (call.operation !== OPERATION_WRITE) return reason;
+	if (isChangeable(reason)) {
+		// A leader vouches only for the attempts that it got, because it may have been deposed. Earlier releases never do.
+		if (call.more) call.flags &= ~(1 << memberIndex);
+		call.more = false;
+		return call.flags === 0 ? reason : OUTCOME_UNKNOWN;
+	}
 	// The store no longer has the reply to this write, because the session has lost its window of replies.
 	if (reason === SEQUENCE_STALE) return OUTCOME_UNKNOWN;
 	// Members of earlier releases refuse an opening like this, even if another copy of its write has been applied.

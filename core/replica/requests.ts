@@ -14,6 +14,7 @@ import type { Reply } from "../reply";
 import type { StateMachine } from "../state-machine";
 import { Store } from "../store/store";
 import {
+	isChangeable,
 	isOfOneNode,
 	KEYS_REMOVE,
 	MEMBERS_OF_ANY,
@@ -51,6 +52,7 @@ import { answerProblems, type Relay } from "./calls/problem-relay";
 import { Queries } from "./calls/queries";
 import { PAGE_BYTES, type Responder } from "./calls/responder";
 import { answerTime } from "./calls/time-relay";
+import { deny } from "./kv/denial";
 import { Reads } from "./kv/reads";
 import { Registrations } from "./kv/registrations";
 import type { Application, NodePorts } from "./node-ports";
@@ -140,7 +142,7 @@ export class Requests {
 		let reason = this.machine.check(bytes, offset, length);
 		if (reason === DONE && this.isWorn && this.sparesFlash(bytes, offset, length)) reason = FLASH_WORN;
 		if (reason === DONE && answers.admission !== null) reason = answers.admission.screen(bytes);
-		if (reason !== DONE) this.refuseWrite(reason);
+		if (reason !== DONE) this.refuseCommand(bytes, reason);
 		else if (registrations?.concerns(bytes)) registrations.receive(bytes);
 		else this.append(bytes, offset, length);
 	}
@@ -159,7 +161,13 @@ export class Requests {
 			raft.propose(ENTRY_COMMAND, bytes, offset, length, call);
 		if (reason === DONE) return;
 		this.calls.close(call);
-		this.refuseWrite(reason);
+		this.refuseCommand(bytes, reason);
+	}
+
+	private refuseCommand(bytes: Uint8Array, reason: number): void {
+		if (this.store === null || !isChangeable(reason)) return this.refuseWrite(reason);
+		this.answers.recorder?.add(METRIC_PROPOSALS_FAILED, reason, 1);
+		deny(this.raft, this.store, this.answers, bytes, reason);
 	}
 
 	refuseWrite(reason: number): void {

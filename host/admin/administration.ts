@@ -9,6 +9,7 @@ import {
 	BAD_CONFIGURATION,
 	CHANGE_UNDER_WAY,
 	CONFLICT,
+	FORBIDDEN,
 	LEVEL_NOT_SPOKEN,
 	NOT_CAUGHT_UP,
 	OUTCOME_UNKNOWN,
@@ -253,6 +254,11 @@ export class Administration {
 		if (answer.membership !== undefined) return answer.membership;
 		// The conflict may come from an earlier copy of this very change.
 		if (answer.reason === OUTCOME_UNKNOWN) this.#unknownIndex = page.configuration.index;
+		else if (answer.reason === FORBIDDEN && this.#unknownIndex >= 0)
+			throw failureOf(
+				OUTCOME_UNKNOWN,
+				"an answer was lost, and this key may not repeat the change; check with `balsa member list`",
+			);
 		else if (isForGood(answer.reason)) throw failureOf(answer.reason);
 		this.#reason = answer.reason === CONFLICT ? CHANGE_UNDER_WAY : answer.reason;
 		return undefined;

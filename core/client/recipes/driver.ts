@@ -15,6 +15,7 @@ import {
 	SESSION_EXPIRED,
 	SESSION_LIMIT,
 } from "../../reasons";
+import { isChangeable } from "../../wire/client-messages";
 import type { Client } from "../client";
 import { RETRY_MS_MAX, RETRY_MS_MIN, TIMEOUT_MS } from "../timing";
 
@@ -94,10 +95,13 @@ export function mayPass(reason: number): boolean {
 async function repeat(driver: Driver, verb: Verb, patience: Patience): Promise<CallAnswer> {
 	let pauseMs = RETRY_MS_MIN;
 	let timeoutMs: number | undefined;
+	let isInDoubt = false;
 	for (let isFirst = true; ; isFirst = false) {
 		const answer = await driver.call(timeoutMs, verb);
 		const { reason } = answer;
 		patience.hear?.(reason);
+		if (isInDoubt && isChangeable(reason)) throw new RecipeFailure(OUTCOME_UNKNOWN);
+		isInDoubt ||= reason === OUTCOME_UNKNOWN;
 		if (isFirst && reason === OUTCOME_UNKNOWN) continue;
 		if (!mayPass(reason) || patience.leftMs() <= 0) return answer;
 		await driver.sleep(Math.min(pauseMs, patience.leftMs()));

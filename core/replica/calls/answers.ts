@@ -159,10 +159,10 @@ export class Answers {
 		responder.reply(this.network.sourceAddress, this.network.sourcePort, responder.page, 0, length);
 	}
 
-	/** Answers the request at once with DONE and a number in one column. */
-	replyNumber(column: number, number: number): void {
+	/** Answers the request at once with a number in one column. */
+	replyNumber(column: number, number: number, reason = DONE): void {
 		const { responder } = this;
-		this.echo(DONE);
+		this.echo(reason);
 		responder.response.fields[column] = number;
 		responder.reply(this.network.sourceAddress, this.network.sourcePort, responder.page, 0, 0);
 	}

@@ -58,6 +58,7 @@ import {
 import { TAG_BYTES } from "../../wire/frame";
 import type { Answers } from "../calls/answers";
 import { Guard, USERS } from "./access";
+import { deny } from "./denial";
 import { isSoundRecord } from "./users";
 
 /** Rows in the table `attached`. A lease uses the row of its id modulo this number, so leases may share a row. */
@@ -119,7 +120,7 @@ export class Admission {
 		const knowsRights = this.isSettled() || guard.readsAlone(operation);
 		if (!knowsRights || (operation === OPERATION_WATCH && raft.leader === NOBODY)) {
 			if (!isAboutNode(operation)) answers.refuse(raft.role === LEADER ? NOT_READY : answers.whyNotLeader());
-		} else if (!guard.allows(answers.request, bytes)) answers.refuse(FORBIDDEN);
+		} else if (!guard.allows(answers.request, bytes)) deny(raft, guard.store, answers, bytes, FORBIDDEN);
 		else return !this.isOrder(operation) || this.confirmOrder();
 		return false;
 	}

@@ -6,7 +6,15 @@ import { grant, revoke } from "../../../core/client/store-calls";
 import { OPENINGS_LEVEL } from "../../../core/level";
 import { PROFILE_S } from "../../../core/limits";
 import { FIRST_LEVEL } from "../../../core/raft/data/levels";
-import { BAD_REQUEST, DONE, FORBIDDEN, isRefusal, KEY_NOT_FOUND, LEVEL_NOT_SPOKEN } from "../../../core/reasons";
+import {
+	BAD_REQUEST,
+	DONE,
+	FORBIDDEN,
+	isRefusal,
+	KEY_NOT_FOUND,
+	LEVEL_NOT_SPOKEN,
+	OUTCOME_UNKNOWN,
+} from "../../../core/reasons";
 import { MAY_ADMINISTER, MAY_READ, MAY_READ_LOCALLY, MAY_WRITE } from "../../../core/replica/kv/users";
 import { USERS_BEGIN, USERS_END } from "../../../core/user-keys";
 import * as messages from "../../../core/wire/client-messages";
@@ -16,6 +24,7 @@ import { isolate, stopAll } from "../../../sim/rights/accidents";
 import { Guest, OWNER, recordKey, recordOf, type User, userWith, type Verb } from "../../../sim/rights/guest";
 import { tryRights } from "../../../sim/rights/trial";
 import { ALL, change, enter, put, read, remove, removeRange } from "../../../sim/rights/verbs";
+import { clientAddress } from "../../../sim/world/client-end";
 import { World } from "../../../sim/world/world";
 import { cases } from "../../cases";
 import { followerOf, leaderOf, started } from "./asked-world";
@@ -57,6 +66,29 @@ class House {
 		const call = this.ask(guest, verb);
 		assert.equal(call.reason, DONE);
 		return call;
+	}
+
+	/**
+	 * Makes a write whose first answer is lost. Its client waits while `meanwhile` runs, and then tries again.
+	 * @param isOld true for a client that believes each refusal, as those up to release 0.5.0 do
+	 */
+	retried(user: User, verb: Verb, meanwhile: () => void, isOld: boolean): number {
+		const { world } = this;
+		const guest = this.guest(user, 30);
+		const link = [leaderOf(world).address, clientAddress(30)] as const;
+		const { calls } = guest.client.attempts;
+		let reason = -1;
+		guest.call(verb, (call) => (reason = call.reason));
+		const isSent = () => calls[0].operation === messages.OPERATION_WRITE && calls[0].attempts > 0;
+		assert.ok(world.runUntil(isSent, world.nowMs + 2000));
+		world.links.cut(...link);
+		calls[0].timerMs += 5000;
+		world.run(world.nowMs + 100);
+		meanwhile();
+		world.links.mend(...link);
+		if (isOld) guest.listener = { sends: (_guest, call) => (call.flags = 0), reads: () => undefined };
+		world.runUntil(() => reason >= 0, world.nowMs + 20_000);
+		return reason;
 	}
 
 	/** @returns how many keys a client finds in a range */
@@ -129,6 +161,54 @@ for (const level of [FIRST_LEVEL, OPENINGS_LEVEL])
 			house.world.run(house.world.nowMs + 500);
 			assert.deepEqual(frames, []);
 		});
+
+		for (const isOld of [false, true])
+			describe(`the retry of ${isOld ? "an earlier" : "today's"} client`, () => {
+				function demote(house: House): void {
+					house.done(house.owner, remove(recordKey(DOOR)));
+					house.done(house.owner, enter({ ...DOOR, rights: MAY_READ }));
+				}
+
+				it("is not denied after a change of rights", () => {
+					const house = new House(level);
+					assert.equal(
+						house.retried(DOOR, put("door/1", "x"), () => demote(house), isOld),
+						OUTCOME_UNKNOWN,
+					);
+					assert.equal(house.count(house.owner, "door/", "door0"), 1);
+				});
+
+				it("is not denied after its lease has gained a foreign key", () => {
+					const house = new House(level);
+					const { lease } = house.done(house.owner, (client, call) => grant(client, call, 60));
+					const attach = () => house.done(house.owner, put("safe/1", "x", lease));
+					assert.equal(house.retried(DOOR, put("door/1", "x", lease), attach, isOld), OUTCOME_UNKNOWN);
+				});
+
+				it("is not denied after a key has come into the way of its deletion", () => {
+					const house = new House(level);
+					const block = () => house.done(house.owner, put("\0a", "x"));
+					assert.ok(!isRefusal(house.retried(OWNER, removeRange("\0", "\0"), block, isOld)));
+				});
+
+				// Below level 3, the store does not know whether it has forgotten a session.
+				if (!isOld || level === OPENINGS_LEVEL)
+					it("is not denied after its session has been evicted too", () => {
+						const house = new House(level);
+						const evict = () => {
+							demote(house);
+							for (let at = 0; at <= LIMITS.sessions; at++) house.done(house.guest(OWNER), put("safe/1", "x"));
+						};
+						assert.equal(house.retried(DOOR, put("door/1", "x"), evict, isOld), OUTCOME_UNKNOWN);
+					});
+
+				it("is refused if its first copy was", () => {
+					assert.equal(
+						new House(level).retried(DOOR, put("safe/1", "x"), () => {}, isOld),
+						FORBIDDEN,
+					);
+				});
+			});
 
 		it("a user cannot write in the session of another client", () => {
 			const house = new House(level);

@@ -93,4 +93,18 @@ export const USER_MUTANTS: readonly Mutant[] = [
 		why: "a late copy of a write is applied twice",
 		edits: [{ in: "Sessions.open", find: "since < this.forgottenIndex", replace: "false" }],
 	},
+	{
+		id: "396",
+		name: "the leader refuses a retry without asking its session",
+		oracle: "S5",
+		why: "an earlier client takes an applied write for refused",
+		edits: [{ in: "deny", find: "isOwn && row[SEQUENCE] <= session.sequence", replace: "false" }],
+	},
+	{
+		id: "396b",
+		name: "a client believes a refusal after an attempt without an answer",
+		oracle: "S5",
+		why: "an earlier member denies a write that was applied",
+		edits: [{ in: "onSilence", find: "doubt(call, call.target);", replace: "" }],
+	},
 ];

@@ -1,0 +1,42 @@
+/**
+ * Refuses a write for a reason that may have arisen since its first copy, such as a change of rights. A refusal promises
+ * that nothing was applied, so the write's session is asked first (docs/internals/design.md#sessions).
+ */
+import { REGISTER, SEQUENCE, SESSION } from "../../command";
+import { NOBODY } from "../../configuration";
+import { NO_OWNER, OPENING, OWNER_UNIT, openingHigh, openingLow, setOwner } from "../../opening";
+import { LEADER } from "../../raft/data/role";
+import type { Raft } from "../../raft/raft";
+import { NOT_READY, SEQUENCE_STALE, SESSION_EXPIRED } from "../../reasons";
+import type { Session } from "../../store/session";
+import type { Store } from "../../store/store";
+import { NONCE_HIGH, OPERATION_WRITE, REQUEST_OPERATION, RESPONSE_MORE } from "../../wire/client-messages";
+import type { Answers } from "../calls/answers";
+
+/** Refuses the current request, unless it is a write of which a copy may have been applied. */
+export function deny(raft: Raft, store: Store, answers: Answers, bytes: Uint8Array, reason: number): void {
+	const { fields, length, offset } = answers.request;
+	const command = fields[REQUEST_OPERATION] === OPERATION_WRITE ? store.reader.read(bytes, offset, length) : 0;
+	if (command === 0 || command === REGISTER) return answers.refuse(reason);
+	const leads = raft.role === LEADER;
+	// A follower's state may lack the copy. At the leader, a copy in the log has a call, or is of an earlier term.
+	if (!leads && raft.leader !== NOBODY) return answers.refuse(answers.whyNotLeader());
+	if (answers.joins()) return;
+	if (leads && raft.appliedIndex < raft.termStartIndex) return answers.refuse(NOT_READY);
+
+	// The clients of all releases report these two reasons as OUTCOME_UNKNOWN.
+	const { row } = store.reader;
+	const session = sessionOf(store, answers, bytes);
+	if (session === undefined && row[SESSION] < store.sessions.forgottenIndex) return answers.refuse(SESSION_EXPIRED);
+	const isOwn = session !== undefined && session.nonceHigh % OWNER_UNIT === fields[NONCE_HIGH];
+	if (isOwn && row[SEQUENCE] <= session.sequence) return answers.refuse(SEQUENCE_STALE);
+	const isCertain = leads && (isOwn || bytes[offset] === OPENING);
+	answers.replyNumber(RESPONSE_MORE, isCertain ? 1 : 0, reason);
+}
+
+function sessionOf(store: Store, answers: Answers, bytes: Uint8Array): Session | undefined {
+	const { offset } = answers.request;
+	if (bytes[offset] !== OPENING) return store.sessions.find(store.reader.row[SESSION]);
+	setOwner(bytes, offset, answers.admission?.owner ?? NO_OWNER);
+	return store.sessions.withNonce(openingHigh(bytes, offset), openingLow(bytes, offset));
+}
