@@ -29,6 +29,13 @@ export interface Patience {
 	readonly backoffFrom: number;
 	/** The number of failures at which the item is set aside. */
 	readonly tries: number;
+	/** Only present if a try that an outage ends has failed, because each property takes a slot. */
+	readonly countsOutages?: true;
+}
+
+/** @returns true if an item must never have more deliveries than tries */
+export function boundsDeliveries({ countsOutages, tries }: Patience): boolean {
+	return countsOutages === true && tries < Infinity;
 }
 
 /** @returns the character that names a board in a note. Two clients may have the same, which only costs them their priority */

@@ -2,13 +2,14 @@
 import { CLAIM, NOTE, type Note, noteText } from "../../client/keys";
 import { bytesOf, keyOf, nextKey } from "../../client/recipes/names";
 import { TARGET_LEASE, TARGET_MOD_REVISION, TARGET_VALUE } from "../../program";
+import { NO_SPACE } from "../../reasons";
 import { type CallOptions, checkCall, checkOptions, type Data, keyFrom, valueFrom } from "../data";
 import type { Lease } from "../lease";
 import { Draft } from "../transaction";
 import type { Entry } from "../view";
 import { ignoring, Wait } from "../waiting";
 import { Attempt } from "./attempt";
-import { afterFailure, letterOf, type Patience } from "./backoff";
+import { afterFailure, boundsDeliveries, letterOf, type Patience } from "./backoff";
 import type { Receipts } from "./receipts";
 import { adding, planUpdate } from "./values";
 
@@ -43,8 +44,9 @@ export interface Item<Value = string> {
 	/**
 	 * Returns the item to its old position in the queue, so that any board can take it. In a worker, that is a failed try.
 	 * After `take`, it is one only within the first second.
+	 * @param options with `failed: true`, the try has failed however long it took
 	 */
-	release(options?: CallOptions): Promise<void>;
+	release(options?: CallOptions & { readonly failed?: boolean }): Promise<void>;
 }
 
 /** An item without a claim, as a view shows it. */
@@ -125,14 +127,19 @@ export class Claim<Value> implements Item<Value> {
 			// In a full store, a receipt makes room. If that is not enough, the count stays in RAM until the item is released.
 			const spare = await this.#receipts.spare(wait);
 			if (spare) holds = await this.#send(wait, note, spare).catch(ignoring("NO_SPACE"));
+			// A crash or an outage would lose a count in RAM.
+			if (holds === undefined && boundsDeliveries(this.#terms)) throw wait.error(NO_SPACE);
 			if (holds === undefined) this.#unstored = note;
 			holds ??= await this.#send(wait, { ...note, takes: 0 }, spare);
 		}
 		const isOwn = holds || (wait.isInDoubt === true && this.#isOwn(await wait.read(this.#key(CLAIM))));
 		wait.isInDoubt = false;
-		if (isOwn)
-			this.#attempt = runtime.begin(new Attempt(this.#receipts, this.#terms.lease, this.#leaseId, this.#key(NOTE)));
-		return isOwn;
+		if (!isOwn) return false;
+		this.#attempt = new Attempt(this.#receipts, this.#terms.lease, this.#leaseId, this.#key(NOTE));
+		// An attempt that is over never corrects the count.
+		if (this.#terms.countsOutages) this.#attempt.isOver = true;
+		else runtime.begin(this.#attempt);
+		return true;
 	}
 
 	#send(wait: Wait, note: Note, spare?: Entry): Promise<boolean> {
@@ -187,9 +194,9 @@ export class Claim<Value> implements Item<Value> {
 		return isFinished === true;
 	}
 
-	async release(options: CallOptions = {}): Promise<void> {
-		const wait = this.#wait("releasing the item", options);
-		const wasUsed = wait.runtime.nowMs >= (this.#attempt as Attempt).startMs + this.#terms.usedMs;
+	async release(options: CallOptions & { readonly failed?: boolean } = {}): Promise<void> {
+		const wait = this.#wait("releasing the item", options, { failed: "boolean" });
+		const wasUsed = !options.failed && wait.runtime.nowMs >= (this.#attempt as Attempt).startMs + this.#terms.usedMs;
 		const note = wasUsed ? { ...this.#offer.note, takes: this.deliveries, failures: 0, boards: "" } : this.#unstored;
 		this.#attempt?.end();
 		try {
@@ -252,8 +259,8 @@ export class Claim<Value> implements Item<Value> {
 		return new Draft(this.#receipts.runtime.host.limits);
 	}
 
-	#wait(subject: string, options: CallOptions): Wait {
-		checkCall(options);
+	#wait(subject: string, options: CallOptions, types?: Record<string, string>): Wait {
+		checkCall(options, types);
 		return new Wait(this.#receipts.runtime, subject, options, this.#terms.closings);
 	}
 }

@@ -2,7 +2,7 @@
 import { CLAIM, isItem, isNote, NOTE, noteOf, spellingOf } from "../../client/keys";
 import { endOf, keyOf, SORTABLE_BYTES } from "../../client/recipes/names";
 import type { Entry, View } from "../view";
-import { isFreeFor, letterOf, type Patience } from "./backoff";
+import { boundsDeliveries, isFreeFor, letterOf, type Patience } from "./backoff";
 import type { Offer } from "./claim";
 import type { Receipts } from "./receipts";
 
@@ -65,7 +65,9 @@ export class Look {
 		if (claim) return void this.marks.push(spellingOf(claim.value));
 		const stored = this.view.get(keyOf(item.key, NOTE));
 		// An older note is left from another item with the same key.
-		const note = noteOf(stored && stored.modRevision >= item.createRevision ? stored.value : undefined);
+		let note = noteOf(stored && stored.modRevision >= item.createRevision ? stored.value : undefined);
+		// Boards with other options may not have counted their deliveries as failures.
+		if (boundsDeliveries(this.patience)) note = { ...note, failures: note.takes };
 		const offer = { item, note, noteRevision: stored?.modRevision ?? 0 };
 		if (isFreeFor(note, letterOf(this.receipts.runtime.host.id), this.patience)) this.found = offer;
 		else if (this.delayedCount++ === 0 || note.failures < (this.delayed as Offer).note.failures) this.delayed = offer;

@@ -32,7 +32,7 @@ import type { Activity, Runtime } from "../runtime";
 import { Draft } from "../transaction";
 import type { Entry } from "../view";
 import { OUTLASTING, Wait, type WaitOptions } from "../waiting";
-import type { Item } from "./claim";
+import type { Item, Terms } from "./claim";
 import { expiringNote } from "./clocks";
 import { Queued, Receipts } from "./receipts";
 import { EXPIRED, Taker } from "./taker";
@@ -72,8 +72,13 @@ export interface QueueOptions {
 
 /** The options of `Queue.work`. */
 export interface WorkOptions {
-	/** After how many failed tries an item is set aside: 1 to 1,000, by default 4. An outage is no failed try. */
+	/** After how many failed tries an item is set aside: 1 to 1,000, by default 4. */
 	readonly tries?: number;
+	/**
+	 * With true, a try that an outage ends has failed too, so an item is delivered at most `tries` times. Use it for work
+	 * that must not be repeated, such as a dose. If the store has no room for the count, the worker waits.
+	 */
+	readonly countOutages?: boolean;
 	/**
 	 * How long the work on one item may take, by default without a limit. After that time the try has failed, and the
 	 * worker goes on, although your function may still run.
@@ -104,6 +109,10 @@ class LeaseHolder implements Activity {
 		if (!this.isOver) this.lease.release();
 		this.isOver = true;
 	}
+}
+
+function counting(terms: Terms, { countOutages }: Pick<WorkOptions, "countOutages">): Terms {
+	return countOutages ? { ...terms, countsOutages: true } : terms;
 }
 
 type PushOptions = CallOptions & { readonly ttlSeconds?: number };
@@ -316,12 +325,12 @@ export class Queue {
 	work(handle: (item: never) => unknown, options: WorkOptions & ReadOptions = {}): { close(): void } {
 		const runtime = Cluster.runtimeOf(this.#cluster, "work");
 		if (typeof handle !== "function") throw new TypeError("work needs a function as its first argument");
-		const timeoutMs = checkCall(options, { tries: "number", bytes: "boolean" }) ?? Infinity;
+		const timeoutMs = checkCall(options, { tries: "number", countOutages: "boolean", bytes: "boolean" }) ?? Infinity;
 		const { bytes = false, tries = TRIES } = options;
 		checkRange(tries, "tries", 1, TRIES_MAX);
 		const lease = Lease.hold(runtime, this.#seconds);
 		const terms = { lease, asBytes: bytes, backoffFrom: 1, tries, usedMs: Infinity, closings: OUTLASTING };
-		return runtime.begin(new Worker(this.#taker, terms, handle, timeoutMs));
+		return runtime.begin(new Worker(this.#taker, counting(terms, options), handle, timeoutMs));
 	}
 
 	/**
@@ -343,6 +352,7 @@ export class Queue {
 	 * Takes the oldest item that no board holds. It waits until there is such an item, or until its timeout or its signal
 	 * ends the wait. If an item was released at once or has crashed its board four times in a row, the boards that have
 	 * failed it get it only after a backoff. Prefer `work`, which handles errors.
+	 * @param options with `countOutages: true`, losing the item in an outage is a failure too
 	 * @example
 	 * import { Queue } from "balsa/recipes";
 	 *
@@ -352,11 +362,13 @@ export class Queue {
 	 * await item.release(); // This board cannot do the work after all.
 	 * trace((await jobs.take()).value, "\n"); // bed 3
 	 */
-	take(options?: WaitOptions & { readonly bytes?: false }): Promise<Item>;
-	take(options: AsBytes & WaitOptions): Promise<Item<Uint8Array>>;
-	take(options: ReadOptions & WaitOptions = {}): Promise<Item<string | Uint8Array>> {
+	take(options?: WaitOptions & { readonly bytes?: false; readonly countOutages?: boolean }): Promise<Item>;
+	take(options: AsBytes & WaitOptions & { readonly countOutages?: boolean }): Promise<Item<Uint8Array>>;
+	take(
+		options: ReadOptions & WaitOptions & { readonly countOutages?: boolean } = {},
+	): Promise<Item<string | Uint8Array>> {
 		return rejecting(() => {
-			checkCall(options, { bytes: "boolean", signal: "object" });
+			checkCall(options, { bytes: "boolean", countOutages: "boolean", signal: "object" });
 			const runtime = Cluster.runtimeOf(this.#cluster, "take");
 			const wait = new Wait(runtime, "take", options, this.#closings);
 			wait.check();
@@ -369,7 +381,7 @@ export class Queue {
 				usedMs: TAKE_USED_MS,
 				closings: this.#closings,
 			};
-			return runtime.traced(this.#taker.take(wait, terms));
+			return runtime.traced(this.#taker.take(wait, counting(terms, options)));
 		});
 	}
 }

@@ -1,7 +1,8 @@
 /** What counts as a failed try of an item, and which board gets the next try when. */
 import assert from "node:assert/strict";
 import { type Item, Queue } from "../../../core/application/recipes/all";
-import { elected, keysOf, type Plant, type Station } from "./plant";
+import { PROFILE_A } from "../../../core/limits";
+import { elected, keysOf, Plant, type Station } from "./plant";
 
 /** @returns the stations with the Raft leader first, whose claims arrive before those of the others */
 async function filled(values: string, count = 3, options = {}) {
@@ -207,5 +208,108 @@ describe("a try that loses its item", () => {
 		await plant.until(() => !second.isRunning);
 		queueOf(leader).work(() => {}, { tries: 1 });
 		await plant.until(() => keysOf(leader, "q/aside/").length === 1, 40_000);
+	});
+});
+
+describe("a worker with countOutages", () => {
+	const asideAt = (station: Station) => (station.runtime.isReady ? keysOf(station, "q/aside/").length : 0);
+	const accidents: Record<string, (plant: Plant, station: Station, start: (one: Station) => void) => unknown> = {
+		"cuts its board off": async (plant, station) => {
+			plant.isolate(station);
+			const { passes } = plant;
+			await plant.sleep(15_000);
+			// By now the next board may be the one that is cut off.
+			if (plant.passes === passes) plant.heal();
+		},
+		"cuts the power of all boards": async (plant, _station, start) => {
+			await plant.sleep(100);
+			for (const station of plant.stations) {
+				station.boot();
+				start(station);
+			}
+			await new Promise(() => {});
+		},
+		"throws, also on the Raft leader": () => assert.fail(),
+	};
+	for (const [name, accident] of Object.entries(accidents))
+		for (const tries of [1, 4])
+			it(`delivers an item ${tries} times if the work ${name}, and as often after a retry`, async () => {
+				const { leader, plant, stations } = await filled("a");
+				let seen = "";
+				const start = (station: Station) => {
+					const handle = (item: Item) => (seen += item.deliveries) && accident(plant, station, start);
+					queueOf(station).work(handle, { tries, countOutages: true });
+				};
+				stations.forEach(start);
+				await plant.until(() => asideAt(leader) === 1, 200_000);
+				await plant.wait(queueOf(leader).retry());
+				await plant.until(() => seen.length > tries && asideAt(leader) === 1, 200_000);
+				assert.equal(seen, "1234".slice(0, tries).repeat(2));
+			});
+
+	it("counts the deliveries of boards without the option", async () => {
+		const { leader, plant } = await filled("a", 1);
+		await plant.wait(leader.cluster.put(`${keysOf(leader, "q/")[0]}/takes`, "1 takes,0:"));
+		queueOf(leader).work(() => {}, { tries: 1, countOutages: true });
+		await plant.until(() => asideAt(leader) === 1);
+	});
+
+	it("empties a store that its own queue has filled, again and again", async () => {
+		const plant = new Plant(1, { limits: { ...PROFILE_A, keys: 8 } });
+		const [leader] = await plant.elect();
+		let [pushed, doses] = [0, 0];
+		for (let round = 0; round < 20; round++) {
+			while (
+				await plant.wait(
+					queueOf(leader)
+						.push("a")
+						.then(
+							() => true,
+							() => false,
+						),
+				)
+			)
+				pushed++;
+			const worker = queueOf(leader).work(() => doses++, { tries: 1, countOutages: true });
+			await untilDrained(plant, leader, 5000);
+			worker.close();
+		}
+		assert.deepEqual([pushed, doses], [120, 120]);
+	});
+
+	it("delivers nothing while the store has no room for the count", async () => {
+		const plant = new Plant(1, { limits: { ...PROFILE_A, keys: 4 } });
+		const [leader] = await plant.elect();
+		await plant.wait(queueOf(leader).push("a"));
+		await plant.wait(leader.cluster.transaction({ put: { a: "", b: "" } }));
+		let doses = 0;
+		queueOf(leader).work(() => doses++, { tries: 1, countOutages: true });
+		await plant.advance(15_000);
+		assert.equal(doses, 0);
+		await plant.wait(leader.cluster.delete("a"));
+		await untilDrained(plant, leader, 15_000);
+		assert.equal(doses, 1);
+	});
+});
+
+describe("a try after take", () => {
+	for (const boards of [1, 3])
+		it(`has failed if its release says so, so ${boards} boards back off`, async () => {
+			const { plant, stations } = await filled("a", boards);
+			let tries = 0;
+			const use = (item: Item) => ++tries && plant.sleep(3000).then(() => item.release({ failed: true }));
+			for (const station of stations) keepTaking(station, use);
+			await plant.advance(240_000);
+			assert.equal(tries, 11);
+		});
+
+	it("has failed in an outage with countOutages", async () => {
+		const { leader, plant, second } = await filled("a");
+		await plant.wait(queueOf(second).take({ countOutages: true }));
+		plant.isolate(second);
+		await plant.advance(15_000);
+		plant.heal();
+		await plant.advance(10_000);
+		assert.match(`${noteAt(leader)}`, /^1 takes,1:/);
 	});
 });

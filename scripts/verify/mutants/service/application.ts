@@ -313,4 +313,18 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		why: "its datagrams are in the way of the election",
 		edits: [{ in: "Calls.turn", find: "caller.termSince(nowMs - LEADER_SILENCE_MS) >= 0", replace: "true" }],
 	},
+	{
+		id: "333f",
+		name: "a worker that counts outages keeps its count in RAM when the store is full",
+		oracle: "S5",
+		why: "after a power cut the item gets another delivery",
+		edits: [{ in: "Claim.acquire", find: "throw wait.error(NO_SPACE);", replace: "void 0;" }],
+	},
+	{
+		id: "333g",
+		name: "a late release is no failure although the program says so",
+		oracle: "B",
+		why: "a stuck valve is driven without a backoff",
+		edits: [{ in: "Claim.release", find: "!options.failed", replace: "true" }],
+	},
 ];
