@@ -361,10 +361,12 @@ class Replacement extends KeyRequest<Entry | undefined> {
 	}
 }
 
+export type { Waiter };
+
 class Waiter implements Activity {
 	isOver = false;
-	private readonly wait: Wait;
-	private readonly holds: () => boolean;
+	readonly wait: Wait;
+	readonly holds: () => boolean;
 	private readonly endMs: number;
 	private readonly resolve: () => void;
 	private readonly reject: (error: Error) => void;

@@ -8,9 +8,12 @@ import type * as recipes from "../../core/application/recipes/all";
 import { zoneNote } from "../../core/application/time/zone";
 import type { Transaction } from "../../core/application/transaction";
 import { boardOf, entityOf } from "../entities/entities";
+import { watchPiles } from "./usage/piles";
 
 /** The timeline shows this many characters of a value. */
 const VALUE_LENGTH_MAX = 40;
+const ONE_TRY =
+	"a worker has tries: 1, but an outage is no failed try, so its work may run again. To deliver each item at most once, add countOutages: true";
 
 type ClusterClass = new (options?: ClusterOptions) => Cluster;
 type ServePage = (cluster: Cluster, name: string, entities: Readonly<Record<string, object>>) => unknown;
@@ -93,6 +96,8 @@ export function observedRecipes(real: typeof recipes, observer: Observer): typeo
 		...real,
 		Queue: class extends real.Queue {
 			override work(handle: never, ...rest: unknown[]) {
+				const { countOutages, tries } = Object(rest[0]) as recipes.WorkOptions;
+				if (tries === 1 && countOutages === undefined) observer.onNote(ONE_TRY);
 				return super.work(watched(observer, "the worker of a queue", handle), ...(rest as []));
 			}
 
@@ -147,11 +152,13 @@ function callText(verb: string, [first, second]: unknown[]): string {
 	return puts.length === 0 ? verb : `transaction that puts ${puts.join(", ")}`;
 }
 
-export function observed(Real: ClusterClass, observer: Observer): ClusterClass {
+export function observed(Real: ClusterClass & Pick<typeof Cluster, "runtimeOf">, observer: Observer): ClusterClass {
 	class Observed extends Real {
 		constructor(options?: ClusterOptions) {
 			observer.onMake();
 			super(options);
+			// All calls that can pile up need the store.
+			if (!options?.machine) watchPiles(Real.runtimeOf(this, "a test", false), observer.onNote);
 		}
 
 		override watch(prefix: never, onChange: never, ...rest: unknown[]): { close(): void } {

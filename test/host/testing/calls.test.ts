@@ -1,0 +1,55 @@
+/** The notes about calls that work on a good day, and may do harm in an outage. */
+import assert from "node:assert/strict";
+import { Boards } from "../../../host/exports/testing";
+import { projects } from "./project";
+
+const START = `import { pulseCounter, Queue, timeOfDay } from "balsa/recipes";
+	const cluster = new Cluster(); const queue = new Queue(cluster, "q");`;
+const often = (call: string) => `Timer.repeat(() => void ${call}.catch(() => {}), 200);`;
+const whileHeld = (call: string) =>
+	`queue.push("a").then(() => queue.take()).then((item) => { ${often(`(item.isHeld ? Promise.resolve() : ${call})`)} });`;
+
+describe("the notes of a test with an outage", () => {
+	const project = projects();
+
+	async function notesOf(code: string): Promise<string> {
+		const { error } = console;
+		const notes: string[] = [];
+		console.error = (line) => notes.push(line);
+		try {
+			const boards = await Boards.start({ program: project(START + code), boards: 3, key: false });
+			await boards.advance(5000);
+			boards.split(boards.all[0]);
+			await boards.advance(7000);
+		} finally {
+			console.error = error;
+		}
+		return notes.join("\n");
+	}
+
+	for (const [call, code] of [
+		["take", often("queue.take()")],
+		["ready", "Timer.repeat(() => void cluster.ready(), 20);"],
+		["ready of timeOfDay", `const clock = timeOfDay(cluster); Timer.repeat(() => void clock.ready(), 20);`],
+		[
+			"flush",
+			`const count = pulseCounter(cluster, "n"); Timer.repeat(() => count.add(), 4000); ${often("count.flush()")}`,
+		],
+		["finish", whileHeld("item.finish()")],
+		["release", whileHeld("item.release()")],
+	])
+		it(`name the calls of ${call} that pile up`, async () => {
+			assert.match(await notesOf(code), new RegExp(`^note: calls of ${call} keep piling up`));
+		});
+
+	it("name countOutages for a worker with one try", async () => {
+		assert.match(await notesOf("queue.work(() => {}, { tries: 1 });"), /add countOutages: true$/);
+	});
+
+	it("are empty for calls that end in time or begin together, and for workers that have chosen", async () => {
+		const code = `${often("queue.take({ timeoutMs: 300 })")}
+			for (let at = 0; at < 6; at++) cluster.ready();
+			for (const countOutages of [true, false]) queue.work(() => {}, { tries: 1, countOutages });`;
+		assert.equal(await notesOf(code), "");
+	});
+});
