@@ -1,4 +1,5 @@
 /** Recognizes the keys that Balsa stores for itself (core/client/keys.ts), so that a person does not overwrite them. */
+import { LINKS_KEY } from "../../core/application/page/protocol";
 import { isHidden, type Pair, spellingOf } from "../../core/client/keys";
 
 /**
@@ -9,6 +10,12 @@ const OF_A_QUEUE = /\/(00[0-9a-f]{10})\/take[ns]$/;
 /** A value that fits each kind of receipt. */
 const RECEIPT = Buffer.from("~");
 const NO_LEASES = { hasLease: () => false };
+
+/** @returns true for the keys that only `balsa page`, `balsa alerts` and the boards write, whatever their value */
+export function isOfPageOrAlerts(key: Pair["key"]): boolean {
+	const name = spellingOf(key);
+	return name === LINKS_KEY || name.startsWith("balsa/alerts/");
+}
 
 /**
  * Waiters are not recognized here, because that takes a question about their lease.

@@ -5,7 +5,7 @@ import { BUSY, CONFLICT, DONE, KEY_NOT_FOUND } from "../../core/reasons";
 import type { BalsaClient, Comparison } from "../../platform/node/client/client";
 import { failureOf, refused } from "../terminal/exit";
 import { Leases } from "./jobs";
-import { isOwnKey } from "./own-keys";
+import { isOfPageOrAlerts, isOwnKey } from "./own-keys";
 
 const WAITING_MAX = 256;
 const CLOSE_TIMEOUT_MS = 1000;
@@ -95,6 +95,8 @@ export class Writer {
 
 	/** @throws CommandFailure if the key is one of Balsa's own, or would look like one with this value */
 	async #checkOwner({ key, value }: Write): Promise<void> {
+		if (isOfPageOrAlerts(key))
+			throw refused("KEY_OF_BALSA: this key belongs to the boards' page or alerts; use `balsa page` or `balsa alerts`");
 		const leases = new Leases(this.#client);
 		await leases.learn([{ key, lease: 0 }]);
 		if (leases.hasLease(spelledLease(key)))

@@ -17,7 +17,7 @@ import {
 	type KeyRow,
 	type KeysReply,
 } from "../../entities/model";
-import { isOwnKey } from "../../entities/own-keys";
+import { isOfPageOrAlerts, isOwnKey } from "../../entities/own-keys";
 import { type PutOptions, Writer } from "../../entities/writer";
 import { failureOf, refused } from "../../terminal/exit";
 import { textOf } from "../../terminal/parse";
@@ -47,12 +47,13 @@ function shown(bytes: Uint8Array): string {
 function rowOf({ key, lease, modRevision, value }: Pair): KeyRow {
 	const unfit = plainText(value) === undefined ? "not plain text" : "";
 	const owned = isOwnKey(key, value, modRevision) ? "belongs to a queue" : "";
+	const reserved = isOfPageOrAlerts(key) ? "belongs to Balsa" : "";
 	return {
 		hex: hexOf(key),
 		key: shown(key),
 		value: shown(value),
 		revision: modRevision,
-		fixed: lease > 0 ? "has a lease" : owned || unfit,
+		fixed: lease > 0 ? "has a lease" : owned || unfit || reserved,
 	};
 }
 

@@ -66,6 +66,24 @@ describe("the keys of the overview", () => {
 		);
 	});
 
+	it("are not changed or made if they belong to the boards' page or alerts", async () => {
+		const keys = [
+			"balsa/page",
+			...["posted", "trial", "url/alive", "url/problems"].map((end) => `balsa/alerts/${end}`),
+		];
+		const overview = overviewOf(keys, { type: "switch" });
+		for (const key of keys) {
+			await assert.rejects(overview.put(Buffer.from(key), "off", 0, 0), /KEY_OF_BALSA/, key);
+			await put(key, "on");
+			await assert.rejects(overview.set(key, "off", 0), /KEY_OF_BALSA/, key);
+		}
+		const rows = (await overview.keys()).keys.filter(({ key }) => keys.includes(key));
+		assert.deepEqual(
+			rows.map(({ fixed, value }) => [fixed, value]),
+			keys.map(() => ["belongs to Balsa", "on"]),
+		);
+	});
+
 	it("are changed if they only look like Balsa's own", async () => {
 		await put("shop/receipt/c7", "on");
 		const keys = [
@@ -75,6 +93,10 @@ describe("the keys of the overview", () => {
 			"log/000000000001",
 			"meter/202612291200/takes",
 			"balsa/mode",
+			"balsa/pages",
+			"balsa/page/title",
+			"balsa/alerts",
+			"shop/balsa/page",
 		];
 		const overview = overviewOf(keys, { type: "switch" });
 		for (const key of keys) await overview.set(key, "off", 0);
