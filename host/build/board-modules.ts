@@ -6,6 +6,7 @@ import * as recipes from "../../core/application/recipes/all";
 import { ANY_CHIP, CHIP_MODELS } from "../../platform/simulated/chips";
 import { provided } from "../../platform/simulated/provided";
 import { ROOT } from "../paths";
+import { readJsonModule } from "../system/text-file";
 import { targetIn } from "./project";
 
 /** By name of a module that the host provides: the names of its exports. */
@@ -77,6 +78,10 @@ function providing(exported: Exported, hardware: string, mainFile: string): Plug
 			});
 			builder.onLoad({ filter: /simulated.modules.chip\.ts$/ }, () => ({
 				contents: `export default ${JSON.stringify(chip ? CHIP_MODELS[chip] : ANY_CHIP)};`,
+			}));
+			builder.onLoad({ filter: /\.json$/, namespace: "file" }, ({ path }) => ({
+				contents: readJsonModule(path),
+				loader: "json",
 			}));
 			builder.onLoad({ filter: /./, namespace: "devices" }, () => ({
 				contents: `import connect from ${JSON.stringify(devicesOf(mainFile))}; connect($provided["./wiring"].default);`,

@@ -13,6 +13,7 @@ import type { Target } from "../connect/target";
 import { failureOf, refused, usage } from "../terminal/exit";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
+import { pastedUrl } from "../terminal/parse";
 
 interface AlertsOptions extends ConnectionOptions {
 	url?: string;
@@ -28,9 +29,10 @@ const LOW_LEVEL = `below cluster level ${PROBLEMS_LEVEL}, nobody posts a dead bo
 const TITLES = { problems: "problems", alive: "sign of life" };
 
 /** @returns the URL as a board needs it. No error repeats it @throws CommandFailure */
-function checked(text: string | undefined, option: string): string | undefined {
+function checked(given: string | undefined, option: string): string | undefined {
+	const text = given && pastedUrl(given);
 	if (text === undefined || text === OFF) return text;
-	const url = /^https?:\/\/\S+$/i.test(text.trim()) && URL.canParse(text) ? new URL(text) : undefined;
+	const url = /^https?:\/\/\S+$/i.test(text) && URL.canParse(text) ? new URL(text) : undefined;
 	if (url === undefined) throw usage(`${option} takes a URL that begins with https:// or http://, or the word ${OFF}`);
 	if (url.username + url.password !== "")
 		throw usage(`${option} takes no user or password; ntfy takes a token in the parameter auth (docs/operate.md)`);

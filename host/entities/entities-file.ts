@@ -1,25 +1,15 @@
 /** Reads the file of `--entities` as editors save it, and names the line of each mistake. */
-import { isUtf8 } from "node:buffer";
 // The package's main file hides its imports from the bundler.
 import { getNodeValue, type Node, type ParseError, parseTree, printParseErrorCode } from "jsonc-parser/lib/esm/main.js";
 import { namesBoards } from "../../core/application/page/entity";
 import type { Warn } from "../../platform/node/drivers/names";
 import { readLimited } from "../../platform/node/files/limited-file";
-import { decoded, JSON_BYTES_MAX, markedEncoding } from "../system/text-file";
+import { JSON_BYTES_MAX, savedText } from "../system/text-file";
 import { usage } from "../terminal/exit";
 import { boardOf, entityOf, type Mistake } from "./entities";
 import { type Declaration, visible } from "./model";
 
 type Field = readonly [name: Node, value: Node];
-
-function textOf(bytes: Buffer, warn: Warn): string {
-	if (markedEncoding(bytes)?.startsWith("utf-16")) return decoded(bytes);
-	if (bytes.includes(0)) throw new Error("it seems to be UTF-16 without a byte order mark; save it as UTF-8");
-	if (isUtf8(bytes)) return decoded(bytes);
-	warn("it is not UTF-8, so it is read as Windows-1252. If a name or a unit looks wrong, save it as UTF-8");
-	// Without `stream`, some versions of Node.js decode Latin-1 instead, which has no "€".
-	return new TextDecoder("windows-1252").decode(bytes, { stream: true }).replace(/^ï»¿/, "");
-}
 
 function fieldsOf({ children = [], type }: Node): Field[] {
 	return type === "object" ? children.map(({ children: [name, value] = [] }) => [name, value]) : [];
@@ -67,7 +57,7 @@ export function readEntities(path: string, prefix: string, warn?: Warn): Declara
 	const warnOfFile = (text: string) => warn?.(`${path}: ${text}`);
 	try {
 		const bytes = readLimited(path, JSON_BYTES_MAX, "a list of entities");
-		return entitiesIn(textOf(bytes, warnOfFile), prefix, warnOfFile);
+		return entitiesIn(savedText(bytes, warnOfFile), prefix, warnOfFile);
 	} catch (error) {
 		throw usage(`--entities ${path}: ${(error as Error).message} (docs/entities.md)`);
 	}

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { transformSync } from "esbuild";
 import { Refusal } from "../../../platform/node/refusal";
+import { readJsonModule } from "../../system/text-file";
 import { SIMULATED } from "../board-modules";
 import { EXTRAS, lackOf } from "../moddable/extras";
 import { importsOf, nativesOf } from "../moddable/imports";
@@ -29,7 +30,7 @@ function javascriptOf(path: string): Module {
 	// The engine keeps a file's name among the names of properties, and stops if it is there already.
 	const file = `./${basename(path)}`;
 	if (!path.endsWith(".ts")) {
-		const code = path.endsWith(".json") ? `export default ${text}` : text;
+		const code = path.endsWith(".json") ? `export default ${readJsonModule(path)}` : text;
 		return { path, code, origin: (line) => ({ file, line }) };
 	}
 	const { code, map } = transformSync(text, { loader: "ts", target: "es2022", sourcemap: true, sourcefile: path });

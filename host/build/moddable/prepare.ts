@@ -6,6 +6,7 @@ import { targetIn } from "../project";
 import { BuildFailed, configure } from "./build";
 import { extrasOf } from "./extras";
 import { findStack, hasTree } from "./findings";
+import { withPlainJson } from "./json-modules";
 import { contentsOf, partsOf } from "./manifest";
 import { findUnchecked, PORTABLE_IMAGE } from "./release";
 import { type Settings, writeSettings } from "./sdkconfig";
@@ -78,15 +79,16 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 		if (hasTree(makefile)) throw new Refusal("SMALL_STACK", problem);
 		warn(`SMALL_STACK: ${problem}`);
 	}
+	const contents = contentsOf(makefile, sdk);
+	plain.manifest = withPlainJson(join(work, "json"), manifest, contents, warn);
 	if (interpreter || unchecked !== undefined) return plain;
 	// The parser and the bundler are optional dependencies.
 	const { findObstacle, writeTranslated } = await import("./translated");
-	const contents = contentsOf(makefile, sdk);
 	const obstacle = findObstacle(contents);
 	if (obstacle !== undefined) {
 		warn(`Balsa's functions are not translated, so the image is slower: ${obstacle}`);
 		return plain;
 	}
-	await writeTranslated(join(work, "translated"), manifest, contents);
+	await writeTranslated(join(work, "translated"), plain.manifest, contents);
 	return { ...plain, manifest: join(work, "translated/manifest.json") };
 }

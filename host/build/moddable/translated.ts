@@ -8,6 +8,7 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
 import { ROOT } from "../../paths";
+import { readJsonModule } from "../../system/text-file";
 import { type Natives, translateToNatives } from "../natives/natives";
 import { bundle, type NativeModule, nativeModules } from "../toolchain/bundle";
 import { shareNames } from "../toolchain/names";
@@ -49,7 +50,11 @@ function outsideOf({ modules }: Contents): (Imports & { importer: string })[] {
 			try {
 				return {
 					importer,
-					...importsOf(name, importer.endsWith(".json") ? `(${text})` : text, importer.endsWith(".ts")),
+					...importsOf(
+						name,
+						importer.endsWith(".json") ? `(${readJsonModule(importer)})` : text,
+						importer.endsWith(".ts"),
+					),
 				};
 			} catch (error) {
 				throw new SyntaxError(`${importer}: ${(error as Error).message}`);

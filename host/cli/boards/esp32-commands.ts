@@ -57,7 +57,8 @@ async function build(words: string[], options: BuildOptions, output: Output): Pr
 	try {
 		if (options.print) {
 			const settings = await prepare(sdk, scratch, resolve("build/sdkconfig"), { ...order, interpreter: true });
-			return output.out(`${[mcconfigLine(settings, target, "manifest.json"), ...values.map(quoted)].join(" ")}\n`);
+			const named = settings.manifest === manifest ? "manifest.json" : settings.manifest;
+			return output.out(`${[mcconfigLine(settings, target, named), ...values.map(quoted)].join(" ")}\n`);
 		}
 		if (options.check) {
 			await checkModules(sdk, scratch, resolve("build/check"), { ...order, environment });

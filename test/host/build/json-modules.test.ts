@@ -1,0 +1,49 @@
+/** A JSON file that a program imports reads alike everywhere, however an editor has saved it. */
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { loadedBy } from "../../../host/build/chip/modules";
+import { bundleProgram } from "../../../host/build/emulated/program";
+import { withPlainJson } from "../../../host/build/moddable/json-modules";
+import { readManifest } from "../../../host/build/moddable/manifest";
+import { Boards } from "../../../host/testing/boards";
+import { projects } from "../testing/project";
+
+const TEXT = '{ "unit": "°C €" }\r\n';
+const SAVED = {
+	"UTF-8": Buffer.from(TEXT),
+	"UTF-8 with a byte order mark": Buffer.from(`\ufeff${TEXT}`),
+	"UTF-16": Buffer.from(`\ufeff${TEXT}`, "utf16le"),
+	"Windows-1252": Buffer.from(TEXT.replace("€", "\x80"), "latin1"),
+};
+
+for (const [form, bytes] of Object.entries(SAVED))
+	describe(`an imported file in ${form}`, () => {
+		const project = projects();
+		let [program, manifest] = ["", ""];
+		before(() => {
+			const code = 'import entities from "entities"; new Cluster().put("unit", entities.unit);';
+			program = project(code, { modules: { "*": ["./main", "./entities"] }, preload: ["entities"] });
+			manifest = join(program, "../manifest.json");
+			writeFileSync(join(program, "../entities.json"), bytes);
+		});
+
+		it("reaches a simulated board", async () => {
+			const boards = await Boards.start({ program, boards: 1, key: false });
+			await boards.advance(5000);
+			assert.equal(boards.all[0].cluster.get("unit"), "°C €");
+		});
+
+		it("reaches an emulated board, and the measurement of a chip's memory", async () => {
+			assert.match((await bundleProgram(program)).code, /"°C €"/);
+			const loaded = loadedBy({ ...readManifest(manifest), first: "entities" });
+			assert.equal(loaded.get("entities")?.code, `export default ${TEXT}`);
+		});
+
+		it("reaches the SDK as plain UTF-8", () => {
+			let warnings = 0;
+			const built = withPlainJson(join(program, "../json"), manifest, readManifest(manifest), () => warnings++);
+			assert.equal(readFileSync(readManifest(built).modules.get("entities") ?? "", "utf8"), TEXT);
+			assert.deepEqual([built === manifest, warnings], [form === "UTF-8", Number(form === "Windows-1252")]);
+		});
+	});

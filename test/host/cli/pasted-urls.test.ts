@@ -1,0 +1,34 @@
+/** Copying a URL from a page or a chat adds characters that nobody sees. */
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { openUrl, URLS } from "../../../core/application/alerts/records";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import { writeSecretFile } from "../../../platform/node/files/secret-file";
+import { HostCluster } from "./host-cluster";
+
+const SECRET = { id: 7, bytes: Uint8Array.from({ length: 32 }, (_, at) => 7 * at) };
+const CLEAN = "http://127.0.0.1:1/topic";
+
+describe("a pasted URL", () => {
+	let cluster: HostCluster;
+	before(async () => {
+		cluster = await HostCluster.start(1, 0, undefined, [SECRET]);
+	});
+	after(() => cluster.stop());
+
+	it("is stored for the alerts without the spaces and marks around it", async () => {
+		const file = join(cluster.folder, "cluster.key");
+		writeSecretFile(file, SECRET);
+		const balsa = (...words: string[]) => cluster.balsa(...words, "--secret-file", file);
+		for (const pasted of [`${CLEAN}\u00a0`, `\ufeff\u202a${CLEAN}\u202c\u200b\r\n`]) {
+			const command = balsa("alerts", "--url", pasted, "--alive-url", "off");
+			let hasEnded = false;
+			void command.then(() => (hasEnded = true));
+			// This stands in for the board that sends the trial message.
+			while (!hasEnded) await balsa("put", "balsa/alerts/trial", "1 200");
+			assert.equal((await command).code, 0);
+			const { out } = await balsa("get", "--hex", Buffer.from(`${URLS}problems`).toString("hex"));
+			assert.equal(openUrl(NODE_CIPHER, SECRET.bytes, Uint8Array.from(Buffer.from(out.trim(), "hex"))), CLEAN);
+		}
+	});
+});
