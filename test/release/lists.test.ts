@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { VERSION } from "../../host/paths";
 import { listOf, RELEASES, sums, writeList } from "./released";
 import { losses } from "./surface/losses";
-import { moduleLines } from "./surface/modules";
+import { moduleLines, moduleLinesFor } from "./surface/modules";
 import { programLines } from "./surface/programs";
 import { wireLines } from "./wire/wire";
 
@@ -41,11 +41,11 @@ describe("the lists of the releases", () => {
 		}
 	});
 
-	for (const { commit, version } of RELEASES)
-		it(`today's modules have the exports and types of ${version}`, () => {
-			const released = listOf(commit, "surface").filter(isOfModules);
-			assertNone(losses(released, moduleLines(released)), version);
-		});
+	it("today's modules have the exports and types of each", () => {
+		const lists = RELEASES.map(({ commit }) => listOf(commit, "surface").filter(isOfModules));
+		for (const [at, today] of moduleLinesFor(lists).entries())
+			assertNone(losses(lists[at], today), RELEASES[at].version);
+	});
 
 	it("today's programs have the commands, outputs and routes of each", async () => {
 		const today = await programLines();

@@ -33,6 +33,10 @@ export function isAtLeast(version: string, other: string): boolean {
 	return version.localeCompare(other, "en", { numeric: true }) >= 0;
 }
 
+export function releasesSince(first: string): Release[] {
+	return RELEASES.filter(({ version }) => isAtLeast(version, first));
+}
+
 function sumLine(file: string): string {
 	return `${createHash("sha256")
 		.update(readFileSync(join(FOLDER, file)))
@@ -56,20 +60,22 @@ export function listOf(commit: string, kind: Kind): string[] {
 		.split("\n");
 	const [, earlier] = /^since (\w+)$/.exec(lines[0]) ?? [];
 	if (earlier === undefined) return lines;
-	const kept = listOf(earlier, kind).filter((line) => !lines.includes(`- ${line}`));
+	const own = new Set(lines);
+	const kept = listOf(earlier, kind).filter((line) => !own.has(`- ${line}`));
 	return [...kept, ...lines.slice(1).filter((line) => !line.startsWith("- "))];
 }
 
 /**
- * Records how a new release differs from the last one of the table.
+ * Records how a new release differs from the one before it.
  * @throws Error EEXIST if the release has that list already
  */
 export function writeList(commit: string, kind: Kind, lines: readonly string[]): void {
 	const file = `${commit}.${kind}.txt`;
-	const known = listOf(LAST_RELEASE.commit, kind);
+	const [before] = RELEASES.filter((release) => release.commit !== commit).slice(-1);
+	const known = listOf(before.commit, kind);
 	const added = lines.filter((line) => !known.includes(line));
 	const replaced = known.filter((line) => !lines.includes(line)).map((line) => `- ${line}`);
-	const text = [`since ${LAST_RELEASE.commit}`, ...added, ...replaced].join("\n");
+	const text = [`since ${before.commit}`, ...added, ...replaced].join("\n");
 	writeFileSync(join(FOLDER, file), `${text}\n`, { flag: "wx" });
 	appendFileSync(SUMS, `${sumLine(file)}\n`);
 }

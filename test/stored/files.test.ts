@@ -2,9 +2,11 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { clusterLevelIn, targetIn } from "../../host/build/project";
 import { program } from "../../host/cli/main";
 import { currentFolder } from "../../host/emulator/project";
+import { ensureSettings, writeSettings } from "../../host/emulator/settings-file";
 import { statePath } from "../../host/emulator/state";
 import { tokensIn } from "../../host/page/server/share";
 import { ROOT } from "../../host/paths";
@@ -55,3 +57,17 @@ for (const golden of Golden.having("links.json"))
 					assert.ok(command.options.find(({ envVar }) => envVar === variable)?.parseArg?.(value, undefined), variable);
 			});
 	});
+
+describe("the settings of an emulated board of 0.5.0", () => {
+	const scratch = new Scratch();
+
+	it("are accepted, and have the bytes that today's code gives the same texts", () => {
+		const bytes = gunzipSync(readFileSync(join(import.meta.dirname, "emulated/04afc065/flash/1.settings.gz")));
+		const pairs = Array.from(`${bytes}`.matchAll(/([^\0]+)\0([^\0]*)\0/g), (match) => match.slice(1));
+		assert.ok(pairs.length > 0);
+		scratch.write("1.settings", bytes);
+		ensureSettings(scratch.path("1.flash"));
+		writeSettings(scratch.path("2.flash"), Object.fromEntries(pairs));
+		for (const name of ["1.settings", "2.settings"]) assert.ok(readFileSync(scratch.path(name)).equals(bytes), name);
+	});
+});

@@ -52,10 +52,15 @@ export class LoneMember {
 	}
 
 	/** @param revision by default the latest */
-	async content(keyFile: string, revision = 0): Promise<Content> {
+	async content(keyFile?: string, revision = 0): Promise<Content> {
 		const { clusterHigh, clusterLow } = this.member.running.journal;
 		const members = [{ id: 1, address: "127.0.0.1", port: this.member.port }];
-		const client = await BalsaClient.open({ clusterHigh, clusterLow, members, key: readClientFile(keyFile) });
+		const client = await BalsaClient.open({
+			clusterHigh,
+			clusterLow,
+			members,
+			...(keyFile && { key: readClientFile(keyFile) }),
+		});
 		try {
 			const range = await client.range("", "", { revision });
 			const users = await client.range(Uint8Array.from(USERS_BEGIN), Uint8Array.from(USERS_END), { revision });

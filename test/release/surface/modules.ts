@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { API, type Symbol as Name, type Project, SymbolFlags } from "typescript/unstable/sync";
+import { API, type Checker, type Symbol as Name, type Project, SymbolFlags } from "typescript/unstable/sync";
 import { type Modules, publicModules } from "../../../scripts/build/reference/public-modules";
 import { Shapes, type Way } from "./shapes";
 
@@ -56,8 +56,22 @@ function exportsOf({ checker, program }: Project, module: string, path: string):
 	}));
 }
 
+/** Each question goes to the compiler's process, and most of them come again and again. */
+function remembering(checker: Checker): Checker {
+	const answers = new Map<string, unknown>();
+	const get =
+		(_: Checker, method: string) =>
+		(...given: unknown[]) => {
+			// An argument is a number, or a type, a name or a signature with an id.
+			const question = `${method} ${given.map((each) => Object(each).id ?? each)}`;
+			if (!answers.has(question)) answers.set(question, Reflect.get(checker, method).apply(checker, given));
+			return answers.get(question);
+		};
+	return new Proxy(checker, { get });
+}
+
 /** @param isBothWays false: only the ways in which the modules use a type, and as an input if they do not use it */
-function linesOf({ checker }: Project, exports: readonly Export[], isBothWays: boolean): string[] {
+function linesOf(checker: Checker, exports: readonly Export[], isBothWays: boolean): string[] {
 	const homes = new Map([...exports].reverse().map((each) => [each.name.id, each]));
 	const shapes = new Shapes(checker, new Set(homes.keys()));
 	const placeOf = ({ module, text }: Export) => `type ${module} ${text}`;
@@ -99,14 +113,26 @@ function modulesOf(released: readonly string[]): Modules {
 	return modules;
 }
 
-/** @param released a release's list. Then only its exports count, so that a later export changes no line of it */
-export function moduleLines(released?: readonly string[]): string[] {
-	const modules = released === undefined ? publicModules() : modulesOf(released);
-	const isPublic = ({ module, text }: Export) =>
-		modules[module]?.length ? modules[module].includes(text) : released === undefined;
-	const files = sources(Object.keys(modules));
-	return withProject([...files.values()], (project) => {
-		const exports = [...files].flatMap(([module, path]) => exportsOf(project, module, path)).filter(isPublic);
-		return [...linesOf(project, exports, released !== undefined), ...manifestLines([...files.keys()])];
+/**
+ * @param lists of releases. Only a list's exports count for it, so that a later export changes no line. Undefined stands for
+ * all of today's exports
+ * @returns today's lines for each list
+ */
+export function moduleLinesFor(lists: readonly (readonly string[] | undefined)[]): string[][] {
+	const all = lists.map((released) => (released === undefined ? publicModules() : modulesOf(released)));
+	return withProject([...sources(all.flatMap(Object.keys)).values()], (project) => {
+		const checker = remembering(project.checker);
+		return all.map((modules, at) => {
+			const isReleased = lists[at] !== undefined;
+			const isPublic = ({ module, text }: Export) =>
+				modules[module]?.length ? modules[module].includes(text) : !isReleased;
+			const files = sources(Object.keys(modules));
+			const exports = [...files].flatMap(([module, path]) => exportsOf(project, module, path)).filter(isPublic);
+			return [...linesOf(checker, exports, isReleased), ...manifestLines([...files.keys()])];
+		});
 	});
+}
+
+export function moduleLines(): string[] {
+	return moduleLinesFor([undefined])[0];
 }

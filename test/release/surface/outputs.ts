@@ -1,6 +1,7 @@
 /** What programs read from `balsa`: exit codes and JSON fields, of commands that really run with three members. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { mock } from "node:test";
 import { COMMANDS } from "../../../core/command";
 import { OUTCOME_UNKNOWN } from "../../../core/reasons";
 import { eventName } from "../../../host/admin/events";
@@ -133,6 +134,9 @@ export async function outputLines(cluster: HostCluster, meanwhile: () => Promise
 	for (const command of WITH_CLUSTER) await transcript.run(command, at);
 	const more = await meanwhile();
 	for (const command of AT_LATER_LEVELS) await transcript.run(command, at);
+	// Only boards serve the page, and the command asks one for its name.
+	const page = mock.method(globalThis, "fetch", async () => Response.json({ name: "pump" }));
+	await transcript.run("page --json", at).finally(() => page.mock.restore());
 	for (const id of [1, 2, 3]) cluster.crash(id);
 	for (const command of ["status --json --timeout 20", "put a 4 --timeout 20"]) await transcript.run(command, at);
 	for (const command of WITHOUT_CLUSTER) await transcript.run(command);

@@ -1,4 +1,5 @@
-/** What `balsa status` and the bridge say about a member whose program has failed, and that has the spare path. */
+/** What `balsa status` and the bridge say about a member whose program has failed, and that has an alarm and the spare path. */
+import { encodeReport } from "../../../core/text/problem-report";
 import { PROGRAM_CRASHED, PROGRAM_ENDED, PROGRAM_ERROR, PROGRAM_LEFT_OUT } from "../../../core/wire/records";
 import { Health } from "../../../host/entities/health";
 import type { Message } from "../../../host/mqtt/discovery";
@@ -38,7 +39,10 @@ export async function problemLines(): Promise<string[]> {
 			lines.push(`problem of a program: ${kind} ${own}`);
 			lines.push(...fieldsOf({ programError, sparePath }, "json status --json: []"));
 		}
-		return [...lines, ...(await bridgeLines(cluster))];
+		const problemReport = () => encodeReport([{ code: "ALARM", name: "cellar", text: "wet" }], 100);
+		Object.assign(cluster.members.get(1)!.replica.status.ports, { jobs: { holdsJob: false, problemReport } });
+		const [{ workProblems }] = JSON.parse((await cluster.balsa("status", "--json")).out);
+		return [...lines, ...fieldsOf({ workProblems }, "json status --json: []"), ...(await bridgeLines(cluster))];
 	} finally {
 		cluster.stop();
 	}

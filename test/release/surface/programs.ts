@@ -5,6 +5,7 @@ import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
 import { readClientFile } from "../../../platform/node/files/secret-file";
 import { PROFILES } from "../../../platform/node/member/profile";
 import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster";
+import { chipLines } from "./chips";
 import { commandLines } from "./commands";
 import { outputLines } from "./outputs";
 import { problemLines } from "./problems";
@@ -26,5 +27,11 @@ async function clusterLines(): Promise<string[]> {
 
 /** @returns all but the modules, whose lines depend on the release that they are compared with */
 export async function programLines(): Promise<string[]> {
-	return [...commandLines(), ...(await viewLines()), ...(await clusterLines()), ...(await problemLines())];
+	return [
+		...commandLines(),
+		...chipLines(),
+		...(await viewLines()),
+		...(await clusterLines()),
+		...(await problemLines()),
+	];
 }

@@ -9,6 +9,8 @@ import { ViewServer } from "../../../host/page/server/server";
 import type { ClientOptions } from "../../../platform/node/client/client";
 
 const GATEWAY = join(import.meta.dirname, "../../../host/gateway");
+/** `Lock` waits a minute for the lease of an earlier call. The server refuses an unknown method at once. */
+const LOCK_MS = 1000;
 const PROBES = ["/health", "/health/1", "/health/9", "/metrics", "/ready", "/ready/1"];
 const VIEW_ROUTES = ["GET /", "GET /events", "POST /strike", "GET /overview.html"];
 /** They need a cluster. Without a token, a route that exists answers 403, and any other 404. */
@@ -41,10 +43,17 @@ async function methodLines(port: number): Promise<string[]> {
 	const known = new Set(methods.map(({ path }) => path));
 	const same = (bytes: Buffer) => bytes;
 	const call = (path: string, ended = () => {}) =>
-		client.makeUnaryRequest(path, same, same, Buffer.alloc(0), (error) => {
-			if (error?.details.includes("does not implement")) known.delete(path);
-			ended();
-		});
+		client.makeUnaryRequest(
+			path,
+			same,
+			same,
+			Buffer.alloc(0),
+			path.endsWith("/Lock") ? { deadline: Date.now() + LOCK_MS } : {},
+			(error) => {
+				if (error?.details.includes("does not implement")) known.delete(path);
+				ended();
+			},
+		);
 	// A stream may have no end. The server has refused an unknown one before it answers the later calls.
 	const streams = methods.filter(({ responseStream }) => responseStream).map(({ path }) => call(path));
 	for (const { path, responseStream } of methods)

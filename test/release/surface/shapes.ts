@@ -41,8 +41,13 @@ function reverse(way: Way): Way {
 	return way === "gives" ? "takes" : "gives";
 }
 
+/** The compiler's library would ask its process each time. */
+const knownParts = new WeakMap<Type, readonly Type[]>();
+
 function partsOf(type: Type, kinds: TypeFlags): readonly Type[] {
-	return type.flags & kinds && (type.isUnionType() || type.isIntersectionType()) ? type.getTypes() : [type];
+	if (!(type.flags & kinds && (type.isUnionType() || type.isIntersectionType()))) return [type];
+	if (!knownParts.has(type)) knownParts.set(type, type.getTypes());
+	return knownParts.get(type)!;
 }
 
 function nodeOf(handle?: NodeHandle): { modifierFlags?: number; questionToken?: object; initializer?: object } {
@@ -106,7 +111,7 @@ export class Shapes {
 			const parts = partsOf(this.#checker.getTypeArguments(type)[0], TypeFlags.Intersection);
 			return parts.some(({ flags }) => flags & TypeFlags.Void) ? ["Promise<void>"] : [];
 		}
-		const bases = (type.isClassOrInterface() && type.getBaseTypes()) || [];
+		const bases = (type.isClassOrInterface() && this.#checker.getBaseTypes(type)) || [];
 		return bases.flatMap((base) => [`${base.getSymbol()?.name}`, ...this.#supertypes(base)]);
 	}
 
@@ -120,7 +125,7 @@ export class Shapes {
 
 	/** @param self the exported name that is being spelled out @returns the name of each part of a union */
 	#names(place: string, way: Way, type: Type, self?: Name): string[] {
-		const parts = type.isUnionType() ? type.getTypes() : [type];
+		const parts = partsOf(type, TypeFlags.Union);
 		const names = new Set(parts.map((part) => this.#name(place, way, part, self)));
 		if (names.has("false") && names.delete("true") && names.delete("false")) names.add("boolean");
 		return [...names].sort();

@@ -1,5 +1,6 @@
 /** A client asks a lone member for each operation, in memory. Time stands still, so each byte is the same in each run. */
 import assert from "node:assert/strict";
+import { jobReport } from "../../../core/application/member/job-report";
 import { writeIntegers } from "../../../core/bytes";
 import { change, members, membersOfAny } from "../../../core/client/administration";
 import { Client } from "../../../core/client/client";
@@ -17,11 +18,12 @@ import { LEADER } from "../../../core/raft/data/role";
 import { COUNT_ONLY, KEYS_ONLY } from "../../../core/range-flags";
 import { reasonName } from "../../../core/reasons";
 import { Replica } from "../../../core/replica/replica";
+import { encodeReport } from "../../../core/text/problem-report";
 import { WITH_BEFORE } from "../../../core/watch-flags";
 import * as wire from "../../../core/wire/client-messages";
 import { ConfigurationCodec } from "../../../core/wire/configuration";
 import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
-import { PROGRAM_ENDED, RECORD_PROGRAM, RING_WRITES } from "../../../core/wire/records";
+import { PROGRAM_ENDED, RECORD_JOBS, RECORD_PROBLEMS, RECORD_PROGRAM, RING_WRITES } from "../../../core/wire/records";
 import * as time from "../../../core/wire/time";
 import { formattedImage, ImageFlash } from "../../../platform/node/member/image";
 import { PROFILES } from "../../../platform/node/member/profile";
@@ -137,8 +139,30 @@ const AT_LEVEL_4: readonly Step[] = [
 	["failure of the program", (client) => node.askNode(client, 1, 1, wire.OPERATION_RECORDS, RECORD_PROGRAM)],
 ];
 
+const REPORT = encodeReport(
+	[
+		{ code: "ALARM", name: "küche", text: "41 °C" },
+		{ code: "JOB_FAILS", name: "b", text: "" },
+	],
+	100,
+);
+const JOBS = [
+	{ name: A, key: Buffer.from("a/w000000000006"), options: {}, startedMs: 100 },
+	{ name: B, key: B, options: {}, startedMs: 0, failure: { error: new Error("né"), atMs: 200 } },
+];
+
+/** The member's program has that report, and these jobs. */
+const AT_LEVEL_5: readonly Step[] = [
+	[
+		"report of problems",
+		(client) => client.ask(1, client.question(wire.OPERATION_PROBLEMS, 1).withFirst(REPORT, 0, REPORT.length)),
+	],
+	["problems of the program", (client) => node.askNode(client, 1, 1, wire.OPERATION_RECORDS, RECORD_PROBLEMS)],
+	["jobs of the program", (client) => node.askNode(client, 1, 1, wire.OPERATION_RECORDS, RECORD_JOBS)],
+];
+
 /** The other answers about a node grow at their end, and count what the build has done. */
-const FIXED_STATUSES = ["addresses", "failure of the program"];
+const FIXED_STATUSES = ["addresses", "failure of the program", "problems of the program", "jobs of the program"];
 
 function electedMember(network: Driver, level: number, first = configuration()): Replica {
 	let nowMs = 0;
@@ -200,6 +224,14 @@ function linesAtLevel4(): string[] {
 	return linesWith(replica, network, AT_LEVEL_4);
 }
 
+function linesAtLevel5(): string[] {
+	const network = new Driver();
+	const replica = electedMember(network, 5);
+	const jobs = { holdsJob: false, jobReport: () => jobReport(JOBS, 1000), problemReport: () => REPORT };
+	Object.assign(replica.status.ports, { jobs });
+	return linesWith(replica, network, AT_LEVEL_5);
+}
+
 /** A command of a later level has a conversation of its own, in which the client sends the example of its sample. */
 function laterLines(operation: number): string[] {
 	const { key, number, value } = argumentsOf(sampleOf(operation).example);
@@ -213,5 +245,5 @@ function laterLines(operation: number): string[] {
 }
 
 export function conversationLines(): string[] {
-	return [...linesAt(1, STEPS), ...LATER.flatMap(laterLines), ...linesAtLevel4()];
+	return [...linesAt(1, STEPS), ...LATER.flatMap(laterLines), ...linesAtLevel4(), ...linesAtLevel5()];
 }

@@ -4,6 +4,7 @@ import { PROFILE_F, PROFILE_L, PROFILE_M, PROFILE_S } from "../../../core/limits
 import { firstFingerprint } from "../../../core/replica/format";
 import { sharedFingerprint } from "../../../core/state-machine";
 import { Store } from "../../../core/store/store";
+import * as problems from "../../../core/wire/problems";
 import * as records from "../../../core/wire/records";
 import { PEER_NAMES } from "../../../core/wire/status";
 import { STATUS_NAMES } from "../../../platform/node/client/status-columns";
@@ -32,6 +33,14 @@ function columnLines(): string[] {
 	];
 }
 
+function problemLines(): string[] {
+	const states = Object.entries(problems).filter(([name]) => name.startsWith("MEMBER_"));
+	return [
+		...problems.PROBLEM_CODES.map((name, code) => `code of a problem: ${code} ${name}`),
+		...states.map(([name, number]) => `problems: ${name} ${number}`),
+	];
+}
+
 export function wireLines(): string[] {
-	return [...conversationLines(), ...sealedLines(), ...fingerprintLines(), ...columnLines()];
+	return [...conversationLines(), ...sealedLines(), ...fingerprintLines(), ...columnLines(), ...problemLines()];
 }

@@ -1,0 +1,45 @@
+/** The program "owner", whose boards serve the page and post their problems. */
+import type { Post } from "../../core/application/alerts/post";
+import type * as Alerts from "../../host/exports/alerts";
+import type * as Page from "../../host/exports/page";
+import type { Board } from "../../host/exports/testing";
+import { type Kit, Site } from "../release/behaviour/site";
+
+export const URL_OF = { problems: "https://phone.invalid/topic?auth=abc", alive: "http://watch.invalid/ping" };
+export const FUSE = { total: 32, least: 6, most: 16, seconds: 300 };
+const ENTITIES = { boards: { 2: "Cellar" }, "pump/mode": { type: "switch", on: "auto", off: "stop", job: "pump" } };
+
+/** What the boards of a release have told the outside, in owner.json. */
+export interface Told {
+	/** For reading, and for writing. */
+	readonly tokens: readonly string[];
+	readonly state: object;
+	readonly posts: readonly (Post & { readonly url: string })[];
+}
+
+/** @returns the noted seconds of the lease of values, which is longer than that of a job and shorter than that of the fuse */
+export function checkpointOf({ member }: Board): number {
+	const { remaining, seconds } = member!.store.leases;
+	return remaining[seconds.findIndex((length) => length > 60 && length < FUSE.seconds)];
+}
+
+export function serveOwner(kit: Kit): void {
+	const { alarm, cluster, sendAlerts, servePage } = kit as Kit & typeof Alerts & typeof Page;
+	servePage(cluster, "pump", ENTITIES);
+	sendAlerts(cluster);
+	cluster.lead("pump", { onStart() {}, onStop() {} });
+	if (cluster.id === 2) cluster.watch("alarm", (_, text) => alarm(cluster, "küche", text));
+}
+
+/** @returns boards that do not run `serveOwner` yet, and the list that gets their posts */
+export async function startOwner() {
+	const program = new URL("./owner.program.js", import.meta.url);
+	const site = await Site.start(undefined, { boards: { program, key: true } });
+	const posts: Told["posts"][number][] = [];
+	for (const { chip } of site.boards.all)
+		chip.server.answer = (post, url) => {
+			posts.push({ ...post, url });
+			return 200;
+		};
+	return { boards: site.boards, posts, site };
+}
