@@ -73,6 +73,10 @@ export class Workload implements Clients {
 		this.clients[number].restart(this.names++);
 	}
 
+	loseAnswers(number: number, durationMs: number): void {
+		this.clients[number].loseAnswers(durationMs);
+	}
+
 	get isIdle(): boolean {
 		return this.clients.every((client) => client.isIdle);
 	}

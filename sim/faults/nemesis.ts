@@ -39,6 +39,8 @@ export interface Clients {
 	readonly addresses: readonly number[];
 	/** One of the clients loses everything that it knows, including its open calls. */
 	restart(number: number): void;
+	/** One of the clients is cut off for a while after it has sent its next write. */
+	loseAnswers(number: number, durationMs: number): void;
 }
 
 export class Nemesis {
@@ -70,7 +72,7 @@ export class Nemesis {
 		this.options = options;
 		this.clients = clients;
 		for (const fault of options.faults)
-			if (fault !== "cut in recovery" && !isMessageFault(fault)) this.points.push(fault);
+			if (fault !== "cut in recovery" && fault !== "lost answers" && !isMessageFault(fault)) this.points.push(fault);
 		// Erases are rare, so faults that interrupt them must wait in ambush. Most records may not rot, and an image must be old.
 		for (const fault of options.faults)
 			if (cutsErase(fault) || fault === "rot" || fault === "restored image") this.points.push(fault, fault);
@@ -92,6 +94,7 @@ export class Nemesis {
 		}
 		if (options.faults.includes("clock rate")) for (const node of world.nodes) this.clocks.setRate(node);
 		if (this.points.length > 0) this.plan();
+		if (options.faults.includes("lost answers")) this.planLostAnswers();
 		planStrikes(world, options);
 	}
 
@@ -113,6 +116,17 @@ export class Nemesis {
 			const lies = (fault === "wiped flash" || random.chance(700)) && this.ambushes.lie(fault);
 			if (!lies && fault !== "wiped flash") this.strike(fault, this.anyNode());
 			this.plan();
+		});
+	}
+
+	/** This fault has its own pace, because the others are rare in a run that has it. */
+	private planLostAnswers(): void {
+		const { random } = this.world;
+		this.world.after(random.between(1, 3000), () => {
+			if (!this.active) return;
+			this.matrix.count("lost answers");
+			this.clients.loseAnswers(random.below(this.clients.addresses.length), random.between(1000, 3000));
+			this.planLostAnswers();
 		});
 	}
 

@@ -71,6 +71,8 @@ export const SPECIAL_FAULTS = Object.freeze([
 	"lost write",
 	// A sector of the log or of a snapshot no longer takes programs or erases.
 	"stuck sector",
+	// A client is cut off for a while after it has sent a write, and other clients compete for its session.
+	"lost answers",
 ] as const);
 
 /** Differences between a board and the others that last until someone formats it again. */

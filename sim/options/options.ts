@@ -102,6 +102,7 @@ const FIXED_SECTORS = 8;
 const LOG_SECTORS_MIN = 6;
 const EDGES = [0x80000000, 0x100000000];
 const AGED_PERMILLE = 150;
+const CROWDED_PERMILLE = 70;
 /** The time that the past of an aged run may take. */
 const PAST_MS = 1_000_000;
 
@@ -110,10 +111,12 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 	// This sequence is not the world's: an override must not change what happens later.
 	const random = new Random(seed ^ 0x5bd1e995);
 	const nodes = random.chance(700) ? random.between(3, 5) : random.between(1, NODES_MAX);
-	const limits = drawLimits(random);
+	const crowd = drawCrowd(seed, overrides);
+	const limits = { ...drawLimits(random), ...crowd?.limits };
 	// Small sectors are reused sooner.
 	const sectorBytes = random.chance(500) ? 1024 : 4096;
 	const faults = drawFaults(random, overrides);
+	if (crowd !== null && overrides.only === undefined) faults.push("lost answers");
 	const network = drawNetwork(random, faults);
 	const clockSpreadPermille = random.chance(500) ? random.below(40) : 0;
 	const drawn = {
@@ -128,6 +131,7 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 		faultMs: [40, 120, 400, 1200][random.below(4)],
 		durationMs: random.between(4, 24) * 1000,
 		start: drawStart(random),
+		...crowd?.workload,
 	};
 	const voters = overrides.nodes ?? nodes;
 	// These options have their own sequence, so that seeds without changes of the members give the same runs as before.
@@ -147,7 +151,7 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 		aging,
 		start: aging === null ? drawn.start : { ...drawn.start, clockMs: Math.max(drawn.start.clockMs, PAST_MS) },
 		...services,
-		...drawLevel(seed, limits, sectorBytes, drawn.flashBytes),
+		...drawLevel(seed, limits, sectorBytes, drawn.flashBytes, crowd !== null),
 		...(overrides.strikes === undefined ? {} : { strikes: overrides.strikes }),
 		seed,
 		pace: drawPace(seed),
@@ -172,6 +176,29 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 		clients: overrides.clients ?? drawn.clients,
 		durationMs: overrides.durationMs ?? drawn.durationMs,
 		clockSpreadPermille: faults.includes("clock rate") ? spreadPermille : 0,
+	};
+}
+
+/**
+ * In a run with "lost answers", busy clients have too few sessions. So a write often comes again after it has been
+ * applied, when its session is gone and there is no slot for another.
+ * @returns null for a run without that fault
+ */
+function drawCrowd(seed: number, { only, without }: Overrides) {
+	const random = new Random(seed ^ 0x428a2f98);
+	const isDrawn = random.chance(CROWDED_PERMILLE);
+	if (!(only?.includes("lost answers") ?? isDrawn) || without?.includes("lost answers")) return null;
+	const sessions = random.between(1, 2);
+	return {
+		limits: { sessions, sessionProtection: PROFILE_S.sessionProtection },
+		workload: {
+			clients: sessions + random.between(2, 3),
+			thinkMsMax: random.between(100, 300),
+			readPermille: random.below(150),
+			// Sessions stay busy only while the cluster serves.
+			faultMs: 4000,
+			durationMs: 24_000,
+		},
 	};
 }
 
@@ -242,14 +269,17 @@ function slotSectors(limits: Limits, sectorBytes: number): number {
 	return Math.ceil((SNAPSHOT_HEADER_BYTES + snapshotBytesMax(limits)) / sectorBytes);
 }
 
-/** A quarter of the clusters begins at a level at which slots move. Their log is just large enough for that. */
-function drawLevel(seed: number, limits: Limits, sectorBytes: number, flashBytes: number) {
+/**
+ * A quarter of the clusters begins at a level at which slots move. Their log is just large enough for that.
+ * @param isCrowded most of these runs have the level at which a write opens its own session
+ */
+function drawLevel(seed: number, limits: Limits, sectorBytes: number, flashBytes: number, isCrowded: boolean) {
 	const random = new Random(seed ^ 0x1f83d9af);
-	if (!random.chance(250)) return { level: FIRST_LEVEL, turnsRings: false };
+	if (!random.chance(isCrowded ? 850 : 250)) return { level: FIRST_LEVEL, turnsRings: false };
 	const slot = slotSectors(limits, sectorBytes);
 	const bytes = (FIXED_SECTORS + (2 + WINDOWS_MIN) * slot + random.below(3 * slot)) * sectorBytes;
 	const turnsRings = random.chance(800);
-	const level = random.chance(500) ? OPENINGS_LEVEL : MOVING_SLOTS_LEVEL;
+	const level = random.chance(500) || isCrowded ? OPENINGS_LEVEL : MOVING_SLOTS_LEVEL;
 	return { level, turnsRings, flashBytes: Math.max(flashBytes, bytes) };
 }
 

@@ -1,11 +1,12 @@
 /** The production client at its end of the simulated network: its turns, datagrams, and one answer for each call. */
-import type { Call } from "../../core/client/call";
+import { type Call, WAITING } from "../../core/client/call";
 import { Client } from "../../core/client/client";
 import type { ClientLimits } from "../../core/client/limits";
 import type { Watch } from "../../core/client/watch";
 import { DATAGRAM_BYTES } from "../../core/limits";
 import type { Network } from "../../core/ports";
 import { DONE } from "../../core/reasons";
+import { OPERATION_WRITE } from "../../core/wire/client-messages";
 import type { SimulatedNetwork } from "./network";
 import { clientNetwork } from "./sealing";
 import type { World } from "./world";
@@ -35,6 +36,9 @@ export class ClientEnd {
 	private wakeMs = Infinity;
 	/** Number of address deals by the router when this client was last told the addresses. */
 	private toldDeals = 0;
+	/** How long the client will be cut off once a write waits for its answer. */
+	private comingOutageMs = 0;
+	private cutOffUntilMs = 0;
 
 	/**
 	 * @param number its slot in the network, from 0
@@ -81,6 +85,18 @@ export class ClientEnd {
 		this.client = this.newClient();
 	}
 
+	/** Cuts the client off after its next write has left. Its retries are lost too, so its session becomes idle. */
+	loseAnswers(durationMs: number): void {
+		this.comingOutageMs = durationMs;
+	}
+
+	private cutOffIfWriting(): void {
+		const { calls } = this.client.attempts;
+		if (!calls.some(({ operation, phase }) => operation === OPERATION_WRITE && phase === WAITING)) return;
+		this.cutOffUntilMs = this.world.nowMs + this.comingOutageMs;
+		this.comingOutageMs = 0;
+	}
+
 	/** Open calls. */
 	get underWay(): number {
 		return this.open.size;
@@ -106,7 +122,7 @@ export class ClientEnd {
 		if (this.toldDeals !== world.router.deals) this.tellAddresses(client);
 		client.tick(world.nowMs);
 		for (let length = network.receive(inbox); length !== 0; length = network.receive(inbox)) {
-			if (length < 0) continue;
+			if (length < 0 || world.nowMs < this.cutOffUntilMs) continue;
 			client.receive(inbox, length);
 			this.drain();
 		}
@@ -124,7 +140,9 @@ export class ClientEnd {
 	private drain(): void {
 		const { client } = this;
 		while (client.nextDatagram())
-			this.network.send(client.sendAddress, client.sendPort, client.datagram, client.datagramLength);
+			if (this.world.nowMs >= this.cutOffUntilMs)
+				this.network.send(client.sendAddress, client.sendPort, client.datagram, client.datagramLength);
+		if (this.comingOutageMs > 0) this.cutOffIfWriting();
 		for (let call = client.nextAnswer(); call !== null; call = client.nextAnswer()) {
 			if (this.watch?.take(call) === true) {
 				this.onEvents?.(this.watch);

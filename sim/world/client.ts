@@ -77,6 +77,10 @@ export class SimulatedClient {
 		this.end.restart();
 	}
 
+	loseAnswers(durationMs: number): void {
+		this.end.loseAnswers(durationMs);
+	}
+
 	/** True when no call is open. */
 	get isIdle(): boolean {
 		return this.end.underWay === 0;

@@ -4,10 +4,10 @@ import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import { BUILD } from "../../core/raft/data/levels";
 import { Updater } from "../../sim/actors/updater";
 import { drawOptions } from "../../sim/options/options";
-import { simulate } from "../../sim/run/run";
 import { NEXT_BUILD, NEXT_LEVEL } from "../../sim/world/builds";
 import { NO_SERVICES } from "../../sim/world/services";
 import type { World } from "../../sim/world/world";
+import { reach, seedsUpTo } from "./reach";
 import { buildWorld } from "./updated-world";
 
 const RUNS = 40;
@@ -24,19 +24,13 @@ function watch(world: World, updater: Updater): void {
 }
 
 describe("levels in the simulator", () => {
-	it(`are raised, and refused if it is too early, in ${RUNS} runs with updates`, () => {
-		const sum = { ...NO_SERVICES } as { -readonly [name in keyof typeof NO_SERVICES]: number };
-		let runs = 0;
-		for (let seed = 1; runs < RUNS; seed++) {
-			const options = drawOptions(seed);
-			if (options.updateMs === 0) continue;
-			runs++;
-			const { services } = simulate(options);
-			for (const name of Object.keys(sum) as (keyof typeof sum)[]) sum[name] += services[name];
-		}
-		for (const name of ["updates", "updatesTakenBack", "levelStops", "raisesDone", "raisesRefused"] as const)
-			assert.ok(sum[name] > 0, `${name} never happened`);
-		assert.ok(sum.secondEntries > 0 && sum.secondEntriesRefused > 0);
+	it(`are raised, and refused if it is too early, within ${RUNS} runs with updates`, () => {
+		const seeds = seedsUpTo(10 * RUNS).filter((seed) => drawOptions(seed).updateMs > 0);
+		const names = ["updates", "updatesTakenBack", "levelStops", "raisesDone", "raisesRefused"] as const;
+		reach(seeds.slice(0, RUNS), {}, (sum) => {
+			for (const name of [...names, "secondEntries", "secondEntriesRefused"] as const)
+				assert.ok(sum(({ services }) => services[name]) > 0, `${name} never happened`);
+		});
 	});
 
 	it("may be above that of a board that was not a member at the raise and returned later", () => {

@@ -2,25 +2,19 @@
 import assert from "node:assert/strict";
 import { Configuration, ROLE_LEARNER, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } from "../../core/configuration";
 import { drawOptions } from "../../sim/options/options";
-import { simulate } from "../../sim/run/run";
 import { isMajority } from "../../sim/world/electorate";
+import { reach, seedsUpTo } from "./reach";
 
 const SEEDS = 80;
 
 describe("members in the simulator", () => {
-	it(`join and leave in ${SEEDS} seeds, and nothing is lost`, () => {
-		const sum = { accepted: 0, committed: 0, renewed: 0, done: 0 };
-		for (let seed = 1; seed <= SEEDS; seed++) {
-			const { changes, operations } = simulate(drawOptions(seed, { changesMembers: true }));
-			sum.accepted += changes.accepted;
-			sum.committed += changes.committed;
-			sum.renewed += changes.renewed;
-			sum.done += operations.done;
-		}
-		console.log(`      ${JSON.stringify(sum)}`);
-		assert.ok(sum.accepted > 2 * SEEDS && sum.committed > 2 * SEEDS && sum.renewed > SEEDS / 4, JSON.stringify(sum));
-		assert.ok(sum.done > 20 * SEEDS);
-	});
+	it(`join and leave within ${SEEDS} seeds, and nothing is lost`, () =>
+		reach(seedsUpTo(SEEDS), { changesMembers: true }, (sum) => {
+			for (const name of ["accepted", "committed"] as const)
+				assert.ok(sum(({ changes }) => changes[name]) > 2 * SEEDS, `too few changes were ${name}`);
+			assert.ok(sum(({ changes }) => changes.renewed) > SEEDS / 4, "too few boards were renewed");
+			assert.ok(sum(({ operations }) => operations.done) > 20 * SEEDS, "too few calls were done");
+		}));
 
 	it("join and leave in some seeds unless an option forbids it", () => {
 		const drawn = Array.from({ length: 200 }, (_, seed) => drawOptions(seed));

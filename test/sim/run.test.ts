@@ -1,30 +1,30 @@
 import assert from "node:assert/strict";
-import { Matrix } from "../../sim/faults/matrix";
 import { FAULTS } from "../../sim/options/names";
 import { drawOptions } from "../../sim/options/options";
 import { simulate } from "../../sim/run/run";
+import { reach, seedsUpTo } from "./reach";
 
 describe("runs of the simulator", () => {
-	it("hold all invariants for 30 seeds in which some members keep their keys on flash", () => {
-		let installed = 0;
-		for (let seed = 1; seed <= 30; seed++)
-			installed += simulate(drawOptions(seed, { engines: true })).snapshotsInstalled;
-		assert.ok(installed > 5, `${installed} snapshots were installed`);
-	});
+	it("install snapshots within 30 seeds in which some members keep their keys on flash", () =>
+		reach(seedsUpTo(30), { engines: true }, (sum) => {
+			const installed = sum((run) => run.snapshotsInstalled);
+			assert.ok(installed > 5, `${installed} snapshots were installed`);
+		}));
 
-	it("hold all invariants for 150 seeds, and every fault happens", () => {
-		const matrix = new Matrix();
-		let committed = 0;
-		let installed = 0;
-		for (let seed = 1; seed <= 150; seed++) {
-			const report = simulate(drawOptions(seed));
-			matrix.add(report.matrix.cells, report.matrix.totals);
-			committed += report.committed;
-			installed += report.snapshotsInstalled;
-		}
-		// If a fault never happened, the run shows nothing about it.
-		for (const fault of FAULTS) assert.ok(matrix.total(fault) > 0, `${fault} never happened`);
-		assert.ok(committed > 15_000 && installed > 0, `${committed} committed, ${installed} installed`);
+	it("have every fault within 150 seeds", () =>
+		reach(seedsUpTo(150), {}, (sum) => {
+			// If a fault never happened, the run shows nothing about it.
+			for (const fault of [...FAULTS, "lost answers"] as const)
+				assert.ok(sum(({ matrix }) => matrix.total(fault)) > 0, `${fault} never happened`);
+			const [committed, installed] = [sum((run) => run.committed), sum((run) => run.snapshotsInstalled)];
+			assert.ok(committed > 15_000 && installed > 0, `${committed} committed, ${installed} installed`);
+		}));
+
+	it("leave writes in doubt while sessions are scarce, if answers are lost", () => {
+		const runs = [1, 2, 3].map((seed) => simulate(drawOptions(seed, { only: ["lost answers"], nodes: 1 })));
+		const reasons = runs.flatMap(({ history }) => history.operations.map(({ reason }) => reason));
+		for (const wanted of ["SESSION_LIMIT", "OUTCOME_UNKNOWN"])
+			assert.ok(reasons.filter((reason) => reason === wanted).length >= 10, `${wanted} is rare`);
 	});
 
 	it("end in the same way each time", () => {

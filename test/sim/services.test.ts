@@ -9,45 +9,44 @@ import { LocalReads } from "../../sim/checks/local-reads";
 import type { Operation } from "../../sim/history/history";
 import { CALM } from "../../sim/options/links";
 import { drawOptions, type Overrides } from "../../sim/options/options";
-import { simulate } from "../../sim/run/run";
 import type { NodeQuestion } from "../../sim/world/client";
 import { NO_SERVICES, type Services } from "../../sim/world/services";
 import { World } from "../../sim/world/world";
+import { reach, seedsUpTo } from "./reach";
 
-function sumOf(seeds: number, overrides: Overrides): Services {
-	const sum: Services = { ...NO_SERVICES };
-	for (let seed = 1; seed <= seeds; seed++) {
-		const { services } = simulate(drawOptions(seed, overrides));
-		for (const name of Object.keys(sum) as (keyof Services)[]) sum[name] += services[name];
-	}
-	return sum;
+function reachServices(seeds: number, overrides: Overrides, demand: (sum: Services) => void): void {
+	reach(seedsUpTo(seeds), overrides, (sumOf) => {
+		const sum: Services = { ...NO_SERVICES };
+		for (const name of Object.keys(sum) as (keyof Services)[]) sum[name] = sumOf(({ services }) => services[name]);
+		demand(sum);
+	});
 }
 
 describe("services in the simulator", () => {
-	it("all happen in 130 seeds, and no lease outlives its leader", () => {
-		const sum = sumOf(130, {});
-		const {
-			copiesSpared: _spared,
-			drainsLate: _late,
-			drainsRefused: _refused,
-			drainsUnknown: _unknown,
-			handOversByPriority: _byPriority,
-			leaseReadsLate,
-			leasesOutlived,
-			pathsGrown: _grown,
-			staleHistories,
-			...happen
-		} = sum;
-		for (const [name, count] of Object.entries(happen)) assert.ok(count > 0, `${name} never happened`);
-		assert.equal(leaseReadsLate + leasesOutlived + staleHistories, 0);
-		assert.ok(sum.followerReads > 500 && sum.localReads > 500 && sum.leaseReads > 500, JSON.stringify(sum));
-		assert.ok(sum.transfersDone > 50 && sum.drainsDone > 50);
-	});
+	it("all happen within 130 seeds, and no lease outlives its leader", () =>
+		reachServices(130, {}, (sum) => {
+			const {
+				copiesSpared: _spared,
+				drainsLate: _late,
+				drainsRefused: _refused,
+				drainsUnknown: _unknown,
+				handOversByPriority: _byPriority,
+				leaseReadsLate,
+				leasesOutlived,
+				pathsGrown: _grown,
+				staleHistories,
+				...happen
+			} = sum;
+			for (const [name, count] of Object.entries(happen)) assert.ok(count > 0, `${name} never happened`);
+			assert.equal(leaseReadsLate + leasesOutlived + staleHistories, 0);
+			assert.ok(sum.followerReads > 500 && sum.localReads > 500 && sum.leaseReads > 500, JSON.stringify(sum));
+			assert.ok(sum.transfersDone > 50 && sum.drainsDone > 50);
+		}));
 
-	it("show stale reads from leases when clocks err by more than allowed", () => {
-		const { leaseReadsLate, staleHistories } = sumOf(150, { wildClocks: true });
-		assert.ok(leaseReadsLate > 0 && staleHistories > 0, `${leaseReadsLate} late, ${staleHistories} histories`);
-	});
+	it("show stale reads from leases when clocks err by more than allowed", () =>
+		reachServices(150, { wildClocks: true }, ({ leaseReadsLate, staleHistories }) => {
+			assert.ok(leaseReadsLate > 0 && staleHistories > 0, `${leaseReadsLate} late, ${staleHistories} histories`);
+		}));
 
 	it("have no jumping clocks together with leases, unless an option asks for wild clocks or jumps", () => {
 		const isJump = (name: string) => name === "clock jump" || name === "impatience";

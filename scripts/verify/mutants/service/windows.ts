@@ -123,4 +123,14 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
 		why: "a repetition joins it, and gets no answer",
 		edits: [{ in: "Calls.close", find: "origin === ORIGIN_CLIENT", replace: "false" }],
 	},
+	{
+		id: "161n",
+		name: "a repeated write that finds no session slot is refused for good",
+		oracle: "S5",
+		why: "an earlier copy was applied, so a program that tries again writes twice",
+		edits: [
+			{ in: "Registrations.admitOpening", find: "this.promise() === DONE ? DONE : BUSY", replace: "this.promise()" },
+			{ in: "outcome", find: "reason === SESSION_LIMIT", replace: "false" },
+		],
+	},
 ];
