@@ -17,3 +17,22 @@ export function cases(all: number): number {
 export function firstSeed(paths: readonly string[]): number {
 	return IS_QUICK ? 1 : firstSeedOf(paths);
 }
+
+/**
+ * Runs `count` seeds from `firstSeed(paths)` on.
+ * @param check the words after `npm run check --` that run the same, so that a failure can say how to repeat it
+ */
+export async function trySeeds(
+	count: number,
+	paths: readonly string[],
+	check: string,
+	run: (seed: number) => unknown,
+): Promise<void> {
+	const first = firstSeed(paths);
+	for (let seed = first; seed < first + count; seed++)
+		try {
+			await run(seed);
+		} catch (cause) {
+			throw new Error(`${cause}\nRepeat it with: npm run check -- ${check} --seed ${seed} --seeds 1`, { cause });
+		}
+}

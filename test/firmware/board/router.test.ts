@@ -4,7 +4,8 @@ import { LEADER } from "../../../core/raft/data/role";
 import type { Board } from "../../../host/testing/board";
 import type { Boards } from "../../../host/testing/boards";
 import { haveJoined, outage, powerCut, randomFault, Site } from "../../../scripts/verify/router/outages";
-import { cases } from "../../cases";
+import { SIMULATED_BOARDS } from "../../../scripts/verify/sources";
+import { cases, trySeeds } from "../../cases";
 
 const THREE = { seed: 1, boards: 3 };
 
@@ -52,7 +53,8 @@ describe("an outage of the router", () => {
 	});
 
 	it("never gives two pumps, also if only some boards have the spare path", async () => {
-		for (let seed = 1; seed <= cases(10); seed++) await randomFault({ seed, boards: 3 });
+		const sources = [...SIMULATED_BOARDS, "scripts/verify/router"];
+		await trySeeds(cases(10), sources, "router --only faults --boards 3", (seed) => randomFault({ seed, boards: 3 }));
 	});
 });
 

@@ -4,6 +4,8 @@ import type { Cluster } from "../../../core/application/cluster";
 import type { Board } from "../../../host/testing/board";
 import { Boards, type BoardsOptions } from "../../../host/testing/boards";
 import { raftLeaderOf, trySickBoards } from "../../../scripts/verify/sick/site";
+import { SIMULATED_BOARDS } from "../../../scripts/verify/sources";
+import { cases, trySeeds } from "../../cases";
 
 const PIN = 4;
 const MINUTE = 60_000;
@@ -134,8 +136,9 @@ describe("a job on a bad site", () => {
 		assert.deepEqual(jobs(boards), names);
 	});
 
-	it("runs in eight seeds with a sick minority", async () => {
-		for (let seed = 1; seed <= 8; seed++) assert.ok((await trySickBoards(seed)).writes > 20);
+	it("runs with a sick minority", async () => {
+		assert.ok((await trySickBoards(1)).writes > 20);
+		await trySeeds(cases(8) - 1, [...SIMULATED_BOARDS, "scripts/verify/sick"], "pumps --sick", trySickBoards);
 	});
 });
 

@@ -5,7 +5,8 @@ import { checkedLine } from "../../../firmware/board/serial/checked-line";
 import { Boards, RuleBroken, tryFaults } from "../../../host/exports/testing";
 import { startFirmware } from "../../../host/testing/esp32/firmware";
 import { optionsOf } from "../../../scripts/verify/bugs/table";
-import { cases, IS_QUICK } from "../../cases";
+import { SIMULATED_BOARDS } from "../../../scripts/verify/sources";
+import { cases, firstSeed, IS_QUICK } from "../../cases";
 
 const PUMP = new URL("../../../examples/pump/main.js", import.meta.url);
 const PIN = 4;
@@ -28,7 +29,7 @@ describe("the pump", () => {
 	});
 
 	it("never runs twice under faults, and runs again soon after them", () =>
-		tryFaults({ program: PUMP, boards: 5, seeds: cases(6), ...RULES }));
+		tryFaults({ program: PUMP, boards: 5, seed: firstSeed(SIMULATED_BOARDS), seeds: cases(6), ...RULES }));
 
 	for (const profile of ["A", "M", "F"] as const)
 		it(`follows its setting, and moves when its board dies, with profile ${profile}`, async () => {

@@ -7,6 +7,8 @@ import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
 import type { Timers } from "../../../platform/simulated/timers";
 import { tryFailingHolders } from "../../../scripts/verify/sick/failing-holders";
+import { SIMULATED_BOARDS } from "../../../scripts/verify/sources";
+import { cases, trySeeds } from "../../cases";
 
 const PIN = 5;
 
@@ -175,9 +177,19 @@ describe("an output of a job", () => {
 		assert.equal(holder.pin(PIN), 1);
 	});
 
-	it("never runs two pumps or exceeds a budget while holders throw and block", async () => {
-		for (let seed = 1; seed <= 10; seed++) await tryFailingHolders(seed);
-		// A holder blocks in `onStop`, and then deletes its key in the same turn.
-		await tryFailingHolders(48);
+	it("is off before the next holder begins, if its holder blocks and then gives the job up in the same turn", async () => {
+		const { act, moved } = await site();
+		await act(({ cluster, job, Timer }) => {
+			// Only after a callback of Balsa does the same turn also send the deletion of the job's key.
+			const onStart = () => {
+				Timer.delay(1500);
+				job.close();
+			};
+			cluster.lead("fan", { onStart, onStop() {} });
+		});
+		await moved();
 	});
+
+	it("never runs two pumps or exceeds a budget while holders throw and block", () =>
+		trySeeds(cases(10), [...SIMULATED_BOARDS, "scripts/verify/sick"], "pumps --failing", tryFailingHolders));
 });
