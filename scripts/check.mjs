@@ -14,6 +14,13 @@ const { scripts } = JSON.parse(readFileSync(new URL("../package.json", import.me
  * @type {Record<string, [name: string, command: string, summary: string][]>}
  */
 const GROUPS = {
+	"Many at once": [
+		[
+			"long",
+			"node --import tsx scripts/verify/long/main.ts",
+			"the checks of docs/evidence.md whose source has changed since their last pass",
+		],
+	],
 	"In simulation": [
 		["adoptions", scripts.adoptions, "`balsa adopt` sets up boards under faults"],
 		["bugs", scripts.bugs, "how often `tryFaults` finds typical mistakes of programs"],

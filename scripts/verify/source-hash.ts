@@ -32,7 +32,11 @@ export function sourceHash(paths: readonly string[], root = ROOT): string {
 	return hash.digest("hex").slice(0, 12);
 }
 
+export function seedOf(hash: string): number {
+	return 1 + (Number.parseInt(hash, 16) % FIRST_SEED_MAX);
+}
+
 /** @returns where a sweep of this source begins: each change tries new seeds, and a failure can be repeated */
 export function firstSeedOf(paths: readonly string[], root = ROOT): number {
-	return 1 + (Number.parseInt(sourceHash(paths, root), 16) % FIRST_SEED_MAX);
+	return seedOf(sourceHash(paths, root));
 }

@@ -4,13 +4,11 @@
  */
 import { execFileSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { ROOT } from "../../../host/paths";
+import { SIMULATOR } from "../sources";
 import type { Outcome } from "./sweep";
 import { addSums, NO_SUMS, type Sums } from "./totals";
-
-/** The folders from which a run of the simulator is made. */
-const SOURCES = ["core", "sim"];
 
 /** The version of the sources, as git names it. */
 export interface Version {
@@ -39,12 +37,19 @@ function git(...parameters: string[]): string {
 }
 
 export function readVersion(): Version {
-	const [commit, ...trees] = git("rev-parse", "HEAD", ...SOURCES.map((folder) => `HEAD:${folder}`)).split("\n");
+	const [commit, ...trees] = git("rev-parse", "HEAD", ...SIMULATOR.map((folder) => `HEAD:${folder}`)).split("\n");
 	return {
 		commit,
 		sources: trees.map((tree) => tree.slice(0, 12)).join("+"),
-		isDirty: git("status", "--porcelain", "--", ...SOURCES) !== "",
+		isDirty: git("status", "--porcelain", "--", ...SIMULATOR) !== "",
 	};
+}
+
+/** @returns the commit in words, and whether these paths differ from it */
+export function commitOf(paths: readonly string[], root: string): string {
+	if (!existsSync(join(root, ".git"))) return "outside git";
+	const isDirty = git("-C", root, "status", "--porcelain", "--", ...paths) !== "";
+	return `commit ${git("-C", root, "rev-parse", "--short=8", "HEAD")}${isDirty ? " with changes" : ""}`;
 }
 
 /** @returns whether `commit` is `since` or a later commit */
