@@ -1,5 +1,5 @@
 /** Members that run in this process like processes of a host, and the `balsa` command for them. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -7,6 +7,7 @@ import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import type { Secrets } from "../../../core/journal/secret";
 import { BalsaClient } from "../../../platform/node/client/client";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
+import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-file";
 import { formattedImage } from "../../../platform/node/member/image";
 import { BalsaMember, flashPath } from "../../../platform/node/member/member";
 import { PROFILES } from "../../../platform/node/member/profile";
@@ -39,10 +40,9 @@ export class HostCluster {
 		for (const id of ids) configuration.add(id, 1, ROLE_VOTER, 0x7f000001, cluster.port(id));
 		for (const id of ids) {
 			const identity = { clusterHigh: HIGH, clusterLow: LOW, id, incarnation: 1 };
-			writeFileSync(
-				flashPath(cluster.folder, id),
-				formattedImage(identity, configuration, profile.limits, profile.partitionBytes, 0, secrets),
-			);
+			const image = formattedImage(identity, configuration, profile.limits, profile.partitionBytes, 0, secrets);
+			// After one long write, Linux would count up to 2 MiB for each small write of the member.
+			writeWhole(flashPath(cluster.folder, id), bytesWriter(image));
 		}
 		await Promise.all(ids.map((id) => cluster.boot(id)));
 		return cluster;

@@ -10,6 +10,7 @@ import { STORAGE_RESERVE_BYTES } from "../../../core/raft/data/proposals";
 import { DONE } from "../../../core/reasons";
 import { joiningConfiguration } from "../../../core/replica/format";
 import { capacityBytes, pairBytes } from "../../../core/store/capacity";
+import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-file";
 import { formattedImage, ImageFlash } from "../../../platform/node/member/image";
 import { flashPath } from "../../../platform/node/member/member";
 import { profileNamed, profileOfFile, SMALL_PARTITION_BYTES } from "../../../platform/node/member/profile";
@@ -61,7 +62,8 @@ describe("the small journal of profile A", () => {
 			client.destroy();
 			const path = flashPath(cluster.folder, 2);
 			const identity = { clusterHigh: 0x0ba15a00, clusterLow: 0x11223344, id: 2, incarnation: 1 };
-			writeFileSync(path, formattedImage(identity, joiningConfiguration(identity), PROFILE_A, SMALL_PARTITION_BYTES));
+			const image = formattedImage(identity, joiningConfiguration(identity), PROFILE_A, SMALL_PARTITION_BYTES);
+			writeWhole(path, bytesWriter(image));
 			await cluster.boot(2);
 			const added = await cluster.balsa("member", "add", "2", "--address", cluster.address(2));
 			assert.equal(added.code, 0, added.error);
