@@ -1,7 +1,7 @@
 /** The checks of `npm test` and of `npm test -- --all`, and which of them run at the same time. */
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
-import { ROOT } from "../../../host/paths";
+import { availableParallelism } from "node:os";
+import { below, files, QUICK_FILES, wholeInQuick } from "./files";
+import { SWEEPS } from "./sweeps";
 
 export interface Step {
 	/** For `--only` and `--from`. */
@@ -32,18 +32,8 @@ export interface Phase {
 	readonly background?: readonly Lane[];
 }
 
-/** Each file of tests, by its path in test/. */
-export const TEST_FILES = readdirSync(join(ROOT, "test"), { recursive: true, encoding: "utf8" })
-	.filter((path) => path.endsWith(".test.ts"))
-	.sort();
-
-/** @returns the files whose paths begin with one of `starts`, in that order, and with none of `without` */
-function files(starts: readonly string[], without: readonly string[] = []): string[] {
-	const found = starts.flatMap((start) => TEST_FILES.filter((path) => path.startsWith(start)));
-	return [...new Set(found)]
-		.filter((path) => !without.some((start) => path.startsWith(start)))
-		.map((path) => `test/${path}`);
-}
+/** A process of tests can take a gigabyte, and beyond this number only the longest file counts. */
+const CORES = Math.min(availableParallelism(), 8);
 
 const step = (name: string, title: string, command: readonly string[]): Step => ({ name, title, command });
 const untimed = (...given: Parameters<typeof step>): Step => ({ ...step(...given), isUntimed: true });
@@ -52,7 +42,9 @@ const script = (path: string, ...words: string[]) => ["node", "--import", "tsx",
 /** With a tenth of the random cases (test/cases.ts). */
 const quick = (command: readonly string[]) => ["env", "BALSA_QUICK=1", ...command];
 const mocha = (...words: string[]) => tool("mocha", "--config=test/boards/.mocharc.json", "--reporter=list", ...words);
-const inTwo = (paths: readonly string[]) => mocha("--forbid-pending", "--parallel", "--jobs=2", ...paths);
+const parallel = (jobs: number, ...words: string[]) => mocha("--parallel", `--jobs=${jobs}`, ...words);
+/** No test may skip itself, so one that cannot run everywhere says in its title what it needs. */
+const lacking = (needs: string) => ["--forbid-pending", "--invert", `--grep=\\(needs (${needs})\\)`];
 const bundled = (paths: readonly string[]) => script("verify/test/bundled", ...paths);
 
 /** The tests in these folders only compute. */
@@ -66,42 +58,11 @@ const WITH_RELEASES = ["release/behaviour/", "release/mixed", "release/takeover/
 /** `npm run check:riscv` */
 const ON_RISCV = "processors/";
 /** They begin first, so that none of them runs alone at the end. */
-const LONGEST_WITH_BOARDS = [
-	"boards/install",
-	"boards/images",
-	"boards/application",
-	"boards/bounds",
-	"boards/aged",
-	"boards/errors",
-	"boards/commands",
-	"boards/demo",
-];
-
-/** Only `--all` runs these. They compile C, need a browser, etcd or a broker, install the package, or simulate for long. */
-const ONLY_WITH_ALL = [
-	"core/journal/wear",
-	"core/replica/catch-up",
-	"core/replica/profile-l",
-	"firmware/board/recovery",
-	"ops",
-	"package",
-	"platform/moddable/",
-	"platform/qemu/",
-	ON_RISCV,
-	"host/build/esp32",
-	"host/build/translator/",
-	"host/emulator/cluster",
-	"host/gateway/",
-	"host/connect/moves",
-	"host/mqtt/bridge",
-	"host/testing/long-runs",
-	"host/testing/states",
-	"scripts/harness/run-on-xs",
-	"scripts/verify/sim/command",
-	"scripts/verify/sim-xs/runs",
-	...["aged", "election", "explore/", "levels", "members", "retries", "run", "services"].map((name) => `sim/${name}`),
-	"host/page/",
-];
+const LONGEST_WITH_BOARDS = below(
+	"boards",
+	"install images hardware application page bounds aged errors commands demo",
+);
+const IS_ROOT = process.getuid?.() === 0;
 
 const STATIC: Lane = [
 	step("types", "all but the page", tool("tsc", "--noEmit")),
@@ -118,11 +79,6 @@ const FIRMWARE = step("firmware", "for the emulated board", [
 ]);
 /** Beside the other tests, its build can take longer than a test waits for `npm start`. */
 const FIRMWARE_F = step("firmware-f", "the same for profile F", [...FIRMWARE.command, "--profile", "F"]);
-const FOOTPRINT_ESP32 = step(
-	"footprint-esp32",
-	"the whole firmware of an ESP32 fits its memory",
-	script("measure/footprint", "--esp32"),
-);
 const WITH_SDK = step(
 	"sdk",
 	"settings of eight ESP32 targets, and the modules with the Moddable SDK",
@@ -130,26 +86,29 @@ const WITH_SDK = step(
 );
 
 export const QUICK: readonly Phase[] = [
-	{ lanes: [STATIC, [FIRMWARE]] },
 	{
 		lanes: [
 			[
+				...STATIC,
 				step(
 					"host",
 					"commands, drivers, the ESP32's firmware, golden files and the public surface",
-					quick(inTwo(files([""], [...COMPUTING, "boards/", ...WITH_RELEASES, ...ONLY_WITH_ALL]))),
+					quick(parallel(CORES, ...lacking("root|git"), ...QUICK_FILES.host)),
 				),
-				step("boards", "five boards serve after their leader's death", mocha(...files(["boards/failover"]))),
+			],
+			[
+				step(
+					"boards",
+					"the firmware builds, and five boards serve after their leader's death",
+					mocha(...QUICK_FILES.boards),
+				),
 			],
 		],
 		background: [
-			[untimed("core", "unit tests and scenarios", quick(bundled(files(["core/"], ONLY_WITH_ALL))))],
-			[
-				untimed("simulator", "its short tests", quick(bundled(files(["sim/"], ONLY_WITH_ALL)))),
-				step("seeds", "30 seeds of the simulator", script("verify/sim", "--seeds", "30")),
-				step("xs", "the core's tests inside XS", script("verify/test-xs", "--host")),
-				FOOTPRINT_ESP32,
-			],
+			[untimed("core", "unit tests and scenarios", quick(bundled(QUICK_FILES.core)))],
+			[untimed("replica", "whole nodes, and their store", quick(bundled(QUICK_FILES.replica)))],
+			[untimed("simulator", "its short tests", quick(bundled(QUICK_FILES.simulator)))],
+			[untimed("seeds", "30 seeds of the simulator", script("verify/sim", "--seeds", "30"))],
 		],
 	},
 ];
@@ -160,58 +119,60 @@ const TOOLS: Lane = [
 	...(process.env["MODDABLE"] ? [WITH_SDK] : []),
 ];
 
-const ON_THE_HOST: Lane = [
-	step(
-		"host",
-		"drivers, commands, gateway, MQTT, page, golden files and single boards",
-		inTwo(files([""], [...COMPUTING, "boards/", ...WITH_RELEASES, ON_RISCV])),
-	),
-	step("check-riscv", "compact code on RV32IMC agrees with V8", mocha("--forbid-pending", ...files([ON_RISCV]))),
-	step("releases", "each release, built from the history, with today's code", mocha(...files(WITH_RELEASES))),
+export const IN_ARCHIVE = step(
+	"quick",
+	"`npm test` in a copy without .git, and not as root",
+	script("verify/test/archive"),
+);
+/** It comes before the other tests that need XS on the host, which would otherwise all compile it at the same time. */
+const IN_XS = step("xs", "the core's tests inside XS, on the host and on a board", script("verify/test-xs"));
+const FOOTPRINTS: Lane = [
 	step("footprint", "a full node of profile M fits the memory of a real board", script("measure/footprint", "--board")),
 	step("footprint-sealed", "so does a node with a key", script("measure/footprint", "--board", "--sealed")),
-	FOOTPRINT_ESP32,
-	step("xs", "the core's tests inside XS, on the host and on a board", script("verify/test-xs")),
+	step("footprint-esp32", "the whole firmware of an ESP32 fits its memory", script("measure/footprint", "--esp32")),
 ];
 
-const WITH_BOARDS: Lane = [
+const onTheHost = (left: typeof files): Lane => [
+	step(
+		"host",
+		`drivers, commands, gateway, MQTT, page, golden files and single boards${IS_ROOT ? "" : ", but no test that needs root"}`,
+		parallel(
+			CORES,
+			...(IS_ROOT ? ["--forbid-pending"] : lacking("root")),
+			...left([""], [...COMPUTING, "boards/", ...WITH_RELEASES, ON_RISCV]),
+		),
+	),
+	step("releases", "the releases, built from the history, with today's code", parallel(CORES, ...left(WITH_RELEASES))),
+];
+
+const withBoards = (left: typeof files): Lane => [
 	step(
 		"boards",
 		"five boards: start, every command and error, demo, power cuts, allocation, members and accidents",
-		inTwo(files([...LONGEST_WITH_BOARDS, "boards/"], FLOODS)),
+		parallel(CORES, "--forbid-pending", ...left([...LONGEST_WITH_BOARDS, "boards/"], FLOODS)),
 	),
+	step("check-riscv", "compact code on RV32IMC agrees with V8", mocha("--forbid-pending", ...left([ON_RISCV]))),
 ];
 
-const OF_THE_CORE: Lane = [
-	untimed("core", "unit and property tests of the core", bundled(files(["core/"], [COVERED]))),
-	untimed("raft", "the tests of core/raft, and their branch coverage", script("verify/coverage")),
+const computing = (left: typeof files): Lane[] => [
+	[untimed("core", "unit and property tests of the core", bundled(left(["core/"], [COVERED])))],
+	[untimed("raft", "the tests of core/raft, and their branch coverage", script("verify/coverage"))],
+	[untimed("simulator", "the tests of the simulator", bundled(left(["sim/"])))],
+	// Only the mutants have a limit by the clock, and they run the tests of other steps.
+	SWEEPS.map((sweep) => (sweep.name === "mutants" ? { ...sweep, isRepeated: true } : { ...sweep, isUntimed: true })),
 ];
 
-const SWEEPS: Lane = [
-	untimed("simulator", "the tests of the simulator", bundled(files(["sim/"]))),
-	{
-		name: "mutants",
-		title: "the scenarios and tests of core/raft notice its mutants, as many as three minutes allow",
-		command: script("verify/mutants", "--folder", "core/raft", "--stages", "scenarios,tests", "--budget", "3"),
-		isRepeated: true,
-	},
-	step(
-		"seeds",
-		"seeds 151 to 300; the simulator's tests have the others",
-		script("verify/sim", "--from", "151", "--to", "300"),
-	),
-	step(
-		"seeds-sealed",
-		"100 seeds of clusters with a key, in whose network an attacker repeats and forges datagrams",
-		script("verify/sim", "--seeds", "100", "--sealed"),
-	),
-];
-
-export const ALL: readonly Phase[] = [
-	{ lanes: [STATIC, [...TOOLS, FIRMWARE, FIRMWARE_F]] },
-	{
-		lanes: [ON_THE_HOST, WITH_BOARDS],
-		last: [step("floods", "five boards: floods, attacks and the benchmark", mocha(...files(FLOODS)))],
-		background: [OF_THE_CORE, SWEEPS],
-	},
-];
+/** @param withQuick true if the step "quick" runs. Then the other steps leave out the files that it runs whole */
+export function allPhases(withQuick: boolean): Phase[] {
+	const done = withQuick ? wholeInQuick() : [];
+	const left: typeof files = (...given) => files(...given).filter((path) => !done.includes(path));
+	return [
+		{ lanes: [STATIC, [...TOOLS, FIRMWARE]] },
+		{ lanes: [[IN_ARCHIVE], [FIRMWARE_F, IN_XS, ...FOOTPRINTS]] },
+		{
+			lanes: [onTheHost(left), withBoards(left)],
+			last: [step("floods", "five boards: floods, attacks and the benchmark", mocha(...left(FLOODS)))],
+			background: computing(left),
+		},
+	];
+}

@@ -89,7 +89,7 @@ describe("the files of commands", () => {
 			assert.equal(modeOf(name), statSync(path(name)).isFile() ? "600" : "700", name);
 	});
 
-	it("belong to a service if root makes them in its folder, and keep their owner when root replaces them", async function () {
+	it("belong to a service if root makes them in its folder, and keep their owner when root replaces them (needs root)", async function () {
 		if (process.geteuid?.() !== 0) this.skip();
 		const ownerOf = (name: string) => [statSync(path(name)).uid, statSync(path(name)).gid];
 		mkdirSync(path("all"));

@@ -3,8 +3,9 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { BUILD, ROOT } from "../../../host/paths";
+import { files } from "../../../scripts/verify/test/files";
 import { runSteps, stepsOf } from "../../../scripts/verify/test/schedule";
-import { ALL, COVERED, type Step, TEST_FILES } from "../../../scripts/verify/test/steps";
+import { allPhases, COVERED, type Phase, QUICK, type Step } from "../../../scripts/verify/test/steps";
 import { Scratch } from "../../stored/golden";
 
 const step = (name: string, line: string): Step => ({ name, title: "", command: ["sh", "-c", line] });
@@ -88,11 +89,18 @@ describe("the steps of npm test", () => {
 		assert.deepEqual(lines.slice(1), ["31.0 s  a 31000", "4.0 s  a 4000", "2.0 s  a 2000"]);
 	});
 
-	it("run each file of tests once with --all", () => {
-		const named = stepsOf(ALL).flatMap(({ command }) => command.filter((word) => word.endsWith(".test.ts")));
-		assert.deepEqual(
-			named.sort(),
-			TEST_FILES.filter((path) => !path.startsWith(COVERED)).map((path) => `test/${path}`),
-		);
+	const filesOf = (all: readonly Phase[]) =>
+		stepsOf(all).flatMap(({ command }) => command.filter((word) => word.endsWith(".test.ts")));
+
+	it("run each file of tests once with --all", () =>
+		assert.deepEqual(filesOf(allPhases(false)).sort(), files([""], [COVERED])));
+
+	it("leave a file to the quick set only if that runs all of it", () => {
+		const [others, quick] = [allPhases(true), QUICK].map(filesOf);
+		for (const path of files([""], [COVERED])) assert.ok(others.includes(path) || quick.includes(path), path);
+		for (const path of files(["core/wire/codec", "host/cli/files"])) assert.ok(others.includes(path), path);
+		assert.ok(!others.includes("test/english.test.ts"));
 	});
+
+	it("refuse a list with a file that is gone", () => assert.throws(() => files(["gone"]), /there is no test.gone/));
 });

@@ -271,7 +271,7 @@ describe("setup", () => {
 			assert.deepEqual(unpacked(), ["one"]);
 		});
 
-		it("come from the pinned commit of their repository if no archive has them", async () => {
+		it("come from the pinned commit of their repository if no archive has them (needs git)", async () => {
 			const { vendor } = await load<Vendor>("vendor.mjs");
 			const address = join(folder, "origin");
 			const author = ["-c", "user.name=test", "-c", "user.email=test@localhost", "-c", "commit.gpgsign=false"];
