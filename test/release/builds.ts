@@ -1,16 +1,27 @@
 /** The `balsa` command of today's code, and that of a release from the repository's history. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, realpathSync, renameSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { main } from "../../host/cli/main";
-import type { Release } from "./released";
+import { firstSeed } from "../cases";
+import { LAST_RELEASE, RELEASES, type Release } from "./released";
 
 const ROOT = join(import.meta.dirname, "../..");
 const FOLDER = join(ROOT, "build", "releases");
 
 /** True for `npm run check:releases`. `npm test -- --all` has time only for a part of the tests with releases. */
 export const IS_WHOLE = Boolean(process.env["BALSA_ALL_RELEASES"]);
+
+/** @returns a number that changes with today's code. Sweeps begin there, and it chooses among the tests that take turns */
+export function todaysSeed(): number {
+	return firstSeed(["core", "firmware", "host", "platform", "sim"]);
+}
+
+/** @returns all releases, or in a partial run the last one and one other. So a new release makes that run no longer */
+export function inThisRun(): readonly Release[] {
+	return IS_WHOLE ? RELEASES : [RELEASES[todaysSeed() % (RELEASES.length - 1)], LAST_RELEASE];
+}
 
 export interface Build {
 	/** The command, for a process of its own. */
@@ -52,7 +63,13 @@ export function checkOut(commit: string, name = commit): string {
 		const draft = mkdtempSync(`${root}-`);
 		const input = execFileSync("git", ["archive", commit], { cwd: ROOT, maxBuffer: Infinity });
 		execFileSync("tar", ["-xf", "-", "-C", draft], { input });
-		renameSync(draft, root);
+		try {
+			renameSync(draft, root);
+		} catch (error) {
+			rmSync(draft, { recursive: true });
+			// Another process may have been faster.
+			if (!existsSync(root)) throw error;
+		}
 	}
 	return root;
 }

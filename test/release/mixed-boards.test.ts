@@ -1,11 +1,11 @@
-/** During a rolling update, boards of the last release and of today's code share a job, a budget, a queue and a counter. */
+/** During a rolling update, boards of a release and of today's code share a job, a budget, a queue and a counter. */
 import assert from "node:assert/strict";
 import { LEADER } from "../../core/raft/data/role";
 import type { Item } from "../../host/exports/application-recipes";
 import type { Kit } from "./behaviour/site";
-import { inHistory } from "./builds";
+import { IS_WHOLE, inHistory } from "./builds";
 import { MixedBoards } from "./mixed-boards";
-import { LAST_RELEASE, releaseOf } from "./released";
+import { LAST_RELEASE, type Release, releaseOf, releasesSince } from "./released";
 
 const IDS = [1, 2, 3, 4, 5];
 const WITHOUT_TIME = releaseOf("0.3.0");
@@ -106,11 +106,11 @@ function checkSafety(programs: readonly Program[]): void {
 	);
 }
 
-async function roll(): Promise<void> {
+async function roll(release: Release): Promise<void> {
 	const ledger = new Ledger();
 	const programs: Program[] = [];
 	let failure: unknown;
-	const boards = await MixedBoards.start(LAST_RELEASE, IDS.length, (kit, id) => {
+	const boards = await MixedBoards.start(release, IDS.length, (kit, id) => {
 		programs[id - 1] = new Program(kit, id, ledger, (error) => (failure ??= error));
 	});
 	boards.rule = () => {
@@ -156,12 +156,12 @@ async function roll(): Promise<void> {
 }
 
 /** Only one board of each build has power, so each write needs both. */
-async function countWithoutRouter(): Promise<void> {
+async function countWithoutRouter(release: Release): Promise<void> {
 	const counts = [0, 0, 0];
 	const count = async ({ add, cluster, delay }: Kit, id: number) => {
 		for (; ; await delay(500)) counts[id - 1] = await add(cluster, "sum");
 	};
-	const boards = await MixedBoards.start(LAST_RELEASE, 3, count, { key: true, spareChannel: 6 });
+	const boards = await MixedBoards.start(release, 3, count, { key: true, spareChannel: 6 });
 	await boards.advance(10_000);
 	boards.swap(1);
 	await boards.advance(15_000);
@@ -173,12 +173,12 @@ async function countWithoutRouter(): Promise<void> {
 }
 
 /** Each leader goes on from the checkpoints that a leader of the other build has written. */
-async function expire(): Promise<void> {
+async function expire(release: Release): Promise<void> {
 	const ttlSeconds = 20;
 	const putMs = new Map<string, number>();
 	const agesMs = new Map<string, number>();
 	let [isWriting, nowMs] = [true, 0];
-	const boards = await MixedBoards.start(LAST_RELEASE, 3, async ({ cluster, delay }, id) => {
+	const boards = await MixedBoards.start(release, 3, async ({ cluster, delay }, id) => {
 		cluster.watch("value/", (key, value) => {
 			if (value === undefined && !agesMs.has(key)) agesMs.set(key, nowMs - putMs.get(key)!);
 		});
@@ -221,12 +221,13 @@ async function askTime(): Promise<void> {
 	assert.equal(boards.board(follower).lines.filter((line) => line.includes("from cluster level 4")).length, 1);
 }
 
-describe(`boards of ${LAST_RELEASE.version} and of today's code`, () =>
-	inHistory([LAST_RELEASE], () => {
-		it("share a job, a budget, a queue and a counter through a rolling update", roll);
-		it("reach each other on the spare path", countWithoutRouter);
-		it("end values after their time and never earlier, while they take turns as the leader", expire);
-	}));
+for (const release of IS_WHOLE ? releasesSince("0.4.0") : [LAST_RELEASE])
+	describe(`boards of ${release.version} and of today's code`, () =>
+		inHistory([release], () => {
+			it("share a job, a budget, a queue and a counter through a rolling update", () => roll(release));
+			it("reach each other on the spare path", () => countWithoutRouter(release));
+			it("end values after their time and never earlier, while they take turns as the leader", () => expire(release));
+		}));
 
 describe(`boards of ${WITHOUT_TIME.version} and of today's code`, () =>
 	inHistory([WITHOUT_TIME], () => it("keep their leader when one of them asks for the time of day", askTime)));

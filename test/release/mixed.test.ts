@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { BUILD } from "../../core/raft/data/levels";
-import { type Build, IS_WHOLE, inHistory, releasedBuild, todaysBuild } from "./builds";
+import { type Build, IS_WHOLE, inHistory, inThisRun, releasedBuild, todaysBuild } from "./builds";
 import { done, IDS, MixedCluster, until } from "./mixed-cluster";
 import { RELEASES, type Release } from "./released";
 
@@ -183,7 +183,7 @@ function describeMixes(): void {
 
 	before(async () => {
 		builds = [];
-		for (const release of RELEASES) builds.push(await releasedBuild(release));
+		for (const release of inThisRun()) builds.push(await releasedBuild(release));
 		builds.push(await todaysBuild());
 		cluster = await MixedCluster.format(builds[0], "M", true);
 	});

@@ -14,18 +14,22 @@ const RECIPES = ["barrier", "cached-value", "call-promises", "counter", "driver"
 
 /** Each public module: its path today, and then its other paths in releases. */
 const PUBLIC = [
+	["core/application/recipes/age.ts"],
 	["core/limits.ts"],
 	["host/cli/balsa.mjs", "scripts/cli/balsa.mjs"],
 	["host/cli/main.ts", "scripts/cli/main.ts"],
+	["host/exports/alerts.ts"],
 	["host/exports/application.ts"],
 	["host/exports/application-recipes.ts", "core/application/recipes/all.ts"],
 	["host/exports/client.ts"],
+	["host/exports/page.ts"],
 	["host/exports/testing.ts", "host/testing/boards.ts"],
 	["host/gateway/gateway.ts", "scripts/gateway/gateway.ts"],
 	["platform/node/client/client.ts", "platform/node/client.ts"],
 	["platform/node/member/member.ts", "platform/node/member.ts"],
 	["platform/node/refusal.ts"],
 	["scripts/build/package/make.mjs"],
+	["host/testing/faults/try-faults.ts"],
 	// Not public, but it puts a `Cluster` together for the tests of the module `balsa`.
 	["test/core/application/plant.ts"],
 	...CLIENT.map((name) => [`core/client/${name}.ts`]),
@@ -88,10 +92,15 @@ function usesToday(root: string, file: string, seen = new Set<string>()): boolea
 	return named.some((path) => usesToday(root, path.endsWith(".mjs") ? path : `${path}.ts`, seen));
 }
 
-/** @returns the files of tests that use today's code, by their path in a grafted checkout */
-export function testsIn(root: string): string[] {
+/** @returns the files of tests of public behaviour, by their path in any checkout */
+export function publicTestsIn(root: string): string[] {
 	return ["examples", "test"]
 		.flatMap((folder) => readdirSync(join(root, folder), { recursive: true }).map((name) => `${folder}/${name}`))
-		.filter((file) => TESTS.test(file) && usesToday(root, file))
+		.filter((file) => TESTS.test(file))
 		.sort();
+}
+
+/** @returns the files of tests that use today's code, by their path in a grafted checkout */
+export function testsIn(root: string): string[] {
+	return publicTestsIn(root).filter((file) => usesToday(root, file));
 }

@@ -1,5 +1,6 @@
 /** Runs loads with two versions, and says in what the later one is worse. */
 import type { Release } from "../../released";
+import { Recording } from "../recording";
 import type { Host } from "./loads";
 import { type Measurement, type Pace, Stage } from "./stage";
 import { STORES, type StoreName } from "./stores";
@@ -22,6 +23,12 @@ export interface Run {
 	readonly loads: readonly string[];
 }
 
+const recording = new Recording<Measurement>("size", [
+	"size/computer.ts",
+	"size/loads.ts",
+	"size/stage.ts",
+	"size/stores.ts",
+]);
 const stages = new Map<string, Stage>();
 const measurements = new Map<string, Measurement>();
 
@@ -31,10 +38,17 @@ async function cached<Value>(cache: Map<string, Value>, key: unknown[], make: ()
 }
 
 /** @param release undefined for today's code */
-async function measure(release: Release | undefined, { host, loads, pace, store }: Run): Promise<Measurement> {
-	const place = [release?.version, host, store];
-	const stage = await cached(stages, place, () => Stage.start(release, host, STORES[store]));
-	return cached(measurements, [place, pace, loads], () => stage.measure(loads, PACES[pace]));
+function measure(release: Release | undefined, { host, loads, pace, store }: Run): Promise<Measurement> {
+	const title = [host, store, ...Object.values(PACES[pace]), ...loads].join("; ");
+	const compute = async () => {
+		const stage = await cached(stages, [release?.version, host, store], () =>
+			Stage.start(release, host, STORES[store]),
+		);
+		return stage.measure(loads, PACES[pace]);
+	};
+	return cached(measurements, [release?.version, title], () =>
+		release ? recording.of(release, title, compute) : compute(),
+	);
 }
 
 /** @returns the bytes for each unit of work, without those that flow anyway */
@@ -43,7 +57,7 @@ async function costOf(release: Release | undefined, run: Run): Promise<number> {
 	if (run.loads.length === 0) return bytes;
 	const idle = await measure(release, { ...run, pace: "15 s", loads: [] });
 	const idleBytes = (idle.bytes * PACES[run.pace].runMs) / PACES["15 s"].runMs;
-	const work = [...tallies.values()].reduce((sum, tally) => sum + tally.work, 0);
+	const work = Object.values(tallies).reduce((sum, tally) => sum + tally.work, 0);
 	return Math.round(Math.max(bytes - idleBytes, NOISE * idleBytes) / work);
 }
 
@@ -51,11 +65,11 @@ async function costOf(release: Release | undefined, run: Run): Promise<number> {
 export async function findings(earlier: Release, later: Release | undefined, run: Run): Promise<string[]> {
 	const [before, after] = [await measure(earlier, run), await measure(later, run)];
 	const found: string[] = [];
-	for (const [name, was] of before.tallies) {
-		const is = after.tallies.get(name)!;
-		if (was.work + is.work === 0) found.push(`${name}: does no work with either version: ${[...is.outcomes]}`);
+	for (const [name, was] of Object.entries(before.tallies)) {
+		const is = after.tallies[name];
+		if (was.work + is.work === 0) found.push(`${name}: does no work with either version: ${is.outcomes}`);
 		if (FACTOR * is.work < was.work) found.push(`${name}: work fell from ${was.work} to ${is.work}`);
-		for (const outcome of is.outcomes) if (!was.outcomes.has(outcome)) found.push(`${name}: now ${outcome}`);
+		for (const outcome of is.outcomes) if (!was.outcomes.includes(outcome)) found.push(`${name}: now ${outcome}`);
 	}
 	const [was, is] = [await costOf(earlier, run), await costOf(later, run)];
 	if (is > FACTOR * was) found.push(`${titleOf(run)}: bytes rose from ${was} to ${is}`);

@@ -1,10 +1,10 @@
 /**
- * Today's code is not much worse than the last release for programs that run long, or beside a store that is large,
+ * Today's code is not much worse than any release since 0.4.0 for programs that run long, or beside a store that is large,
  * busy or nearly full. `BALSA_COMPARE=0.3.0,0.4.0` compares two releases instead.
  */
 import assert from "node:assert/strict";
-import { IS_WHOLE, inHistory } from "../../builds";
-import { isAtLeast, LAST_RELEASE, RELEASES, type Release, releaseOf } from "../../released";
+import { IS_WHOLE } from "../../builds";
+import { isAtLeast, type Release, releaseOf, releasesSince } from "../../released";
 import { AT_SIZE } from "../differences";
 import { findings, type Run, titleOf } from "./compare";
 import { HOSTS, type Host, LOADS } from "./loads";
@@ -61,9 +61,11 @@ function describeKnownFaults(): void {
 		);
 }
 
-const [earlier = LAST_RELEASE, later] = process.env["BALSA_COMPARE"]?.split(",").map(releaseOf) ?? [];
+const [chosen, later] = process.env["BALSA_COMPARE"]?.split(",").map(releaseOf) ?? [];
 
-describe(`at size, ${later?.version ?? "today's code"} is as good as ${earlier.version}:`, () =>
-	inHistory(RELEASES, () => describeComparison(earlier, later)));
+// Today's code is measured once for all releases. The earlier ones keep small losses from adding up.
+for (const earlier of chosen ? [chosen] : releasesSince("0.4.0").reverse())
+	describe(`at size, ${later?.version ?? "today's code"} is as good as ${earlier.version}:`, () =>
+		describeComparison(earlier, later));
 
-if (IS_WHOLE) describe("at size, 0.4.0 is worse than 0.3.0:", () => inHistory(RELEASES, describeKnownFaults));
+if (IS_WHOLE) describe("at size, 0.4.0 is worse than 0.3.0:", describeKnownFaults);

@@ -23,7 +23,7 @@ export interface Pace {
 }
 
 /** What all actors of one load have done. */
-export class Tally {
+class Tally {
 	work = 0;
 	/** The different ways in which calls have ended. */
 	readonly outcomes = new Set<string>();
@@ -31,7 +31,7 @@ export class Tally {
 
 export interface Measurement {
 	/** By the name of the load. */
-	readonly tallies: ReadonlyMap<string, Tally>;
+	readonly tallies: Readonly<Record<string, { readonly work: number; readonly outcomes: readonly string[] }>>;
 	/** Of the datagrams that the actors have sent or received. */
 	readonly bytes: number;
 }
@@ -129,7 +129,8 @@ export class Stage {
 		[hasBegun, this.#bytes] = [true, 0];
 		await (computer ?? boards).advance(runMs);
 		await Promise.all(scripts);
-		return { tallies, bytes: this.#bytes };
+		const plain = Array.from(tallies, ([name, { outcomes, work }]) => [name, { work, outcomes: [...outcomes] }]);
+		return { tallies: Object.fromEntries(plain), bytes: this.#bytes };
 	}
 
 	async #connect(computer: Computer): Promise<Platform> {

@@ -9,7 +9,6 @@ import type { Release } from "../../released";
 import { fill, type Kit, type Notes, outcomeOf } from "../site";
 import { AT_THE_LIMITS, OF_CLUSTER, OF_RECIPES, PAIRS, WITH_DEADLINES } from "./calls";
 
-export type Script = ReturnType<typeof script>;
 type RemoteKit = Omit<Kit, "cluster"> & { readonly cluster: RemoteCluster; readonly client: typeof Client };
 type Calls = Readonly<Record<string, (kit: RemoteKit, other: RemoteCluster) => unknown>>;
 
