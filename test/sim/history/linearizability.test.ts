@@ -332,6 +332,6 @@ describe("sim/history/linearizability", () => {
 		operations.push(range([102, 103], 21, [pair(A, "02", [21, 21, 1])], { to: "62" }));
 		operations.push(get(keys[0], [104, 105], 21, null));
 		for (const key of keys.slice(0, 21)) operations.push(get(key, [106, 107], 21, null));
-		assert.equal(judge(numbered(operations)).verdict, "undecided");
+		assert.equal(judge(numbered(operations), 0, 5000).verdict, "undecided");
 	});
 });
