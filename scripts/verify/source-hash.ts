@@ -4,6 +4,11 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../../host/paths";
 
+/** The folders that decide what a run of the simulator does. */
+export const SIMULATOR = ["core", "sim"];
+/** The same for a program on the boards of `balsa/testing`. */
+export const SIMULATED_BOARDS = [...SIMULATOR, "firmware", "platform", "host/testing", "examples/pump"];
+
 /** Docs, and what editors, merges and tools leave anywhere. */
 const IGNORED_NAME = /^[.#]|~$|\.(md|log|orig|rej|bak|tmp|sw.)$|^(node_modules|__pycache__)$/;
 /** What running an example leaves, as in .gitignore. Elsewhere, these names are source. */

@@ -1,6 +1,6 @@
 /** `npm run check -- machines` runs many more seeds. */
 import assert from "node:assert/strict";
-import { SIMULATED_BOARDS } from "../../scripts/verify/sources";
+import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash";
 import { cases, trySeeds } from "../cases";
 import { tryColdRoom } from "./cold-room";
 import { tryFuse } from "./fuse";

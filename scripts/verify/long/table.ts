@@ -1,7 +1,7 @@
 /** The long checks. docs/evidence.md says what each one shows, in a row with its name. */
 import { readdirSync } from "node:fs";
 import { ROOT } from "../../../host/paths";
-import { SIMULATED_BOARDS } from "../sources";
+import { SIMULATED_BOARDS } from "../source-hash";
 
 export interface LongCheck {
 	readonly name: string;

@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ROOT } from "../../../host/paths";
-import { SIMULATOR } from "../sources";
+import { SIMULATOR } from "../source-hash";
 import type { Outcome } from "./sweep";
 import { addSums, NO_SUMS, type Sums } from "./totals";
 

@@ -1,6 +1,5 @@
 /** The steps of `npm test -- --all` that try something new after each change of the source that they run. */
-import { firstSeedOf } from "../source-hash";
-import { SIMULATOR } from "../sources";
+import { firstSeedOf, SIMULATOR } from "../source-hash";
 
 const FIRST_SEED = firstSeedOf(SIMULATOR);
 

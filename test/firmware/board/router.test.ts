@@ -4,7 +4,7 @@ import { LEADER } from "../../../core/raft/data/role";
 import type { Board } from "../../../host/testing/board";
 import type { Boards } from "../../../host/testing/boards";
 import { haveJoined, outage, powerCut, randomFault, Site } from "../../../scripts/verify/router/outages";
-import { SIMULATED_BOARDS } from "../../../scripts/verify/sources";
+import { SIMULATED_BOARDS } from "../../../scripts/verify/source-hash";
 import { cases, trySeeds } from "../../cases";
 
 const THREE = { seed: 1, boards: 3 };

@@ -4,7 +4,7 @@ import type { Cluster } from "../../../core/application/cluster";
 import type { Board } from "../../../host/testing/board";
 import { Boards, type BoardsOptions } from "../../../host/testing/boards";
 import { raftLeaderOf, trySickBoards } from "../../../scripts/verify/sick/site";
-import { SIMULATED_BOARDS } from "../../../scripts/verify/sources";
+import { SIMULATED_BOARDS } from "../../../scripts/verify/source-hash";
 import { cases, trySeeds } from "../../cases";
 
 const PIN = 4;

@@ -5,7 +5,7 @@ import { checkedLine } from "../../../firmware/board/serial/checked-line";
 import { Boards, RuleBroken, tryFaults } from "../../../host/exports/testing";
 import { startFirmware } from "../../../host/testing/esp32/firmware";
 import { optionsOf } from "../../../scripts/verify/bugs/table";
-import { SIMULATED_BOARDS } from "../../../scripts/verify/sources";
+import { SIMULATED_BOARDS } from "../../../scripts/verify/source-hash";
 import { cases, firstSeed, IS_QUICK } from "../../cases";
 
 const PUMP = new URL("../../../examples/pump/main.js", import.meta.url);

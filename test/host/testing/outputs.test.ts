@@ -7,7 +7,7 @@ import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
 import type { Timers } from "../../../platform/simulated/timers";
 import { tryFailingHolders } from "../../../scripts/verify/sick/failing-holders";
-import { SIMULATED_BOARDS } from "../../../scripts/verify/sources";
+import { SIMULATED_BOARDS } from "../../../scripts/verify/source-hash";
 import { cases, trySeeds } from "../../cases";
 
 const PIN = 5;
