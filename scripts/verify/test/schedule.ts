@@ -9,9 +9,15 @@ import type { Lane, Phase, Step } from "./steps";
 
 /**
  * Runs a program only while no other wants the processor (sched(7)). Linux may first share the processor among sessions,
- * and each emulated board is one. So the program gets a session of its own too, with the least weight.
+ * and each emulated board is one. So the program gets a session of its own too, with the least weight. An ordinary
+ * user may set such a weight only ten times a second.
  */
-const WHEN_IDLE = ["sh", "-c", 'echo 19 2>/dev/null >/proc/self/autogroup; exec chrt --idle 0 "$@"', "sh"];
+const WHEN_IDLE = [
+	"sh",
+	"-c",
+	'for try in 1 2 3 4 5; do echo 19 2>/dev/null >/proc/self/autogroup && break; sleep 0.2; done; exec chrt --idle 0 "$@"',
+	"sh",
+];
 const GIVING_WAY = process.platform === "linux" ? WHEN_IDLE : ["nice", "-n", "19"];
 const PROGRESS_MS = 15_000;
 
@@ -65,6 +71,7 @@ export function stepsOf(phases: readonly Phase[]): Step[] {
 	return phases.flatMap(({ background = [], lanes, last = [] }) => [...lanes, last, ...background].flat());
 }
 
+const logOf = ({ name }: Step): string => join(BUILD, "steps", `${name}.log`);
 const secondsOf = ({ startMs }: Running): number => (performance.now() - startMs) / 1000;
 
 function progressOf(running: Running): string {
@@ -75,21 +82,20 @@ function progressOf(running: Running): string {
 /** Adds a step that has ended to the totals, and saves its output. @returns the lines about it */
 function conclude(running: Running, code: number, totals: Totals): string[] {
 	const { output, step } = running;
-	const log = join(BUILD, "steps", `${step.name}.log`);
-	mkdirSync(dirname(log), { recursive: true });
-	writeFileSync(log, output);
+	mkdirSync(dirname(logOf(step)), { recursive: true });
+	writeFileSync(logOf(step), output);
 	const { failed, passed } = count(step.isRepeated ? "" : output);
 	totals.passed += passed;
 	totals.failed += code === 0 ? failed : Math.max(failed, 1);
 	if (code === 0) totals.left.delete(step.name);
 	const figures = `${secondsOf(running).toFixed(1)} s${passed > 0 ? `, ${passed} passed` : ""}`;
 	const line = `${step.name}: ${step.title} … ${code === 0 ? "ok" : "FAILED"} (${figures})`;
-	if (code === 0) return [line, ...slowest(output)];
-	return [line, `${failures(output)}\nThe step ${step.name} ended with ${code}. Its whole output is in ${log}`];
+	return code === 0 ? [line, ...slowest(output)] : [line, `  Its whole output is in ${logOf(step)}`];
 }
 
 /**
- * Prints a line for each step that ends, with its slowest tests or its failures. After a failure, no further step begins.
+ * Prints a line for each step that ends, with its slowest tests. After a failure, no further step begins, and the failed
+ * tests are printed last.
  * @param names of the steps to run
  * @param progressMs after so long without a line, one names the steps that run
  */
@@ -101,6 +107,7 @@ export async function runSteps(
 ): Promise<Totals> {
 	const totals: Totals = { passed: 0, failed: 0, left: new Set(names) };
 	const env = environment();
+	const reports: string[] = [];
 	const active = new Set<Running>();
 	const progress = setInterval(() => say(`  running: ${[...active].map(progressOf).join(", ")}`), progressMs).unref();
 	/** @param foreground returns the steps to which this lane gives way, as long as they run */
@@ -113,6 +120,7 @@ export async function runSteps(
 			const code = await run(running, env, foreground() !== null);
 			active.delete(running);
 			for (const line of conclude(running, code, totals)) say(line);
+			if (code !== 0) reports.push(`${failures(running.output)}\nThe step ${step.name} ended with ${code}`);
 			progress.refresh();
 		}
 	};
@@ -128,5 +136,6 @@ export async function runSteps(
 		]);
 	}
 	clearInterval(progress);
+	for (const report of reports) say(report);
 	return totals;
 }

@@ -85,30 +85,23 @@ const WITH_SDK = step(
 	script("build/check-moddable", "--no-applications"),
 );
 
+const QUICK_ON_HOST = step(
+	"host",
+	"commands, drivers, the ESP32's firmware, golden files and the public surface",
+	quick(parallel(CORES, ...lacking("root|git"), ...QUICK_FILES.host)),
+);
+
 export const QUICK: readonly Phase[] = [
 	{
 		lanes: [
+			[...STATIC, QUICK_ON_HOST],
+			[step("boards", "the firmware builds, and five boards outlive their leader", mocha(...QUICK_FILES.boards))],
+			[step("core", "unit tests and scenarios", quick(bundled(QUICK_FILES.core)))],
 			[
-				...STATIC,
-				step(
-					"host",
-					"commands, drivers, the ESP32's firmware, golden files and the public surface",
-					quick(parallel(CORES, ...lacking("root|git"), ...QUICK_FILES.host)),
-				),
+				step("replica", "whole nodes, and their store", quick(bundled(QUICK_FILES.replica))),
+				step("simulator", "its short tests", quick(bundled(QUICK_FILES.simulator))),
+				step("seeds", "30 seeds of the simulator", script("verify/sim", "--seeds", "30")),
 			],
-			[
-				step(
-					"boards",
-					"the firmware builds, and five boards serve after their leader's death",
-					mocha(...QUICK_FILES.boards),
-				),
-			],
-		],
-		background: [
-			[untimed("core", "unit tests and scenarios", quick(bundled(QUICK_FILES.core)))],
-			[untimed("replica", "whole nodes, and their store", quick(bundled(QUICK_FILES.replica)))],
-			[untimed("simulator", "its short tests", quick(bundled(QUICK_FILES.simulator)))],
-			[untimed("seeds", "30 seeds of the simulator", script("verify/sim", "--seeds", "30"))],
 		],
 	},
 ];

@@ -57,7 +57,7 @@ describe("the steps of npm test", () => {
 		const lines: string[] = [];
 		const totals = await runSteps(phases, ["one", "bad", "two"], (line) => lines.push(line));
 		assert.deepEqual(totals, { passed: 2, failed: 1, left: new Set(["bad", "two"]) });
-		assert.match(lines.join("\n"), /^bad: .*FAILED.*\nwhy\n\n.* ended with 3\./m);
+		assert.match(lines.join("\n"), /^bad: .*FAILED.*\n.*bad\.log\nwhy\n\n.* ended with 3$/m);
 	});
 
 	it("print only the tests that have failed, and save the rest", async () => {
@@ -69,7 +69,8 @@ describe("the steps of npm test", () => {
 		const lanes = [[step("noisy", `node node_modules/mocha/bin/mocha.js --no-config --reporter=list ${file}`)]];
 		const totals = await runSteps([{ lanes }], ["noisy"], (line) => lines.push(line));
 		assert.deepEqual([totals.passed, totals.failed], [1, 1]);
-		const [printed, log] = lines.join("\n").split("Its whole output is in ");
+		const printed = lines.join("\n");
+		const [, log] = /whole output is in (.*)/.exec(printed) ?? [];
 		assert.match(printed, /1\) bad:\s+Error: why/);
 		assert.doesNotMatch(printed, /chatter|good/);
 		assert.match(readFileSync(log, "utf8"), /chatter/);
