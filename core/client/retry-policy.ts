@@ -3,7 +3,7 @@
  * carries the same request number, session, sequence number and
  * bytes. So the store applies a write once, however many copies arrive (Raft thesis §6.3).
  */
-import { CLOSE, REGISTER } from "../command";
+import { CLOSE, isChangeable, REGISTER } from "../command";
 import {
 	BUSY,
 	CHANGE_UNDER_WAY,
@@ -30,7 +30,6 @@ import {
 } from "../reasons";
 import type { ClientMessage } from "../wire/client-messages";
 import {
-	isChangeable,
 	isOfOneNode,
 	isPaged,
 	OPERATION_CHANGE,

@@ -3,6 +3,7 @@
  * machine's result, with a refusal, or with "outcome unknown". A retried request joins its call that is under way.
  */
 
+import { isChangeable } from "../command";
 import { type Configuration, NOBODY } from "../configuration";
 import { ENTRY_COMMAND } from "../entry";
 import type { Firmware } from "../ports";
@@ -14,7 +15,6 @@ import type { Reply } from "../reply";
 import type { StateMachine } from "../state-machine";
 import { Store } from "../store/store";
 import {
-	isChangeable,
 	isOfOneNode,
 	KEYS_REMOVE,
 	MEMBERS_OF_ANY,

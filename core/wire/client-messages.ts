@@ -2,7 +2,6 @@
  * The messages between clients and nodes: their kinds and the columns of their rows, in the order
  * of the wire (core/wire/messages.cddl). core/raft/data/messages.ts has the messages between members.
  */
-import { FORBIDDEN, INDEX_LIMIT, LEVEL_NOT_SPOKEN } from "../reasons";
 
 /** A client's request that changes something, or asks a node about itself. Nodes never send it. */
 export const REQUEST = 16;
@@ -203,7 +202,8 @@ export const RESPONSE_VERSION = 11;
 /**
  * RANGE: 1 if the page does not hold all pairs. The next page begins at the last key followed by a zero byte.
  * With a session: 1 from level 3 on.
- * With a refusal that `isChangeable`: 1 if the member leads, and knows that it has accepted no copy of the write.
+ * With a refusal that `isChangeable` (core/command.ts): 1 if the member leads, and knows that it has accepted no copy
+ * of the write.
  */
 export const RESPONSE_MORE = 12;
 export const RESPONSE_COLUMNS = 13;
@@ -264,9 +264,4 @@ export class ClientMessage {
 	constructor() {
 		this.row = new DataView(this.fields.buffer);
 	}
-}
-
-/** @returns true for a final refusal that the leader makes before the log, and that an earlier copy need not have met */
-export function isChangeable(reason: number): boolean {
-	return reason === FORBIDDEN || reason === LEVEL_NOT_SPOKEN || reason === INDEX_LIMIT;
 }

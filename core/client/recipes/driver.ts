@@ -5,6 +5,7 @@
  * Recipes wait for minutes and act seldom. So they are asynchronous functions, which allocate some objects for each step.
  * A node's own work stays free of allocations.
  */
+import { isChangeable } from "../../command";
 import {
 	CONFLICT,
 	DONE,
@@ -15,7 +16,6 @@ import {
 	SESSION_EXPIRED,
 	SESSION_LIMIT,
 } from "../../reasons";
-import { isChangeable } from "../../wire/client-messages";
 import type { Client } from "../client";
 import { RETRY_MS_MAX, RETRY_MS_MIN, TIMEOUT_MS } from "../timing";
 
