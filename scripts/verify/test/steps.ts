@@ -118,7 +118,7 @@ export const IN_ARCHIVE = step(
 	script("verify/test/archive"),
 );
 /** It comes before the other tests that need XS on the host, which would otherwise all compile it at the same time. */
-const IN_XS = step("xs", "the core's tests inside XS, on the host and on a board", script("verify/test-xs"));
+const IN_XS = step("xs", "the core's tests inside XS, on the host and on a board", script("verify/test/xs"));
 const FOOTPRINTS: Lane = [
 	step("footprint", "a full node of profile M fits the memory of a real board", script("measure/footprint", "--board")),
 	step("footprint-sealed", "so does a node with a key", script("measure/footprint", "--board", "--sealed")),
