@@ -16,6 +16,14 @@ describe("a pasted URL", () => {
 	});
 	after(() => cluster.stop());
 
+	it("is accepted as a broker and as a collector, so that the command gets to its next mistake", async () => {
+		for (const words of [
+			["mqtt", "\u202amqtts://127.0.0.1:1\u00a0"],
+			["gateway", "--otlp-endpoint", `\u202a${CLEAN}\u00a0`],
+		])
+			assert.match((await cluster.balsa(...words, "--cert-file", "lone.pem")).error, /--cert-file.* --key-file/);
+	});
+
 	it("is stored for the alerts without the spaces and marks around it", async () => {
 		const file = join(cluster.folder, "cluster.key");
 		writeSecretFile(file, SECRET);
