@@ -1,12 +1,13 @@
 /** Starts three members, a gateway and a real etcd, and gives the gateway and etcd the same random calls. */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Configuration, ROLE_VOTER } from "../../../../core/configuration";
 import { Gateway } from "../../../../host/gateway/gateway";
 import { addressNumber, type Endpoint } from "../../../../platform/node/drivers/network";
+import { bytesWriter, writeWhole } from "../../../../platform/node/files/durable-file";
 import { formattedImage } from "../../../../platform/node/member/image";
 import { BalsaMember, flashPath } from "../../../../platform/node/member/member";
 import { profileNamed } from "../../../../platform/node/member/profile";
@@ -43,7 +44,7 @@ function startMember(id: number, peers: readonly Endpoint[], data: string): Prom
 	const configuration = new Configuration(limits.members);
 	for (const peer of peers) configuration.add(peer.id, 1, ROLE_VOTER, addressNumber(HOST), peer.port);
 	const identity = { ...CLUSTER, id, incarnation: 1 };
-	writeFileSync(flashPath(data, id), formattedImage(identity, configuration, limits, partitionBytes));
+	writeWhole(flashPath(data, id), bytesWriter(formattedImage(identity, configuration, limits, partitionBytes)));
 	return BalsaMember.open({ id, peers, data });
 }
 
