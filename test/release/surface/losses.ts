@@ -7,7 +7,9 @@ const NEEDS = /^(command .*) needs /;
 
 function takenBy(lines: readonly string[]): Map<string, string[]> {
 	const found = lines.map((line) => TAKES.exec(line)).filter((match) => match !== null);
-	return new Map(found.map(([, place, types]) => [place, types.split(" or ")]));
+	const taken = new Map<string, string[]>();
+	for (const [, place, types] of found) taken.set(place, [...(taken.get(place) ?? []), ...types.split(" or ")]);
+	return taken;
 }
 
 /** @returns the arguments, properties and options that a program must give today, and did not know */

@@ -115,10 +115,15 @@ export class Shapes {
 		return bases.flatMap((base) => [`${base.getSymbol()?.name}`, ...this.#supertypes(base)]);
 	}
 
-	/** @returns `X` for a type that has `Partial<X>` as a part, and still accepts an `X` */
+	/** @returns `X` for a type that has `X` or `Partial<X>` as a part, and still accepts an `X` */
 	#subtypes(type: Type): string[] {
-		return partsOf(type, TypeFlags.Union | TypeFlags.Intersection)
-			.flatMap((part) => (part.getAliasSymbol()?.name === "Partial" ? part.getAliasTypeArguments() : []))
+		return partsOf(type, TypeFlags.Union)
+			.flatMap((part) => partsOf(part, TypeFlags.Intersection))
+			.flatMap((part) =>
+				part.getAliasSymbol()?.name === "Partial"
+					? part.getAliasTypeArguments()
+					: [part].filter((each) => this.#exported.has(each.getSymbol()?.id ?? -1)),
+			)
 			.filter((whole) => this.#checker.isTypeAssignableTo(whole, type))
 			.map((whole) => `${whole.getSymbol()?.name}`);
 	}
