@@ -2,10 +2,9 @@
  * Installs everything that Balsa needs on a fresh machine; a second run changes nothing.
  * Needs only Node.js, because it runs before the node modules exist.
  */
-import { spawnSync } from "node:child_process";
-import { constants, mkdirSync, openSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { takeLock } from "./setup/lock.mjs";
 import { setUpModules } from "./setup/modules.mjs";
 import { EXTRAS, setUpPackages } from "./setup/packages.mjs";
 import { setUpPrograms } from "./setup/programs.mjs";
@@ -34,28 +33,10 @@ exit code: 0 done, 1 failed, 2 you have to do something first (the message says 
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
-/** Of <fcntl.h> on macOS: open(2) waits for the file's lock. */
-const O_EXLOCK = 0x20;
-
 function checkNodeVersion() {
 	const [major, minor] = process.versions.node.split(".").map(Number);
 	if (major > 20 || (major === 20 && minor >= 19)) return;
 	throw new SetupFailure(`Node.js 20.19 or newer is needed; this is ${process.versions.node}`, EXIT_ACTION_NEEDED);
-}
-
-/**
- * Waits until no other set-up runs in this folder. The kernel releases the lock when this process ends. A system that has
- * no way to lock goes on without.
- */
-function takeLock(folder) {
-	mkdirSync(folder, { recursive: true });
-	const flags = constants.O_WRONLY | constants.O_CREAT | (process.platform === "darwin" ? O_EXLOCK : 0);
-	const file = openSync(join(folder, "lock"), flags);
-	const flock = (...options) => spawnSync("flock", [...options, "3"], { stdio: ["ignore", "ignore", "inherit", file] });
-	const { error, status } = flock("-n");
-	if (error !== undefined || status === 0) return;
-	say("another set-up runs here; waiting for it");
-	flock();
 }
 
 function setUpCache(folder) {

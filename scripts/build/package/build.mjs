@@ -8,11 +8,14 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { beside, FOR_NODE, withConstants } from "../../../host/build/for-node.mjs";
+import { takeLock } from "../../../host/build/setup/lock.mjs";
 import { loadCommand } from "../../../host/cli/bundle.mjs";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const FOLDER = join(ROOT, "build", "package");
 
+// Another process may still be packing these files.
+takeLock(`${FOLDER}-lock`, "build of the package");
 rmSync(FOLDER, { recursive: true, force: true });
 const compiler = join(ROOT, "node_modules", ".bin", "tsc");
 const { status } = spawnSync(compiler, ["-p", join(import.meta.dirname, "tsconfig.json")], { stdio: ["ignore", 2, 2] });
