@@ -94,7 +94,8 @@ const QUICK_ON_HOST = step(
 export const QUICK: readonly Phase[] = [
 	{
 		lanes: [
-			[...STATIC, QUICK_ON_HOST],
+			STATIC,
+			[QUICK_ON_HOST],
 			[step("boards", "the firmware builds, and five boards outlive their leader", mocha(...QUICK_FILES.boards))],
 			[step("core", "unit tests and scenarios", quick(bundled(QUICK_FILES.core)))],
 			[
