@@ -75,8 +75,9 @@ export interface WorkOptions {
 	/** After how many failed tries an item is set aside: 1 to 1,000, by default 4. */
 	readonly tries?: number;
 	/**
-	 * With true, a try that an outage ends has failed too, so an item is delivered at most `tries` times. Use it for work
-	 * that must not be repeated, such as a dose. If the store has no room for the count, the worker waits.
+	 * With true, a try that an outage ends has failed too, so an item is delivered at most `tries` times. Use it with
+	 * `tries: 1` for work that must not be repeated, such as a dose. If the store has no room for the count, the worker
+	 * waits.
 	 */
 	readonly countOutages?: boolean;
 	/**
