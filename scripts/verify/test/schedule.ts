@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { rootCertificates } from "node:tls";
+import { stripVTControlCharacters } from "node:util";
 import { BUILD } from "../../../host/paths";
 import { count, failures, passedSoFar, slowest } from "./output";
 import type { Lane, Phase, Step } from "./steps";
@@ -57,7 +58,8 @@ function run(running: Running, env: NodeJS.ProcessEnv, isInBackground: boolean):
 		process.on("exit", end);
 		child.on("exit", () => process.off("exit", end));
 		const take = (piece: string) => {
-			running.output += piece;
+			// In CI, mocha colours its marks even without a terminal.
+			running.output += stripVTControlCharacters(piece);
 			if (process.env["BALSA_VERBOSE"]) process.stdout.write(piece);
 		};
 		child.stdout.setEncoding("utf8").on("data", take);
