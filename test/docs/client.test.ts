@@ -46,7 +46,7 @@ function run(code: string, members: HostCluster, options: client.ConnectOptions 
 		const lines: string[] = [];
 		const cluster = await client.connect({ ...options, warn: assert.fail });
 		const console = { log: (...words: unknown[]) => lines.push(words.join(" ")) };
-		const scope = { ...client, ...recipes, cluster, console, process: { once() {} }, water() {} };
+		const scope = { ...client, ...recipes, cluster, console, process: { once() {} }, dose() {}, water() {} };
 		const body = localized(code, members).replace(/^import (\{.*\}) from "balsa\/(\w+)";/gm, "const $1 = modules.$2;");
 		const example = new AsyncFunction("modules", ...Object.keys(scope), `{${body}}`);
 		await example({ client, recipes }, ...Object.values(scope)).finally(() => cluster.close());
