@@ -107,8 +107,8 @@ export function vote(raft: Raft, peer: Candidate) {
 	});
 });
 
-/** Names that a file imports. */
-const OUTSIDE = /^(?:import|export) [^;/]*? from "[^"]+";$/gm;
+/** Names that a file imports, and types that it exports in a list. */
+const OUTSIDE = /^(?:import|export) [^;/]*? from "[^"]+";$|^export type \{.*\};$/gm;
 
 /** Renames every variable of every function, and removes types, comments and line breaks. */
 function disguise({ path, text }: Source): Source {
