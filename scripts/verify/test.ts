@@ -3,8 +3,10 @@ import { spawnSync } from "node:child_process";
 import { Option } from "commander";
 import { endingCode, onEnding } from "../../host/system/ending";
 import { npmCommand } from "../../host/terminal/npm-command";
+import { firstSeedOf, SIMULATED_BOARDS } from "./source-hash";
+import { outOfTurn, wholeInQuick } from "./test/files";
 import { runSteps, stepsOf } from "./test/schedule";
-import { allPhases, IN_ARCHIVE, QUICK } from "./test/steps";
+import { allPhases, QUICK } from "./test/steps";
 
 /** Installs what only `--all` needs. That happens before the steps, which have no terminal for sudo's question. */
 function setUpFor(names: readonly string[]): void {
@@ -15,11 +17,18 @@ function setUpFor(names: readonly string[]): void {
 	}
 }
 
-const steps = stepsOf(allPhases(false));
+/** @returns the files that the step "quick" runs whole, and the slow ones whose turn it is not */
+function leftOutOfAll(): string[] {
+	const waiting = outOfTurn(firstSeedOf([...SIMULATED_BOARDS, "host"]));
+	console.log(`${waiting.length} slow files wait for their turn. \`npm test -- --only host boards\` includes them.`);
+	return [...wholeInQuick(), ...waiting];
+}
+
+const steps = stepsOf(allPhases());
 const choices = steps.map(({ name }) => name);
 
 const { all, from, only } = npmCommand("test", "Runs the quick checks, and stops after one that fails.")
-	.option("--all", "run every check")
+	.option("--all", "run every step; the slowest files take turns, unless --only or --from names their step")
 	.addOption(new Option("--only <steps...>", "run only these steps of --all").choices(choices))
 	.addOption(
 		new Option("--from <step>", "run this step of --all, and those after it").choices(choices).conflicts("only"),
@@ -33,7 +42,7 @@ const isQuick = !(all || from || only);
 const names = isQuick
 	? stepsOf(QUICK).map(({ name }) => name)
 	: (only ?? choices.slice(choices.indexOf(from ?? choices[0])));
-const phases = isQuick ? QUICK : allPhases(names.includes(IN_ARCHIVE.name));
+const phases = isQuick ? QUICK : allPhases(from || only ? [] : leftOutOfAll());
 if (!isQuick) setUpFor(names);
 const { failed, left, passed } = await runSteps(phases, names, console.log);
 console.log(`The steps took ${(process.uptime() / 60).toFixed(1)} minutes.`);

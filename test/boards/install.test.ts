@@ -34,7 +34,9 @@ describe("an installed Balsa", () => {
 
 	async function run(cwd: string, [program, ...words]: string[], environment = {}): Promise<string> {
 		// What `npm test` passes on would point npm at this checkout. But behind a proxy, npm needs the certificates.
-		const inherited = Object.entries(process.env).filter(([name]) => !/^(npm_(?!config_cafile)|BALSA_STATE)/.test(name));
+		const inherited = Object.entries(process.env).filter(
+			([name]) => !/^(npm_(?!config_cafile)|BALSA_STATE)/.test(name),
+		);
 		const env = { ...Object.fromEntries(inherited), npm_config_prefer_offline: "true", ...environment };
 		return (await promisify(execFile)(program, words, { cwd, env, maxBuffer: 1 << 24 })).stdout;
 	}

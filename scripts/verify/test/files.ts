@@ -71,3 +71,19 @@ export function wholeInQuick(): string[] {
 		.flat()
 		.filter((path) => !/\/cases"|\(needs (root|git)\)/.test(readFileSync(join(ROOT, path), "utf8")));
 }
+
+/**
+ * The slowest files of `--all`, in four groups of about the same time, which take turns. Each has fixed inputs, and quicker
+ * tests cover most of the same code in every run.
+ */
+export const TURNS: readonly (readonly string[])[] = [
+	[...below("boards", "addresses application chaos update"), "host/page/screenshots", "scripts/verify/sim/command"],
+	[...below("boards", "amnesia bounds hardware"), "host/page/page"],
+	[...below("boards", "aged install monitoring"), "firmware/board/recovery", "scripts/verify/sim-xs/"],
+	[...below("boards", "adopt counter demo meter page programs rolling"), "host/mqtt/bridge-unattended"],
+];
+
+/** @returns the files that wait for another turn */
+export function outOfTurn(turn: number): string[] {
+	return files(TURNS.flat(), TURNS[turn % TURNS.length]);
+}

@@ -1,6 +1,6 @@
 /** The checks of `npm test` and of `npm test -- --all`, and which of them run at the same time. */
 import { availableParallelism } from "node:os";
-import { below, files, QUICK_FILES, wholeInQuick } from "./files";
+import { below, files, QUICK_FILES } from "./files";
 import { SWEEPS } from "./sweeps";
 
 export interface Step {
@@ -113,11 +113,7 @@ const TOOLS: Lane = [
 	...(process.env["MODDABLE"] ? [WITH_SDK] : []),
 ];
 
-export const IN_ARCHIVE = step(
-	"quick",
-	"`npm test` in a copy without .git, and not as root",
-	script("verify/test/archive"),
-);
+const IN_ARCHIVE = step("quick", "`npm test` in a copy without .git, and not as root", script("verify/test/archive"));
 /** It comes before the other tests that need XS on the host, which would otherwise all compile it at the same time. */
 const IN_XS = step("xs", "the core's tests inside XS, on the host and on a board", script("verify/test/xs"));
 const FOOTPRINTS: Lane = [
@@ -156,10 +152,9 @@ const computing = (left: typeof files): Lane[] => [
 	SWEEPS.map((sweep) => (sweep.name === "mutants" ? { ...sweep, isRepeated: true } : { ...sweep, isUntimed: true })),
 ];
 
-/** @param withQuick true if the step "quick" runs. Then the other steps leave out the files that it runs whole */
-export function allPhases(withQuick: boolean): Phase[] {
-	const done = withQuick ? wholeInQuick() : [];
-	const left: typeof files = (...given) => files(...given).filter((path) => !done.includes(path));
+/** @param without paths of the files that the steps leave out */
+export function allPhases(without: readonly string[] = []): Phase[] {
+	const left: typeof files = (...given) => files(...given).filter((path) => !without.includes(path));
 	return [
 		{ lanes: [STATIC, [...TOOLS, FIRMWARE]] },
 		{ lanes: [[IN_ARCHIVE], [FIRMWARE_F, IN_XS, ...FOOTPRINTS]] },

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { BUILD, ROOT } from "../../../host/paths";
-import { files } from "../../../scripts/verify/test/files";
+import { files, outOfTurn, TURNS, wholeInQuick } from "../../../scripts/verify/test/files";
 import { runSteps, stepsOf } from "../../../scripts/verify/test/schedule";
 import { allPhases, COVERED, type Phase, QUICK, type Step } from "../../../scripts/verify/test/steps";
 import { Scratch } from "../../stored/golden";
@@ -79,7 +79,12 @@ describe("the steps of npm test", () => {
 	it("show their progress while they run", async () => {
 		const waits = `for i in $(seq 600); do test -e ${scratch.path("seen")} && exit; sleep 0.05; done; exit 1`;
 		const look = (line: string) => /running: slow \(\d+ s, 1 passed\)/.test(line) && scratch.write("seen", "");
-		const { failed } = await runSteps([{ lanes: [[step("slow", `echo '\x1b[32m✔\x1b[39m a: 1ms'; ${waits}`)]] }], ["slow"], look, 10);
+		const { failed } = await runSteps(
+			[{ lanes: [[step("slow", `echo '\x1b[32m✔\x1b[39m a: 1ms'; ${waits}`)]] }],
+			["slow"],
+			look,
+			10,
+		);
 		assert.equal(failed, 0);
 	});
 
@@ -93,14 +98,21 @@ describe("the steps of npm test", () => {
 	const filesOf = (all: readonly Phase[]) =>
 		stepsOf(all).flatMap(({ command }) => command.filter((word) => word.endsWith(".test.ts")));
 
-	it("run each file of tests once with --all", () =>
-		assert.deepEqual(filesOf(allPhases(false)).sort(), files([""], [COVERED])));
+	it("run each file of tests once if they are named", () =>
+		assert.deepEqual(filesOf(allPhases()).sort(), files([""], [COVERED])));
 
 	it("leave a file to the quick set only if that runs all of it", () => {
-		const [others, quick] = [allPhases(true), QUICK].map(filesOf);
+		const [others, quick] = [allPhases(wholeInQuick()), QUICK].map(filesOf);
 		for (const path of files([""], [COVERED])) assert.ok(others.includes(path) || quick.includes(path), path);
 		for (const path of files(["core/wire/codec", "host/cli/files"])) assert.ok(others.includes(path), path);
 		assert.ok(!others.includes("test/english.test.ts"));
+	});
+
+	it("run each slow file in exactly one turn, and each other file in all", () => {
+		const runs = TURNS.flatMap((_, turn) => filesOf(allPhases(outOfTurn(1001 + turn))));
+		const slow = files(TURNS.flat());
+		for (const path of files([""], [COVERED]))
+			assert.equal(runs.filter((run) => run === path).length, slow.includes(path) ? 1 : TURNS.length, path);
 	});
 
 	it("refuse a list with a file that is gone", () => assert.throws(() => files(["gone"]), /there is no test.gone/));
