@@ -1,5 +1,5 @@
 /** Import this file before any other: it sets another date and another start of Math.random. */
-const SHIFT_MS = 3 * 365 * 24 * 3_600_000 + 12_345_678;
+const SHIFT_MS = 3 * 366 * 24 * 3_600_000 + 12_345_678;
 const Now = Date;
 
 globalThis.Date = class extends Now {
