@@ -11,7 +11,8 @@ import type { ClientOptions } from "../../../platform/node/client/client";
 const GATEWAY = join(import.meta.dirname, "../../../host/gateway");
 /** `Lock` waits a minute for the lease of an earlier call. The server refuses an unknown method at once. */
 const LOCK_MS = 1000;
-const PROBES = ["/health", "/health/1", "/health/9", "/metrics", "/ready", "/ready/1"];
+/** They have a time limit, and share this process with the members. So they take turns, and the first one connects. */
+const PROBES = ["/metrics", "/ready", "/ready/1", "/health/1", "/health/9", "/health"];
 const VIEW_ROUTES = ["GET /", "GET /events", "POST /strike", "GET /overview.html"];
 /** They need a cluster. Without a token, a route that exists answers 403, and any other 404. */
 const WITHOUT_TOKEN = ["GET /boards", "GET /keys", "POST /control", "POST /input", "POST /value"];
@@ -79,7 +80,8 @@ async function jsonLines(port: number): Promise<string[]> {
 export async function gatewayLines(cluster: ClientOptions): Promise<string[]> {
 	const gateway = await Gateway.open({ cluster, listen: "127.0.0.1:0", listenMetrics: "127.0.0.1:0" });
 	try {
-		const probes = await Promise.all(PROBES.map((path) => probeLines(gateway.metricsPort, path)));
+		const probes = [];
+		for (const path of PROBES) probes.push(await probeLines(gateway.metricsPort, path));
 		return [...probes.flat(), ...(await methodLines(gateway.port)), ...(await jsonLines(gateway.port))];
 	} finally {
 		await gateway.close();
