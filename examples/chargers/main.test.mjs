@@ -1,4 +1,4 @@
-/** Runs main.js on simulated boards with the real firmware, with cars that take four seconds to follow their limit. */
+/** Runs main.js on simulated boards with the real firmware, with cars that take four seconds to follow a lower limit. */
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { Boards, tryFaults } from "balsa/testing";
@@ -11,12 +11,13 @@ const limitOf = (board) => (board.pin(CONTACTOR) && board.duty(PILOT) < 1 ? Math
 const limits = (boards) => boards.all.map(limitOf).join();
 const plugIn = (board) => board.setPin(PLUG, 0);
 
-/** Each car draws the limit of four seconds ago, and begins at 0 when its contactor closes. */
+/** The worst car for the fuse rises at once and falls late, so each draws its highest limit of the last four seconds. */
 function model({ all, notes }) {
 	notes.amperes = 0;
 	for (const board of all) {
-		const past = (notes[board.id] = board.pin(CONTACTOR) ? [...(notes[board.id] ?? []), limitOf(board)] : []);
-		const amperes = past.length > FOLLOW_STEPS ? past.shift() : 0;
+		const past = notes[board.id]?.slice(-FOLLOW_STEPS) ?? [];
+		notes[board.id] = board.pin(CONTACTOR) ? [...past, limitOf(board)] : [];
+		const amperes = Math.max(0, ...notes[board.id]);
 		board.setAnalog(CLAMP, (2.45 * amperes) / 40);
 		notes.amperes += amperes;
 	}

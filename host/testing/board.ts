@@ -468,6 +468,7 @@ export class Board implements Connections {
 				else this.#jobs.delete(name);
 				bench.onEvent(this, `${leaseMs > 0 ? "onStart" : "onStop"} of ${name}`);
 			},
+			onApplied: () => bench.usage.applied.all++,
 			onWrite: (call, outcome) => {
 				if (outcome !== "") bench.onEvent(this, `${call}: ${outcome}`);
 				bench.usage.noteWrite(call, outcome, bench.nowMs());

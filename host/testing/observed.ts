@@ -9,6 +9,7 @@ import { zoneNote } from "../../core/application/time/zone";
 import type { Transaction } from "../../core/application/transaction";
 import { boardOf, entityOf } from "../entities/entities";
 import { watchPiles } from "./usage/piles";
+import { watchWrites } from "./usage/writes";
 
 /** The timeline shows this many characters of a value. */
 const VALUE_LENGTH_MAX = 40;
@@ -31,6 +32,8 @@ export interface Observer {
 	onLead(name: string, leaseMs: number): void;
 	/** @param outcome "" when the write begins, "done" when it has succeeded, and else the code of its error */
 	onWrite(call: string, outcome: string): void;
+	/** A write has succeeded, whether the program has made it, or a job or a recipe. */
+	onApplied(): void;
 }
 
 function nothing(): void {}
@@ -157,8 +160,11 @@ export function observed(Real: ClusterClass & Pick<typeof Cluster, "runtimeOf">,
 		constructor(options?: ClusterOptions) {
 			observer.onMake();
 			super(options);
-			// All calls that can pile up need the store.
-			if (!options?.machine) watchPiles(Real.runtimeOf(this, "a test", false), observer.onNote);
+			// Jobs and recipes need the store, and so do all calls that can pile up.
+			if (options?.machine) return;
+			const runtime = Real.runtimeOf(this, "a test", false);
+			watchPiles(runtime, observer.onNote);
+			watchWrites(runtime, observer.onApplied);
 		}
 
 		override watch(prefix: never, onChange: never, ...rest: unknown[]): { close(): void } {

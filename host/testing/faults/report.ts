@@ -14,6 +14,8 @@ export interface FaultReport extends Costs {
 	readonly handovers: number;
 	/** The writes that the programs have begun. */
 	readonly writes: number;
+	/** The further writes that jobs and recipes have made by themselves. `tryFaults` always sets it. */
+	readonly recipeWrites?: number;
 	/** The pins of the outputs that have never changed. */
 	readonly idleOutputs: readonly number[];
 	/** The timers of 10 s or more that have never fired, each with the file and line that sets it. */
@@ -27,7 +29,7 @@ export interface FaultReport extends Costs {
 }
 
 export class Totals {
-	readonly #sums = { runs: 0, simulatedMs: 0, handovers: 0, writes: 0 };
+	readonly #sums = { runs: 0, simulatedMs: 0, handovers: 0, writes: 0, recipeWrites: 0 };
 	readonly #clock = { set: false, read: false };
 	/** By pin: whether it has changed. */
 	readonly #outputs = new Map<number, boolean>();
@@ -43,6 +45,7 @@ export class Totals {
 		this.#sums.simulatedMs += nowMs;
 		this.#sums.handovers += usage.handovers;
 		this.#sums.writes += usage.writes;
+		this.#sums.recipeWrites += Math.max(0, usage.applied.all - usage.applied.own);
 		this.#clock.set ||= usage.clock.set;
 		this.#clock.read ||= usage.clock.read;
 		this.#hasJobs ||= usage.holders.size > 0;
@@ -83,7 +86,7 @@ function counted(count: number, noun: string): string {
 }
 
 export function reportText(report: FaultReport): string {
-	const { flashYears, handovers, runs, simulatedMs, store, writes } = report;
+	const { flashYears, handovers, recipeWrites, runs, simulatedMs, store, writes } = report;
 	const listed = (title: string, items: readonly string[]) =>
 		items.length > 0 ? [`${title}: ${items.join(", ")}`] : [];
 	const size = (keys: number, bytes: number) => `${counted(keys, "key")} and ${counted(bytes, "byte")}`;
@@ -92,8 +95,9 @@ export function reportText(report: FaultReport): string {
 			? `grows by ${size(store.keysPerHour, store.bytesPerHour)} an hour`
 			: "does not grow by itself";
 	const life = `the flash lasts ${flashYears < YEARS_MAX ? "about" : "more than"} ${duration(flashYears * YEAR_MS)}`;
+	const further = recipeWrites ? ` of the program and ${recipeWrites} of its jobs and recipes` : "";
 	return [
-		`tryFaults: ${counted(runs, "run")}, ${duration(simulatedMs)} of simulated time, ${counted(handovers, "handover")}, ${counted(writes, "write")}`,
+		`tryFaults: ${counted(runs, "run")}, ${duration(simulatedMs)} of simulated time, ${counted(handovers, "handover")}, ${counted(writes, "write")}${further}`,
 		...(Number.isNaN(flashYears) ? [] : [`the store has ${size(store.keys, store.bytes)}, and ${growth}`, life]),
 		...listed(
 			"outputs that never changed",

@@ -22,6 +22,8 @@ export function kindOf(warning: string): string {
 
 export class Usage {
 	writes = 0;
+	/** The writes that have succeeded, and those among them that `writes` counts. */
+	readonly applied = { all: 0, own: 0 };
 	timerCalls = 0;
 	handovers = 0;
 	/** Whether a program has set the clock of `Date`, has read the date or the hour from it, and has called `timeOfDay`. */
@@ -80,6 +82,7 @@ export class Usage {
 		if (outcome === "NO_SPACE")
 			this.warn("a write has failed, because the store or a queue is full. Remove what is old");
 		if (outcome !== "done") return;
+		this.applied.own++;
 		for (const [, key] of call.matchAll(/(\S+) = "/g)) {
 			const form = key.replace(/-?\d+/g, "N");
 			const keys = this.newKeys.has(form) ? this.newKeys.get(form) : new Map();

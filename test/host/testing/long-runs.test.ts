@@ -45,6 +45,14 @@ describe("tryFaults", () => {
 		assert.match(reportText(report), /1 run, .* 1 handover.*never changed: pin 5.*24 hours at main.js:2$/s);
 	});
 
+	it("counts the writes of jobs and recipes apart from those of the program", async () => {
+		const code = `${PUMP} cluster.put("a", "1"); cluster.delete("b"); cluster.read("a");`;
+		assert.match(
+			reportText(await tried(code, { extraMs: 0 })),
+			/2 writes of the program and 1 of its jobs and recipes/,
+		);
+	});
+
 	for (const [what, wrong, right, warning] of [
 		["a buffer", "new Float32Array(86_400).fill(1)", "new Float32Array(1440).fill(1)", /345600 bytes.*main.js:1/],
 		["two arrays", "var a = Array(1000).fill(0), b = [...a]", "var a = Array(1000).fill(0), b = a", /does not fit/],
