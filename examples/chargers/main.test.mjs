@@ -61,5 +61,15 @@ it("keeps the fair amounts meanwhile with the spare path", () => outage(10, { sp
 
 it("stays within 32 A under random faults", () => {
 	const goal = ({ all }) => all.every((board) => !board.isOn || limitOf(board) >= 6);
-	return tryFaults({ program, seeds: 3, extraMs: 300_000, pauseMs: 15_000, model, rule, wire: plugIn, goal });
+	return tryFaults({
+		program,
+		seeds: 3,
+		extraMs: 300_000,
+		pauseMs: 15_000,
+		model,
+		rule,
+		wire: plugIn,
+		goal,
+		thorough: true,
+	});
 });

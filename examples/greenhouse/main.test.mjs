@@ -60,6 +60,7 @@ it("has one board at the valve and the fan under faults", () =>
 		program,
 		seeds: 3,
 		strict: true,
+		thorough: true,
 		// The watering is over by then.
 		extraMs: 15 * MINUTE,
 		date: "2026-06-01T06:00+01:00",

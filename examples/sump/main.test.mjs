@@ -76,4 +76,4 @@ it("posts an alarm if no pump lowers the water, and its end", async () => {
 
 for (const broken of [{ pump: 1 }, { floatDown: 2 }, { pump: 2, floatUp: 2 }])
 	it(`keeps the cellar dry under random faults, with ${JSON.stringify(broken)} broken`, () =>
-		tryFaults({ program, seeds: 2, extraMs: 400_000, model: pit(broken), rule, strict: true }));
+		tryFaults({ program, seeds: 2, extraMs: 400_000, model: pit(broken), rule, strict: true, thorough: true }));

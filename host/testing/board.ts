@@ -20,6 +20,7 @@ import { type Boot, enter, type LibraryName, libraryOf, on } from "./library";
 import { checkingEntities, type Observer, observed, observedRecipes, shortened } from "./observed";
 import type { Program } from "./program";
 import { Monitor } from "./usage/monitor";
+import { currentPlace, type Place, reportWrites } from "./usage/places";
 import type { Usage } from "./usage/usage";
 
 const LINES_MAX = 1000;
@@ -72,6 +73,8 @@ export interface Bench {
 	onEvent(board: Board, text: string): void;
 	/** As `Observer.onWrite`. */
 	onWrite(board: Board, outcome: string): void;
+	/** In a thorough test: the program is about to write. */
+	onPlace(board: Board, place: Place, timeoutMs: number): void;
 	/** A callback of the program has thrown. A real board prints that, and goes on. */
 	onThrown(where: string, thrown: unknown): void;
 	/** The program has thrown an exception that would restart a real board, or has misused the hardware. */
@@ -213,9 +216,14 @@ export class Board implements Connections {
 
 	/** @internal */
 	get member(): Member | null {
+		return this.runtime?.host.node?.member ?? null;
+	}
+
+	/** @internal */
+	get runtime(): Runtime | null {
 		// `inside` would throw for a `Cluster` that is closed or has a state machine of its own.
 		const supervisor = this.#boot.globals["balsaSupervisor"] as Supervisor | undefined;
-		return this.isOn ? (supervisor?.["runtime"]?.host.node?.member ?? null) : null;
+		return this.isOn ? (supervisor?.["runtime"] ?? null) : null;
 	}
 
 	/**
@@ -475,13 +483,20 @@ export class Board implements Connections {
 				bench.onWrite(this, outcome);
 			},
 		};
+		const Cluster = observed(library["default"] as never, observer);
+		const recipes = observedRecipes(library as never, observer);
+		if (bench.program.writes)
+			reportWrites(Cluster, recipes, (timeoutMs) => {
+				const place = currentPlace(bench.program);
+				if (place) bench.onPlace(this, place, timeoutMs);
+			});
 		return {
 			...provided({
-				Cluster: observed(library["default"] as never, observer),
+				Cluster,
 				ClusterError: library["ClusterError"],
-				recipes: observedRecipes(library as never, observer),
+				recipes,
 				sendAlerts: library["sendAlerts"],
-				servePage: checkingEntities(library["servePage"] as never),
+				servePage: checkingEntities(library["servePage"] as never, bench.usage.entities),
 				config,
 				timers: flash.guarded(this.#monitor.timers, "a timer"),
 				wiring: flash.guarded(this.#wiring, "pins, buses or the clock"),

@@ -137,19 +137,21 @@ export function ask<Given extends unknown[]>(rule: (...given: Given) => unknown,
 /** The program of the members, and that of the boards that are only clients. */
 export type Programs = readonly [Program, Program?];
 
-export async function programsOf(options: BoardsOptions): Promise<Programs> {
+/** @param isThorough true if the programs are to report their loops and the places of their writes */
+export async function programsOf(options: BoardsOptions, isThorough = false): Promise<Programs> {
 	const { clients } = options;
-	if (clients === undefined) return [await programOf(options)];
+	if (clients === undefined) return [await programOf(options, isThorough)];
 	checkClients(clients, options.key !== false);
-	return [await programOf(options), await programOf({ ...options, program: clients.program })];
+	return [await programOf(options, isThorough), await programOf({ ...options, program: clients.program }, isThorough)];
 }
 
-async function programOf({ modules = {}, program }: BoardsOptions): Promise<Program> {
+async function programOf({ modules = {}, program }: BoardsOptions, isThorough: boolean): Promise<Program> {
 	if (typeof program !== "string" && !(program instanceof URL))
 		throw new TypeError("the option program must be the path or the URL of the application's main file");
 	const standIns = Object.fromEntries(Object.keys(modules).map((name) => [name, ["default"]]));
 	const path = programPath(program);
-	const language = { define: renamedGlobals(), plugins: [preloading(path), checkingIncludes(path)], probing: probed };
+	const probing: typeof probed = (code, whereOf) => probed(code, whereOf, isThorough);
+	const language = { define: renamedGlobals(), plugins: [preloading(path), checkingIncludes(path)], probing };
 	return compileProgram(path, "the option modules adds others", standIns, language);
 }
 
@@ -195,8 +197,9 @@ export class Boards {
 	 * Lets `tryFaults` observe the programs.
 	 * @internal
 	 */
-	readonly hooks: Pick<Bench, "onEvent" | "onWrite"> & { onWarning(text: string): void } = {
+	readonly hooks: Pick<Bench, "onEvent" | "onPlace" | "onWrite"> & { onWarning(text: string): void } = {
 		onEvent() {},
+		onPlace() {},
 		onWrite() {},
 		onWarning: (text) => console.error(`warning: ${text}`),
 	};
@@ -260,6 +263,7 @@ export class Boards {
 			nowMs: () => network.nowMs,
 			onEvent: (board, text) => this.hooks.onEvent(board, text),
 			onWrite: (board, outcome) => this.hooks.onWrite(board, outcome),
+			onPlace: (...given) => this.hooks.onPlace(...given),
 			onThrown: (where, thrown) => this.#onThrown(where, thrown),
 			onLine: ({ id }, line) => log?.(`${(this.nowMs / 1000).toFixed(2)} s, board ${id}: ${line}`),
 			onPin: () => this.#askRule(),

@@ -3,7 +3,7 @@ import type { LeadOptions } from "../../core/application/campaign";
 import type { Cluster } from "../../core/application/cluster";
 import { LEASE_SECONDS } from "../../core/application/lease";
 import type { ClusterOptions } from "../../core/application/options";
-import { namesBoards } from "../../core/application/page/entity";
+import { type Entity, namesBoards } from "../../core/application/page/entity";
 import type * as recipes from "../../core/application/recipes/all";
 import { zoneNote } from "../../core/application/time/zone";
 import type { Transaction } from "../../core/application/transaction";
@@ -133,12 +133,12 @@ export function observedRecipes(real: typeof recipes, observer: Observer): typeo
 }
 
 /** @returns `servePage` with all rules of an entities file, for which a board has no room */
-export function checkingEntities(real: ServePage): ServePage {
+export function checkingEntities(real: ServePage, found: Map<string, Entity>): ServePage {
 	return (cluster, name, entities) => {
 		for (const [key, declared] of Object.entries(Object(entities) === entities ? entities : {}))
 			try {
 				if (namesBoards(key, declared)) for (const [id, each] of Object.entries(declared)) boardOf(id, each);
-				else entityOf(key, declared, "");
+				else found.set(key, entityOf(key, declared, ""));
 			} catch (error) {
 				throw new TypeError(`servePage: the key "${key}": ${(error as Error).message} (docs/entities.md)`);
 			}

@@ -16,6 +16,8 @@ export interface FaultReport extends Costs {
 	readonly writes: number;
 	/** The further writes that jobs and recipes have made by themselves. `tryFaults` always sets it. */
 	readonly recipeWrites?: number;
+	/** With the option `thorough`: the long power cuts, the places with a failed write, and the settings of entities. */
+	readonly thorough?: { readonly deaths: number; readonly writes: number; readonly settings: number };
 	/** The pins of the outputs that have never changed. */
 	readonly idleOutputs: readonly number[];
 	/** The timers of 10 s or more that have never fired, each with the file and line that sets it. */
@@ -54,6 +56,10 @@ export class Totals {
 		for (const what of usage.ended) this.#ended.add(what);
 	}
 
+	note(text: string): void {
+		this.#notes.add(text);
+	}
+
 	warn(text: string): void {
 		if (!this.#warnings.has(kindOf(text))) this.#warnings.set(kindOf(text), text);
 	}
@@ -85,8 +91,12 @@ function counted(count: number, noun: string): string {
 	return `${Math.round(count)} ${noun}${Math.round(count) === 1 ? "" : "s"}`;
 }
 
+function thoroughText({ deaths, settings, writes }: Required<FaultReport>["thorough"]): string {
+	return `further runs: ${counted(deaths, "long power cut")}, failed writes at ${counted(writes, "place")}, ${counted(settings, "setting")}`;
+}
+
 export function reportText(report: FaultReport): string {
-	const { flashYears, handovers, recipeWrites, runs, simulatedMs, store, writes } = report;
+	const { flashYears, handovers, recipeWrites, runs, simulatedMs, store, thorough, writes } = report;
 	const listed = (title: string, items: readonly string[]) =>
 		items.length > 0 ? [`${title}: ${items.join(", ")}`] : [];
 	const size = (keys: number, bytes: number) => `${counted(keys, "key")} and ${counted(bytes, "byte")}`;
@@ -98,6 +108,7 @@ export function reportText(report: FaultReport): string {
 	const further = recipeWrites ? ` of the program and ${recipeWrites} of its jobs and recipes` : "";
 	return [
 		`tryFaults: ${counted(runs, "run")}, ${duration(simulatedMs)} of simulated time, ${counted(handovers, "handover")}, ${counted(writes, "write")}${further}`,
+		...(thorough ? [thoroughText(thorough)] : []),
 		...(Number.isNaN(flashYears) ? [] : [`the store has ${size(store.keys, store.bytes)}, and ${growth}`, life]),
 		...listed(
 			"outputs that never changed",

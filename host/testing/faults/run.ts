@@ -5,7 +5,7 @@ import { type Costs, checkWorkload, measureCosts } from "./calm";
 import { HOUR_MS } from "./duration";
 import { type Fault, KINDS, LOST_ANSWER, ROUTER_OUTAGE, TAKEOVER } from "./kinds";
 import { followTimers, pending } from "./slow";
-import { Stage, type StageOptions } from "./stage";
+import { Interruption, Stage, type StageOptions } from "./stage";
 import { hurries, laterTour, type Tours, tour, type Wait } from "./tour";
 
 const FAULTS = 6;
@@ -20,6 +20,11 @@ export interface RunOptions extends BoardsOptions, StageOptions {
 	 * the states of the outputs.
 	 */
 	readonly faults?: number;
+	/**
+	 * Give `true` for further runs. They keep each member dead for longer than `goalMs`, fail a write at each place where
+	 * the program writes, and look for crashes and hangs with the limits and choices of each entity.
+	 */
+	readonly thorough?: boolean;
 }
 
 interface Step {
@@ -31,6 +36,13 @@ interface Step {
 }
 
 type Plan = (stage: Stage) => Iterable<Step>;
+
+/** The last part of a run of a thorough test. It follows the steps, or interrupts them. */
+export interface Sequel {
+	/** Is called before any time passes. */
+	prepare?(stage: Stage): void;
+	readonly play: Fault;
+}
 
 export interface Outcome {
 	readonly options: RunOptions;
@@ -95,14 +107,15 @@ export function planOf(options: RunOptions, { followsTimers, onCosts, tours }: E
 	};
 }
 
-export async function run(options: RunOptions, programs: Programs, plan: Plan): Promise<Outcome> {
+export async function run(options: RunOptions, programs: Programs, plan: Plan, sequel?: Sequel): Promise<Outcome> {
 	const { seed = 1 } = options;
 	const notes: string[] = [];
 	const boards = new Boards(options, programs, (text) => notes.push(text));
 	const stage = new Stage(boards, options);
 	const outcome = { options, stage, notes, steps: [] as Step[], warnings: [] as string[] };
 	boards.hooks.onWarning = (text) => outcome.warnings.push(text);
-	try {
+	sequel?.prepare?.(stage);
+	async function takeSteps(): Promise<void> {
 		// A board that loses power during its very first format needs a person.
 		await boards.until(() => boards.all.every(({ chip }) => chip.nvs.has("identity")));
 		await boards.adoptClients();
@@ -112,8 +125,16 @@ export async function run(options: RunOptions, programs: Programs, plan: Plan): 
 			outcome.steps.push(step);
 			await step.fault(stage, new Random(step.seed));
 		}
-		await stage.finish();
-		if (options.workload) checkWorkload(boards);
+		// The moment at which a sequel interrupts may come in this wait.
+		if (!sequel || outcome.steps.length > 0) await stage.finish();
+	}
+	try {
+		await takeSteps().catch((error) => error instanceof Interruption || Promise.reject(error));
+		if (sequel) {
+			stage.beginSequel();
+			await sequel.play(stage, new Random(seed));
+			await stage.finish();
+		} else if (options.workload) checkWorkload(boards);
 		return outcome;
 	} catch (error) {
 		return { ...outcome, failure: { error } };

@@ -1,9 +1,10 @@
 /** One run of `tryFaults`: lets time pass under the workload, checks the goal, and keeps the timeline. */
 import { LEASE_SECONDS } from "../../../core/application/lease";
 import { Random } from "../../../sim/random";
-import type { Board } from "../board";
+import { type Bench, type Board, NoCluster } from "../board";
 import { ask, type Boards, type BoardsOptions, type Rule } from "../boards";
 import { isJoined } from "../network";
+import type { Place } from "../usage/places";
 import { HOUR_MS, seconds } from "./duration";
 import { Recovery } from "./recovery";
 import { States } from "./states";
@@ -58,6 +59,9 @@ export interface StageOptions {
 	readonly log?: (line: string) => void;
 }
 
+/** Ends the steps of a run after `Stage.interrupt`. */
+export class Interruption extends Error {}
+
 export class Stage {
 	readonly boards: Boards;
 	readonly goalMs: number;
@@ -75,6 +79,14 @@ export class Stage {
 	touredMs = 0;
 	/** The conditions that were missed in the extra time. */
 	readonly missed = new Set<string>();
+	/** By name: the places at which the program has written, in a thorough test. */
+	readonly places = new Map<string, Place>();
+	/** By `Place.name`: the longest time without faults that a board has taken to write there. */
+	readonly gapsMs = new Map<string, number>();
+	onPlace: Bench["onPlace"] = () => {};
+	/** By board and `Place.name`. */
+	readonly #writtenMs = new Map<string, number>();
+	#part: "steps" | "interrupted" | "sequel" = "steps";
 	readonly #options: StageOptions & BoardsOptions;
 	readonly #random: Random;
 	readonly #recovery: Recovery;
@@ -97,8 +109,39 @@ export class Stage {
 		this.#recovery = new Recovery(boards, this.goalMs);
 		this.states = new States(boards);
 		boards.hooks.onEvent = ({ id }, text) => this.timeline.addEvent(boards.nowMs, id, text);
+		boards.hooks.onPlace = (board, place, timeoutMs) => {
+			this.#notePlace(board, place);
+			this.onPlace(board, place, timeoutMs);
+		};
 		for (const { id, inputs } of boards.network.boards)
 			for (const [name, level] of inputs) this.timeline.addEvent(0, id, `${name} is ${level}`);
+	}
+
+	#notePlace({ id }: Board, place: Place): void {
+		const { nowMs } = this.boards;
+		const sinceMs = Math.max(this.#recovery.disturbedMs, this.#writtenMs.get(`${id} ${place.name}`) ?? 0);
+		this.places.set(place.name, place);
+		this.gapsMs.set(place.name, Math.max(this.gapsMs.get(place.name) ?? 0, nowMs - sinceMs));
+		this.#writtenMs.set(`${id} ${place.name}`, nowMs);
+	}
+
+	/** True while a workload runs. */
+	get hasWorkload(): boolean {
+		return this.#isWorking && this.#options.workload !== undefined;
+	}
+
+	endWorkload(): void {
+		this.#isWorking = false;
+	}
+
+	/** Ends the current step and leaves out the others, so that the run's sequel begins. */
+	interrupt(): void {
+		if (this.#part === "steps") this.#part = "interrupted";
+		this.boards.hooks.onWrite = () => {};
+	}
+
+	beginSequel(): void {
+		this.#part = "sequel";
 	}
 
 	/** True if the test's conditions may be meant only for the date that it has given, and that time is over. */
@@ -211,8 +254,9 @@ export class Stage {
 				if (recovery.isOverForMembers) this.#check("the goal", this.#options.goal);
 				before = powered();
 				stepMs += STEP_MS;
-				return boards.nowMs >= endMs || this.#isWorkDue || isOver();
+				return boards.nowMs >= endMs || this.#isWorkDue || this.#part === "interrupted" || isOver();
 			}, Infinity);
+			if (this.#part === "interrupted") throw new Interruption();
 		}
 	}
 
@@ -267,7 +311,9 @@ export class Stage {
 		} catch (error) {
 			this.#awaitsClients = name === "the goal" && !this.#recovery.isOverForClients;
 			if (this.#awaitsClients) return;
-			if (!this.isExtra) throw error;
+			if (this.#part === "sequel" && error instanceof NoCluster)
+				return usage.note(`${name} is not checked while ${error.message.split(",")[0]}. Let it ask a board that is on`);
+			if (!this.isExtra || this.#part === "sequel") throw error;
 			this.missed.add(name);
 			usage.warn(`in the extra time of seed ${this.#options.seed}: ${messageOf(error)}`);
 		}

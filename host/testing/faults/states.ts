@@ -31,9 +31,12 @@ export class States {
 	readonly lengthsMs = new Map<string, number>();
 	/** The longest time that a state has taken to begin. */
 	slowestMs = 0;
+	/** The same, but a state that comes for the first time counts from the start of the run. */
+	latestMs = 0;
 	readonly #boards: Boards;
 	/** By name of a state: when it first came after a fault. */
 	readonly #firstMs = new Map<string, number>();
+	readonly #seen = new Set([IDLE]);
 	#jobs = 0;
 	#jobMs = Infinity;
 
@@ -43,7 +46,13 @@ export class States {
 
 	/** Whether one of a board's outputs is on. */
 	isWorking(board: Board): boolean {
-		return [...this.#boards.usage.outputs].some(([pin, { firstLevel }]) => isOn(board, pin, firstLevel));
+		return this.activePins(board).length > 0;
+	}
+
+	activePins(board: Board): number[] {
+		return [...this.#boards.usage.outputs].flatMap(([pin, { firstLevel }]) =>
+			isOn(board, pin, firstLevel) ? pin : [],
+		);
 	}
 
 	/** @param disturbedMs the last time of a fault */
@@ -64,6 +73,8 @@ export class States {
 		this.#firstMs.set(name, firstMs);
 		this.current = { name, outputs, sinceMs: nowMs, reachMs, headStartMs, isLate };
 		this.slowestMs = Math.max(this.slowestMs, reachMs);
+		this.latestMs = Math.max(this.latestMs, this.#seen.has(outputs) ? reachMs : nowMs);
+		this.#seen.add(outputs);
 	}
 
 	#outputs(): string {

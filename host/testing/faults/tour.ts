@@ -12,7 +12,7 @@ const STRIKES_MAX = 30;
 /** No fault begins with less extra time than this, because it would outlast that time. */
 const STRIKE_MS = 60_000;
 /** After a fault, a state may come somewhat later than it did before. */
-const PATIENCE = 1.2;
+export const PATIENCE = 1.2;
 const DWELL_MS_MIN = 500;
 const SEEDS_PER_EARLY_TOUR = 5;
 

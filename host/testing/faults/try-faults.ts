@@ -5,13 +5,17 @@ import { Random } from "../../../sim/random";
 import { BOARDS_OPTIONS, isExpected, type Programs, programsOf, STRICT_ADVICE } from "../boards";
 import type { Costs } from "./calm";
 import { DAY_MS, duration } from "./duration";
+import { longestFaultMs } from "./kinds";
 import { type FaultReport, reportText, Totals } from "./report";
 import { type Extras, mayBlameTour, mayHaveOutlasted, type Outcome, planOf, type RunOptions, run, shrunk } from "./run";
 import { EXTRA_MS, messageOf } from "./stage";
+import { Thorough } from "./thorough/thorough";
 
 const SEEDS = 20;
 /** Half a minute later, the day, the month and the year change. */
 const YEARS_END = "2026-12-31T23:59:30Z";
+const SHORT_FAULTS =
+	"goalMs is longer than the faults that hit a working board, so the test may pass although no other board can take over. Add thorough: true";
 const UNMEASURED: Costs = { store: { keys: 0, bytes: 0, keysPerHour: 0, bytesPerHour: 0 }, flashYears: Number.NaN };
 
 /** The options of `tryFaults`, which include those of `Boards.start`. */
@@ -138,7 +142,7 @@ function check(options: FaultOptions): void {
 	checkOptions(options, {
 		...BOARDS_OPTIONS,
 		...{ seeds: "number", faults: "number", goalMs: "number", pauseMs: "number", extraMs: "number" },
-		...{ goal: "function", workload: "function", atEnd: "function" },
+		...{ goal: "function", workload: "function", atEnd: "function", thorough: "boolean" },
 	});
 	checkRange(options.faults ?? 0, "faults", 0, 1e6);
 	for (const name of ["goalMs", "pauseMs", "extraMs"] as const) checkRange(options[name] ?? 0, name, 0, 1e9);
@@ -152,18 +156,22 @@ export async function tryQuietly(options: FaultOptions, shrinks = true): Promise
 	check(options);
 	const [first, seeds] = seedsOf(options);
 	checkRange(seeds, "seeds", 1, 1e9);
-	const programs = await programsOf(options);
+	const programs = await programsOf(options, options.thorough);
 	const totals = new Totals();
 	const warn = (seed: number, text: string) => {
 		if (isExpected(text, options)) return;
 		if (options.strict) throw new RuleBroken(seed, [STRICT_ADVICE], new Error(text));
 		totals.warn(text);
 	};
+	const note = (text: string) => void (isExpected(text, options) || totals.note(text));
+	const tried = { deaths: 0, writes: 0, settings: 0 };
+	let seed = first;
+	const thorough = options.thorough ? new Thorough({ programs, tried, note, warn: (text) => warn(seed, text) }) : null;
 	const halfMs = (options.extraMs ?? EXTRA_MS) / 2;
 	const tours = { slowestMs: 0, leftMs: halfMs };
 	let costs = UNMEASURED;
 	// Later seeds only leave out steps at their end, so a failure also repeats when its seed runs alone.
-	for (let seed = first, spentMs = 0; seed < first + seeds; seed++) {
+	for (let spentMs = 0; seed < first + seeds; seed++) {
 		const outcome = await trySeed({ ...options, seed }, programs, {
 			followsTimers: spentMs < halfMs,
 			tours,
@@ -173,13 +181,17 @@ export async function tryQuietly(options: FaultOptions, shrinks = true): Promise
 			const smallest = shrinks ? await shrunk(outcome, programs) : outcome;
 			throw new RuleBroken(seed, storyOf(smallest, options), smallest.failure?.error);
 		}
-		const { boards, effortMs, states, touredMs } = outcome.stage;
+		const { boards, effortMs, goalMs, states, touredMs } = outcome.stage;
 		spentMs += effortMs - touredMs;
 		tours.leftMs -= touredMs;
 		tours.slowestMs = Math.max(tours.slowestMs, states.slowestMs);
 		totals.add(boards, outcome.notes);
 		for (const text of outcome.warnings) warn(seed, text);
+		if (options.thorough === undefined && boards.all.every((one) => goalMs >= longestFaultMs(one))) note(SHORT_FAULTS);
+		const failed = await thorough?.follow(outcome, seed === first);
+		if (failed) throw new RuleBroken(seed, storyOf(failed, options), failed.failure?.error);
 	}
+	thorough?.conclude();
 	for (const text of totals.conclusions()) warn(first, text);
-	return totals.report(costs);
+	return { ...totals.report(costs), ...(thorough && { thorough: tried }) };
 }

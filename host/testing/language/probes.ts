@@ -12,6 +12,8 @@ export interface Probe {
 	buffer(where: string, made: unknown): unknown;
 	/** An exception leaves an endless loop. @returns the exception */
 	left(where: string, thrown: unknown): unknown;
+	/** A loop begins another round, in a thorough test. */
+	round(where: string): void;
 }
 
 export interface Probed {
@@ -20,11 +22,14 @@ export interface Probed {
 	readonly ownCode: string;
 	/** The literal texts in them. */
 	readonly texts: ReadonlySet<string>;
+	/** Only in a thorough test: the lines that look like a write. */
+	readonly writes?: ReadonlySet<string>;
 }
 
 type Insertion = readonly [offset: number | null | undefined, text: string];
 
 const BUFFER = /^(ArrayBuffer|(Big)?(Int|Uint|Float)\d+(Clamped)?Array)$/;
+const WRITE = /^(put|transaction|propose)$/;
 const FUNCTION = /Function|Method/;
 const BREAKABLE = /Function|Method|^(For|While|DoWhile|Switch)/;
 
@@ -57,6 +62,15 @@ function endlessBody(node: Node, parent: Node): Node | null {
 	return last?.type === "ExpressionStatement" && has(last, isOwn) ? node.body : null;
 }
 
+function roundsOf(node: Node, where: string): Insertion[] {
+	if (node.type !== "ForStatement" && node.type !== "WhileStatement" && node.type !== "DoWhileStatement") return [];
+	// The bundle has white space before each body, where no other insertion begins.
+	return [
+		[Number(node.body.start) - 1, `{ $probe.round(${JSON.stringify(where)});`],
+		[node.body.end, "}"],
+	];
+}
+
 function insertionsFor(node: Node, parent: Node, where: string, code: string): Insertion[] {
 	const quoted = JSON.stringify(where);
 	const variable = (name: string) => `$probe.variable(${JSON.stringify(`${name} at ${where}`)}, () => ${name});`;
@@ -83,9 +97,10 @@ function insertionsFor(node: Node, parent: Node, where: string, code: string): I
 }
 
 /** @param whereOf returns the user's file and line for a position in the bundle, or "" if the code is not the user's */
-export function probed(code: string, whereOf: (line: number, column: number) => string): Probed {
+export function probed(code: string, whereOf: (line: number, column: number) => string, isThorough = false): Probed {
 	const insertions: Insertion[] = [];
 	const texts = new Set<string>();
+	const writes = new Set<string>();
 	const ownLines = new Set<number>();
 	for (const [node, parent] of below(parse(code, { allowReturnOutsideFunction: true, attachComment: false }).program)) {
 		const { column = 0, line = 0 } = node.loc?.start ?? {};
@@ -94,6 +109,14 @@ export function probed(code: string, whereOf: (line: number, column: number) => 
 		ownLines.add(line);
 		if (node.type === "StringLiteral") texts.add(node.value);
 		if (node.type === "TemplateElement") texts.add(node.value.cooked ?? "");
+		if (
+			node.type === "Identifier" &&
+			WRITE.test(node.name) &&
+			code[Number(node.end)] === "(" &&
+			parent.type === "MemberExpression"
+		)
+			writes.add(where);
+		if (isThorough) insertions.push(...roundsOf(node, where));
 		insertions.push(...insertionsFor(node, parent, where, code));
 	}
 	// From the end, so that the offsets stay valid. At the same offset, the text of an inner node lands first.
@@ -105,5 +128,6 @@ export function probed(code: string, whereOf: (line: number, column: number) => 
 			.filter((_, at) => ownLines.has(at + 1))
 			.join("\n"),
 		texts,
+		...(isThorough && { writes }),
 	};
 }

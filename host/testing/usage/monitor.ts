@@ -10,11 +10,15 @@ import type { Usage } from "./usage";
 
 /** A timer keeps its object and its callback. */
 const TIMER_BYTES = 4 * SLOT_BYTES;
+/** So many rounds of loops in one turn count as a hang. */
+const ROUNDS_MAX = 2_000_000;
 
 interface Setting {
 	readonly program: Program;
 	readonly usage: Usage;
 	readonly freeBytes: number;
+	nowMs(): number;
+	onCrash(error: unknown): void;
 }
 
 export class Monitor implements Probe {
@@ -25,6 +29,7 @@ export class Monitor implements Probe {
 	/** By the name of a figure: its last value, and how often it has risen since it last fell. */
 	readonly #figures = new Map<string, { readonly value: number; readonly rises: number }>();
 	#fits = true;
+	#turn = { atMs: 0, rounds: 0 };
 
 	/** @param standIns what the test has given to the program */
 	constructor(setting: Setting, timers: Timers, flash: Flash, standIns: readonly unknown[]) {
@@ -52,6 +57,16 @@ export class Monitor implements Probe {
 	left(where: string, thrown: unknown): unknown {
 		this.setting.usage.noteLeft(thrown, `the loop at ${where}`);
 		return thrown;
+	}
+
+	round(where: string): void {
+		const atMs = this.setting.nowMs();
+		if (atMs !== this.#turn.atMs) this.#turn = { atMs, rounds: 0 };
+		if (this.#flash.isPreloading || ++this.#turn.rounds < ROUNDS_MAX) return;
+		const error = new Error(`the program hangs: the loop at ${where} has not ended after ${ROUNDS_MAX} rounds`);
+		// The program may catch the error.
+		this.setting.onCrash(error);
+		throw error;
 	}
 
 	noteStart(job: string, id: number): void {

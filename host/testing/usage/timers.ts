@@ -4,6 +4,8 @@ import type { TimerKind, Usage } from "./usage";
 
 /** The ordinary faults of a run leave enough time for shorter timers. */
 const SLOW_MS = 10_000;
+/** The time between two timers that fire early. It is enough for a write. */
+const HASTENED_MS = 200;
 
 type Callback = Timer["callback"];
 
@@ -46,6 +48,13 @@ export class ProgramTimers {
 
 	delay(delayMs: number): void {
 		this.#timers.delay(delayMs);
+	}
+
+	/** Lets the slow timers fire now, in their order. */
+	hasten(): void {
+		const slow = [...this.running].flatMap(([timer, kind]) => (kind ? timer : []));
+		slow.sort((one, other) => one.dueMs - other.dueMs);
+		for (const [at, timer] of slow.entries()) this.#timers.schedule(timer, HASTENED_MS * at, timer.repeatMs);
 	}
 
 	#call(callback: Callback, timer: Timer): void {

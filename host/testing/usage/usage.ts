@@ -1,4 +1,5 @@
 /** What the programs of one run have done, for the report and the warnings. */
+import type { Entity } from "../../../core/application/page/entity";
 
 export interface Output {
 	/** The level with which the program has opened it. */
@@ -33,6 +34,8 @@ export class Usage {
 	/** By name of a job: the id of the board that has started it last. */
 	readonly holders = new Map<string, number>();
 	readonly timers = new Map<string, TimerKind>();
+	/** By key: the entities that the program has given to `servePage`. */
+	readonly entities = new Map<string, Entity>();
 	/** The loops and main functions that a failed call has ended. */
 	readonly ended = new Set<string>();
 	/** The arrays that have kept growing, in a program that never shortens one. */
