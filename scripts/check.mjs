@@ -28,7 +28,7 @@ const GROUPS = {
 		["fuzz", scripts.fuzz, "every decoder survives nearly valid bytes"],
 		[
 			"machines",
-			"node --import tsx test/machines/main.ts",
+			"node --import tsx test/site/machines.ts",
 			"outputs rest, ages are never too low, and a fair share holds its total",
 		],
 		["power-cuts", scripts["power-cuts"], "the journal survives a power cut at every flash operation"],
@@ -37,6 +37,7 @@ const GROUPS = {
 		["rights", scripts["sim:rights"], "long simulations with users, and with clients that vanish"],
 		["router", "node --import tsx scripts/verify/router/sweep.ts", "the pump keeps running while the router is away"],
 		["sensors", scripts.sensors, "sleeping sensors write without costing a member its session"],
+		["site", "node --import tsx test/site/main.ts", "whole sites keep their promises in a world that misbehaves"],
 		["takeover", "node --import tsx test/release/takeover/main.ts", "how soon the job of a dead board moves"],
 	],
 	"On emulated boards": [

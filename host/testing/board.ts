@@ -99,6 +99,11 @@ export class Board implements Connections {
 	 * @internal
 	 */
 	readonly inputs = new Map<string, string>();
+	/**
+	 * The root of the sources whose firmware the board boots, if those are not today's.
+	 * @internal
+	 */
+	sources: string | undefined = undefined;
 	readonly #bench: Bench;
 	readonly #wiring: Wiring;
 	/** By name of each job that the program leads: its lease in milliseconds. */
@@ -200,7 +205,7 @@ export class Board implements Connections {
 	 * @internal
 	 */
 	inside<Result>(act: (runtime: Runtime) => Result): Result {
-		const Own = libraryOf(this.#bench.profile)["default"] as typeof Cluster;
+		const Own = libraryOf(this.#bench.profile, this.sources)["default"] as typeof Cluster;
 		return on(this.#boot, () => act(Own.runtimeOf(this.#boot.globals["balsa"] as Cluster, "the test", false)));
 	}
 
@@ -366,7 +371,8 @@ export class Board implements Connections {
 	 * @internal
 	 */
 	run(): boolean {
-		enter(this.#boot);
+		const boot = this.#boot;
+		enter(boot);
 		if (this.#writes.length > 0) this.#showWrites();
 		this.#readings = 0;
 		if (this.#bench.nowMs() < this.chip.busyUntilMs) this.#blockedMs += TICK_MS;
@@ -376,6 +382,8 @@ export class Board implements Connections {
 			this.#abort(thrown);
 		}
 		this.#flash.check();
+		// If the board has restarted in this turn, the promises of its old boot must not reach the new one.
+		enter(boot);
 		return true;
 	}
 
@@ -437,7 +445,7 @@ export class Board implements Connections {
 			$flash: flash,
 			$probe: this.#monitor,
 		});
-		const Own = libraryOf(profile)["default"] as { new (): Cluster; supervisor(): Supervisor };
+		const Own = libraryOf(profile, this.sources)["default"] as { new (): Cluster; supervisor(): Supervisor };
 		const supervisor = Own.supervisor();
 		// The test learns of a failure first, and the supervisor in the next turn of this board.
 		const passOn = (thrown: unknown) => new Promise<never>((_, reject) => timers.set(() => reject(thrown)));
@@ -462,7 +470,7 @@ export class Board implements Connections {
 
 	#provided(config: unknown, flash: Flash): Record<string, Record<string, unknown>> {
 		const bench = this.#bench;
-		const library = libraryOf(bench.profile);
+		const library = libraryOf(bench.profile, this.sources);
 		const standIns = bench.modules.map(([name, make]) => [name, { default: make(this) }]);
 		this.#monitor = new Monitor(bench, this.chip.timers, flash, standIns);
 		const observer: Observer = {

@@ -3,7 +3,10 @@
  * copy, which V8 then optimizes, and its natives act on the board that runs now.
  */
 
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { compileFunction } from "node:vm";
+import { ROOT } from "../paths";
 import { QUICK_CIPHER } from "./cipher";
 import { compileFirmware, type Modules } from "./esp32/firmware";
 
@@ -19,7 +22,15 @@ export interface Boot {
 
 type Functions = Record<string, (...parameters: unknown[]) => unknown>;
 
-const libraries = new Map<LibraryName, Record<string, unknown>>();
+/** An earlier release may lack some of them. */
+const MODULES = [
+	"firmware/application/alerts.js",
+	"firmware/application/page.ts",
+	"firmware/application/recipes.js",
+	"core/application/promised.ts",
+];
+
+const libraries = new Map<string, Record<string, unknown>>();
 let running: Boot;
 
 /** The boot in which each promise was settled. */
@@ -72,15 +83,13 @@ function constructed(module: string): unknown {
 }
 
 /** Call `enter` first. @returns the exports of "balsa" and of the modules below it, and `promise` */
-export function libraryOf(profile: LibraryName): Record<string, unknown> {
+export function libraryOf(profile: LibraryName, root = ROOT): Record<string, unknown> {
 	const library =
-		libraries.get(profile) ??
+		libraries.get(profile + root) ??
 		compileFirmware(
 			`firmware/application/profile-${profile.toLowerCase()}.js`,
-			"firmware/application/alerts.js",
-			"firmware/application/page.ts",
-			"firmware/application/recipes.js",
-			"core/application/promised.ts",
+			MODULES.filter((path) => existsSync(join(root, path))),
+			root,
 		)(
 			{
 				config: mirrored(() => running.modules["config"] as object),
@@ -94,6 +103,6 @@ export function libraryOf(profile: LibraryName): Record<string, unknown> {
 			},
 			mirrored(() => running.globals),
 		);
-	libraries.set(profile, library);
+	libraries.set(profile + root, library);
 	return library;
 }

@@ -22,12 +22,12 @@ const loaders = new Map<FirmwareName, Load>();
  * @param entry a path from the root of the sources
  * @param others paths of files whose named exports are added
  */
-export function compileFirmware(entry: string, ...others: string[]): Load {
+export function compileFirmware(entry: string, others: readonly string[] = [], root = ROOT): Load {
 	const exports = [entry, ...others].map((path) => `export * from "./${path}";`);
 	const [bundle] = buildSync({
-		stdin: { contents: `export { default } from "./${entry}"; ${exports.join("")}`, resolveDir: ROOT },
-		absWorkingDir: ROOT,
-		nodePaths: [ROOT],
+		stdin: { contents: `export { default } from "./${entry}"; ${exports.join("")}`, resolveDir: root },
+		absWorkingDir: root,
+		nodePaths: [root],
 		bundle: true,
 		write: false,
 		format: "cjs",

@@ -32,8 +32,7 @@ const timed = (...sources: string[]): Kind => ({ ...built(...sources), isTimed: 
 const withSdk = (kind: Kind): Kind => ({ ...kind, needsSdk: true });
 
 const SIM = computing(...verify("sim.ts", "sim/worker.ts", "sim"));
-const PUMPS = simulated(...verify("pumps.ts", "sick"));
-const MACHINES = simulated("test/machines/main.ts", "test/release");
+const SITE = simulated("test/site/main.ts", "test/site");
 const ROUTER = simulated(...verify("router/sweep.ts"));
 const MUTANTS = verify("mutants.ts", "mutants");
 const BUNDLER = ["scripts/build/run-bundled.mjs", "host/build/for-node.mjs"];
@@ -57,17 +56,18 @@ function sim(name: string, minutes: number, words: LongCheck["command"]): LongCh
 
 /** The sizes are chosen so that all of them together take two hours on two cores. */
 export const LONG_CHECKS: readonly LongCheck[] = [
-	check("pumps", 1, PUMPS, (seed) => `pumps --seed ${seed} --seeds 100`),
-	check("pumps-sick", 2, PUMPS, (seed) => `pumps --sick --seed ${seed} --seeds 100`),
-	check("pumps-failing", 1, PUMPS, (seed) => `pumps --failing --seed ${seed} --seeds 100`),
+	check("site", 5, SITE, (seed) => `site --seed ${seed} --seeds 300`),
+	check("pumps", 1, SITE, (seed) => `pumps --seed ${seed} --seeds 100`),
+	check("pumps-sick", 2, SITE, (seed) => `pumps --sick --seed ${seed} --seeds 100`),
+	check("pumps-failing", 1, SITE, (seed) => `pumps --failing --seed ${seed} --seeds 100`),
 	check(
 		"takeover",
 		1,
 		simulated("test/release/takeover/main.ts", "test/release"),
 		(seed) => `takeover --safety --seed ${seed} --seeds 100`,
 	),
-	check("cold-room", 1, MACHINES, (seed) => `machines --only cold-room --seed ${seed} --seeds 100`),
-	check("fuse", 2, MACHINES, (seed) => `machines --only fuse mixed-fuse --seed ${seed} --seeds 100`),
+	check("cold-room", 1, SITE, (seed) => `machines --only cold-room --seed ${seed} --seeds 100`),
+	check("fuse", 2, SITE, (seed) => `machines --only fuse mixed-fuse --seed ${seed} --seeds 100`),
 	check("router", 2, ROUTER, () => "router --only minute new-channel power-cut --boards 3"),
 	check("router-faults", 1, ROUTER, (seed) => `router --only faults --seed ${seed} --seeds 50`),
 	check("bugs", 10, simulated(...verify("bugs/main.ts", "bugs")), () => "bugs --runs 1"),

@@ -1,7 +1,8 @@
 /** The steps of `npm test -- --all` that try something new after each change of the source that they run. */
-import { firstSeedOf, SIMULATOR } from "../source-hash";
+import { firstSeedOf, SIMULATED_BOARDS, SIMULATOR } from "../source-hash";
 
 const FIRST_SEED = firstSeedOf(SIMULATOR);
+const FIRST_SITE = firstSeedOf([...SIMULATED_BOARDS, "test/site"]);
 
 const script = (name: string, words: string) => `node --import tsx scripts/verify/${name}.ts ${words}`.split(" ");
 
@@ -17,6 +18,11 @@ export const SWEEPS: readonly { name: string; title: string; command: readonly s
 	seeds("seeds-engines", 1200, 500, "some members keep their keys on flash", "--engines"),
 	seeds("seeds-hints", 1700, 150, "with all rules that move the leadership", "--hints"),
 	seeds("seeds-sealed", 1850, 150, "clusters with a key, and an attacker", "--sealed"),
+	{
+		name: "sites",
+		title: `250 seeds from ${FIRST_SITE}: whole sites keep their promises`,
+		command: `node --import tsx test/site/main.ts --seed ${FIRST_SITE} --seeds 250`.split(" "),
+	},
 	{
 		name: "mutants",
 		title: "the scenarios and tests of core/raft notice its mutants, as many as one minute allows",

@@ -1,4 +1,4 @@
-/** Rest times, and jobs that run without a majority. test/machines has both under random faults. */
+/** Rest times, and jobs that run without a majority. test/site has both under random faults. */
 import assert from "node:assert/strict";
 import type { LeadOptions } from "../../../core/application/campaign";
 import { faultContact, share } from "../../../core/application/recipes/all";

@@ -1,11 +1,11 @@
 /** The job keeps running, and the healthy boards keep writing, while other boards are sick but not dead. */
 import assert from "node:assert/strict";
 import type { Cluster } from "../../../core/application/cluster";
+import type { Queue } from "../../../core/application/recipes/all";
 import type { Board } from "../../../host/testing/board";
 import { Boards, type BoardsOptions } from "../../../host/testing/boards";
-import { raftLeaderOf, trySickBoards } from "../../../scripts/verify/sick/site";
-import { SIMULATED_BOARDS } from "../../../scripts/verify/source-hash";
-import { cases, trySeeds } from "../../cases";
+import { libraryOf } from "../../../host/testing/library";
+import { raftLeaderOf } from "../../site/faults";
 
 const PIN = 4;
 const MINUTE = 60_000;
@@ -135,10 +135,24 @@ describe("a job on a bad site", () => {
 		await boards.wait(boards.all[0].cluster.put("here", "1", { ephemeral: true }));
 		assert.deepEqual(jobs(boards), names);
 	});
+});
 
-	it("runs with a sick minority", async () => {
-		assert.ok((await trySickBoards(1)).writes > 20);
-		await trySeeds(cases(8) - 1, [...SIMULATED_BOARDS, "scripts/verify/sick"], "pumps --sick", trySickBoards);
+describe("a restart from the console", () => {
+	it("keeps the promises of the old boot away from the new one", async () => {
+		const boards = await settled(({ Cluster }) => {
+			const queue = new (libraryOf("A")["Queue"] as typeof Queue)(new Cluster(), "doses");
+			queue.work(() => {});
+		});
+		const [board] = boards.all;
+		board.cutPower();
+		board.chip.flash.bytes.fill(0xff);
+		board.chip.nvs.clear();
+		board.chip.config = {};
+		board.powerOn();
+		await boards.advance(2000);
+		board.type("restart");
+		await boards.advance(5000);
+		assert.equal(board.boots, 3);
 	});
 });
 

@@ -6,9 +6,6 @@ import type { Output } from "../../../core/application/output";
 import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
 import type { Timers } from "../../../platform/simulated/timers";
-import { tryFailingHolders } from "../../../scripts/verify/sick/failing-holders";
-import { SIMULATED_BOARDS } from "../../../scripts/verify/source-hash";
-import { cases, trySeeds } from "../../cases";
 
 const PIN = 5;
 
@@ -189,7 +186,4 @@ describe("an output of a job", () => {
 		});
 		await moved();
 	});
-
-	it("never runs two pumps or exceeds a budget while holders throw and block", () =>
-		trySeeds(cases(10), [...SIMULATED_BOARDS, "scripts/verify/sick"], "pumps --failing", tryFailingHolders));
 });

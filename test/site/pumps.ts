@@ -1,13 +1,13 @@
 /**
  * `npm run pumps`: runs examples/pump on five simulated boards with a key, under random faults. There must never be two pumps,
- * and there must be one within the lease and three election timeouts after a majority can talk again. With `--sick`, a
- * minority of the boards is sick instead (sick/site.ts).
+ * and there must be one within the lease and three election timeouts after a majority can talk again. With `--sick` or
+ * `--failing`, it runs those sites of aims.ts instead.
  */
 import { npmCommand } from "../../host/terminal/npm-command";
 import { Boards } from "../../host/testing/boards";
 import { RuleBroken, tryQuietly } from "../../host/testing/faults/try-faults";
-import { tryFailingHolders } from "./sick/failing-holders";
-import { trySickBoards } from "./sick/site";
+import { AIMS } from "./aims";
+import { sweep } from "./sweep";
 
 const PIN = 4;
 const HOUR_MS = 3_600_000;
@@ -25,7 +25,7 @@ async function timeHour(): Promise<void> {
 	console.log(`a simulated hour of five boards with a key took ${seconds} s; ${boards.high(PIN).length} pump runs`);
 }
 
-async function sweep(first: number, seeds: number, isLoud: boolean): Promise<void> {
+async function sweepExample(first: number, seeds: number, isLoud: boolean): Promise<void> {
 	const goal = (boards: Boards) => boards.high(PIN).length === 1;
 	let failures = 0;
 	for (let seed = first; seed < first + seeds; ) {
@@ -43,35 +43,13 @@ async function sweep(first: number, seeds: number, isLoud: boolean): Promise<voi
 	process.exitCode = failures === 0 ? 0 : 1;
 }
 
-async function sweepSick(first: number, seeds: number, isLoud: boolean): Promise<void> {
-	let [failures, writes, gapMs, writeMs] = [0, 0, 0, 0];
-	for (let seed = first; seed < first + seeds; seed++) {
-		try {
-			const outcome = await trySickBoards(seed, isLoud ? console.log : undefined);
-			writes += outcome.writes;
-			gapMs = Math.max(gapMs, outcome.longestGapMs);
-			writeMs = Math.max(writeMs, outcome.slowestWriteMs);
-		} catch (error) {
-			console.log((error as Error).message);
-			failures++;
-		}
-	}
-	console.log(
-		`the longest time without a pump was ${gapMs} ms, and the slowest of ${writes} writes took ${writeMs} ms`,
-	);
+async function sweepSites(aim: "sick" | "failing", first: number, seeds: number, isLoud: boolean): Promise<void> {
+	const { failures, most, sum } = await sweep(AIMS[aim], first, seeds, isLoud);
+	if (aim === "sick")
+		console.log(
+			`the longest time without a pump was ${most("longestGapMs")} ms, and the slowest of ${sum("writes")} writes took ${most("slowestWriteMs")} ms`,
+		);
 	console.log(`${failures} of ${seeds} seeds have failed`);
-	process.exitCode = failures === 0 ? 0 : 1;
-}
-
-async function sweepFailing(first: number, seeds: number, isLoud: boolean): Promise<void> {
-	let failures = 0;
-	for (let seed = first; seed < first + seeds; seed++)
-		await tryFailingHolders(seed, isLoud ? console.log : undefined).catch(({ message }) => {
-			console.log(`seed ${seed}: ${message}`);
-			failures++;
-		});
-	console.log(`${failures} of ${seeds} seeds have failed`);
-	process.exitCode = failures === 0 ? 0 : 1;
 }
 
 const { failing, hour, log, seed, seeds, sick } = npmCommand(
@@ -87,5 +65,5 @@ const { failing, hour, log, seed, seeds, sick } = npmCommand(
 	.parse()
 	.opts<{ failing?: boolean; hour?: boolean; log?: boolean; seed: number; seeds: number; sick?: boolean }>();
 if (hour) await timeHour();
-else if (failing) await sweepFailing(seed, seeds, log === true);
-else await (sick ? sweepSick : sweep)(seed, seeds, log === true);
+else if (failing || sick) await sweepSites(failing ? "failing" : "sick", seed, seeds, log === true);
+else await sweepExample(seed, seeds, log === true);

@@ -1,0 +1,44 @@
+/** Sites that aim many faults at one feature, for `pumps` and `machines`. */
+import { HIGHEST_LEVEL } from "../../core/level";
+import { RELEASES } from "../release/released";
+import { Dice, drawChargers, drawPlan, type FaultName, type Plan } from "./plan";
+
+const [BEFORE_FAIR_SHARES] = RELEASES.filter(({ version }) => version === "0.4.0");
+const HARD_FAULTS: readonly FaultName[] = ["hang", "blackout", "takeover", "ordinary", "ordinary", "ordinary"];
+
+/** @param draw says how the site differs from three boards with only a pump */
+function aim(draw: (dice: Dice) => Partial<Plan>): (seed: number) => Plan {
+	return (seed) => ({
+		...drawPlan(seed, []),
+		...{ boards: 3, level: HIGHEST_LEVEL, old: undefined, spareChannel: undefined, freeKeys: undefined, hasKey: false },
+		...{ pump: { seconds: 5, restMs: 0 }, sump: undefined, queue: undefined, alarms: undefined, chargers: undefined },
+		...{ hasHeaters: false, hasReadings: false, hasContact: false, hasPage: false, hasAlerts: false, isRestless: true },
+		faults: new Dice(seed, "faults").shuffle([...HARD_FAULTS]),
+		...draw(new Dice(seed, "aim")),
+	});
+}
+
+export const AIMS = {
+	sick: aim((dice) => ({
+		boards: dice.pick(3, 5, 5, 5),
+		hasKey: true,
+		hasReadings: true,
+		isRestless: false,
+		faults: ["sick minority", "sick minority", "late boot"],
+	})),
+	failing: aim((dice) => ({
+		pump: { seconds: dice.between(3, 6), restMs: 0 },
+		hasHeaters: true,
+		faults: ["failing holder", "failing holder", "failing holder"],
+	})),
+	"cold-room": aim((dice) => {
+		const restMs = dice.between(1000, 9000);
+		return { pump: { seconds: 5, restMs }, sump: { afterMs: dice.below(8000), restMs }, hasReadings: true };
+	}),
+	fuse: aim((dice) => ({ chargers: drawChargers(dice, 3, []) })),
+	"mixed-fuse": aim((dice) => {
+		const ids = dice.shuffle([1, 2, 3]).slice(dice.between(1, 2));
+		const chargers = { ...drawChargers(dice, 3, []), safe: {}, meter: undefined, fixed: ids };
+		return { level: 4, old: { commit: BEFORE_FAIR_SHARES.commit, ids }, chargers, faults: ["hang", "ordinary"] };
+	}),
+};

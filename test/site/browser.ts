@@ -1,0 +1,58 @@
+/** The boards' page, open in the owner's browser. Like the real page, it asks another board if one fails. */
+import type { State } from "../../core/application/page/protocol";
+import type { Board } from "../../host/testing/board";
+import { subjectOf } from "./phone";
+
+/** Times are in steps of the world, which take 100 ms. */
+const PAUSE_STEPS = 40;
+const PATIENCE_STEPS = 60;
+
+export class Browser {
+	/** The subjects of the problems on the page; undefined while the last request has failed. */
+	problems: readonly string[] | undefined = undefined;
+	/** The setting on the page. */
+	shown: string | undefined = undefined;
+	/** The setting that the owner wants, and tries until the page has accepted it. */
+	wish: string | undefined = undefined;
+	accepted: string | undefined = undefined;
+	#steps: Generator | undefined = undefined;
+
+	/** @param choose returns a board that the owner's network reaches */
+	open(token: string, choose: () => Board | undefined): void {
+		this.#steps = this.#browse(token, choose);
+	}
+
+	step(): void {
+		this.#steps?.next();
+	}
+
+	*#browse(token: string, choose: () => Board | undefined): Generator {
+		for (;;) {
+			const board = choose();
+			const state = parsed(board && (yield* request(board, `GET /state?token=${token}`)));
+			const { wish } = this;
+			this.problems = state?.problems.map(subjectOf);
+			this.shown = state?.entities[0].value;
+			if (board && state && wish !== this.accepted) {
+				const line = `POST /control?token=${token}&key=${state.entities[0].key}&value=${wish}&seen=${state.uptimeMs}`;
+				this.accepted = (yield* request(board, line)) === undefined ? undefined : wish;
+			}
+			for (let step = 0; step < (state ? PAUSE_STEPS : 10); step++) yield;
+		}
+	}
+}
+
+/** The page takes a reply that is cut short for none. */
+function parsed(body: string | undefined): State | undefined {
+	return body?.endsWith("]}") ? JSON.parse(body) : undefined;
+}
+
+/** @returns the body of a reply with status 200 */
+function* request({ chip }: Board, line: string): Generator<undefined, string | undefined> {
+	const client = chip.radio.page.connect()?.send(`${line} HTTP/1.1\r\n\r\n`);
+	if (!client) return undefined;
+	for (let step = 0; step < PATIENCE_STEPS && client.phase === "open"; step++) yield;
+	const reply = client.phase === "whole" ? String(client.reply) : "";
+	client.phase = "gone";
+	return /^\S+ 200.*?\r\n\r\n(.*)/s.exec(reply)?.[1];
+}

@@ -1,0 +1,252 @@
+/** The faults of a site: those of `tryFaults`, and others that last longer or hit harder. */
+import { ROLE_LEARNER, ROLE_NONE, ROLE_VOTER } from "../../core/configuration";
+import { DEFAULT_PORT, parseAddress } from "../../firmware/board/identity";
+import type { Board, Link } from "../../host/testing/board";
+import type { Boards } from "../../host/testing/boards";
+import { HOUR_MS } from "../../host/testing/faults/duration";
+import { cutOff, KINDS, powerCut, ROUTER_OUTAGE, strike, TAKEOVER } from "../../host/testing/faults/kinds";
+import type { Stage } from "../../host/testing/faults/stage";
+import { changeMembers } from "./computer";
+import type { Dice, FaultName } from "./plan";
+import { PINS, STEP_MS, type World } from "./world";
+
+type SiteFault = (stage: Stage, dice: Dice, world: World) => Promise<void>;
+
+/** @returns the board that has last said that it leads the cluster */
+export function raftLeaderOf({ all }: Boards): Board {
+	const termOf = ({ lines }: Board) =>
+		Number(
+			lines
+				.filter((line) => line.startsWith("leads term"))
+				.at(-1)
+				?.match(/term (\d+)/)?.[1] ?? 0,
+		);
+	return all.reduce((best, board) => (termOf(board) > termOf(best) ? board : best));
+}
+
+/** Repairs the site. @returns its boards, most often beginning with those whose failure hurts most */
+async function victims(stage: Stage, dice: Dice, { health }: World): Promise<Board[]> {
+	const { boards } = stage;
+	stage.repair();
+	await stage.pass(
+		60_000,
+		() => health.isWhole && boards.all.every((board) => !board.isCutOff && board.cluster.isReady),
+	);
+	await stage.pass(dice.between(3000, 6000));
+	const aimed = dice.shuffle([...boards.high(PINS.pump), raftLeaderOf(boards)]).filter(() => dice.chance(750));
+	return [...new Set([...aimed, ...dice.shuffle([...boards.all])])];
+}
+
+/** @returns a function that is true at first, and then after each pause of up to nine seconds */
+function nowAndThen(dice: Dice, world: World): () => boolean {
+	const pauseMs = dice.between(1000, 9000);
+	let dueMs = 0;
+	return () => world.nowMs >= dueMs && (dueMs = world.nowMs + dice.between(pauseMs >> 1, pauseMs)) > 0;
+}
+
+/** @returns what to do in each step of the sickness */
+function sicken(board: Board, stage: Stage, dice: Dice, world: World): () => void {
+	const { health } = world;
+	const isDue = nowAndThen(dice, world);
+	const sickness = dice.pick<Link | "brown-outs" | "timer" | "onStart">(
+		{ delayMs: dice.between(50, 1500) },
+		{ loss: dice.between(20, 90) / 100 },
+		{ delayMs: dice.between(50, 600), loss: dice.between(10, 60) / 100 },
+		{ isDeaf: true },
+		{ isMute: true },
+		"brown-outs",
+		"timer",
+		"onStart",
+	);
+	stage.record(`board ${board.id} falls sick: ${JSON.stringify(sickness)}`);
+	health.sick.add(board.id);
+	if (typeof sickness === "object") board.setLink(sickness);
+	else
+		health.traps.set(
+			board.id,
+			(place) => place === sickness && (place === "onStart" || isDue()) && health.crash(board.id, place),
+		);
+	return () => sickness === "brown-outs" && isDue() && board.powerOn();
+}
+
+/** The owner restarts each board whose program was sick, because it might be left out for five minutes. */
+function cure(stage: Stage, { health }: World): void {
+	stage.record("the sickness ends");
+	stage.repair();
+	for (const id of health.traps.keys()) stage.boards.all[id - 1].powerOn();
+	health.traps.clear();
+	health.sick.clear();
+	health.sickSinceMs = Infinity;
+}
+
+const sickMinority: SiteFault = async (stage, dice, world) => {
+	const order = await victims(stage, dice, world);
+	if (!world.plan.dividesBySetting) world.health.sickSinceMs = world.nowMs;
+	const habits = order
+		.slice(0, dice.chance(700) ? (order.length - 1) >> 1 : 1)
+		.map((board) => sicken(board, stage, dice, world));
+	for (let steps = dice.between(250, 350); steps > 0; steps--) {
+		for (const habit of habits) habit();
+		await stage.pass(STEP_MS);
+	}
+	cure(stage, world);
+};
+
+const bug: SiteFault = async (stage, dice, world) => {
+	const { health } = world;
+	for (const { id } of stage.boards.all) {
+		health.sick.add(id);
+		health.traps.set(id, (place) => place === "timer" && health.crash(id));
+	}
+	await strike(stage, null, "the program throws on all boards", dice.below(40_000));
+	cure(stage, world);
+};
+
+const failingHolder: SiteFault = async (stage, dice, world) => {
+	const { health, plan } = world;
+	const [board] = await victims(stage, dice, world);
+	// Half of the blocks end near the end of the lease, where a late renewal arrives.
+	const blockMs = dice.between(1, dice.pick(1500 * plan.pump.seconds, 60_000));
+	const kind = dice.pick("is held up", "blocks", "throws");
+	if (kind === "is held up") board.pause(blockMs);
+	else
+		health.traps.set(board.id, (place, timer) => {
+			health.traps.delete(board.id);
+			if (kind === "throws") health.crash(board.id, place);
+			timer.delay(blockMs);
+		});
+	await strike(
+		stage,
+		board,
+		`its program ${kind}`,
+		kind === "throws" ? dice.between(500, 8000) : blockMs + dice.below(2000),
+	);
+};
+
+/** A board misses writes, and then catches up over a slow link. */
+const lateBoot: SiteFault = async (stage, dice, world) => {
+	const late = dice.pick(...(await victims(stage, dice, world)));
+	await strike(stage, late, powerCut(late), dice.between(3000, 15_000));
+	late.setLink({ delayMs: dice.below(200) });
+	await strike(stage, late, "its link is slow", 5000);
+};
+
+const recurring: SiteFault = async (stage, dice) => {
+	const { boards } = stage;
+	const [periodMs, lengthMs] = [dice.pick(40_000, 240_000), dice.between(4000, 10_000)];
+	const hit = dice.pick(cutOff, powerCut, undefined, undefined);
+	for (const endMs = boards.nowMs + HOUR_MS; boards.nowMs < endMs; await stage.pass(periodMs - lengthMs)) {
+		const board = boards.high(PINS.pump)[0] ?? dice.pick(...boards.all);
+		boards.network.isolates = !hit;
+		await strike(stage, hit ? board : null, hit?.(board, stage) ?? "the Wi-Fi is silent", lengthMs);
+	}
+};
+
+async function setRole(
+	{ boards }: Stage,
+	via: Board,
+	{ chip, id }: Board,
+	role: number,
+	incarnation = 0,
+): Promise<void> {
+	await changeMembers(boards, via, (configuration) => {
+		const slot = configuration.slotOf(id);
+		if ((configuration.roles[slot] ?? ROLE_NONE) === role) return false;
+		if (slot < 0)
+			configuration.set(
+				configuration.count,
+				id,
+				incarnation,
+				role,
+				parseAddress(chip.address),
+				DEFAULT_PORT,
+				ROLE_NONE,
+			);
+		else configuration.roles[slot] = role;
+		if (role === ROLE_NONE) configuration.ids[slot] = 0;
+		return true;
+	});
+}
+
+const replacement: SiteFault = async (stage, dice, world) => {
+	const [board, via] = await victims(stage, dice, world);
+	const { chip, id } = board;
+	const { cluster, key, ssid } = chip.config;
+	// Any number will do that is higher than the last one.
+	const incarnation = board.boots + 1;
+	stage.record(`board ${id} is replaced by a blank one`);
+	world.health.sick.add(id);
+	board.cutPower();
+	await setRole(stage, via, board, ROLE_NONE);
+	chip.flash.bytes.fill(0xff);
+	for (const name of chip.nvs.keys()) if (name !== "spare") chip.nvs.delete(name);
+	const { config } = chip;
+	chip.config = { ssid };
+	board.powerOn();
+	for (const line of [`join ${cluster} ${id}.${incarnation}`, ...(key ? [`key ${key}`] : []), "restart"]) {
+		await stage.pass(2000);
+		board.type(line);
+	}
+	await stage.pass(2000);
+	await stage.boards.until(() => chip.address !== "");
+	chip.config = config;
+	for (const role of [ROLE_LEARNER, ROLE_VOTER]) await setRole(stage, via, board, role, incarnation);
+	world.health.sick.delete(id);
+};
+
+const removal: SiteFault = async (stage, dice, world) => {
+	const [board, via] = await victims(stage, dice, world);
+	const { network } = stage.boards;
+	if (!world.plan.causes.includes("removed board with power")) board.cutPower();
+	stage.record(`board ${board.id} is removed, and ${board.isOn ? "keeps its power" : "switched off"}`);
+	network.members = network.members.filter((other) => other !== board);
+	await setRole(stage, via, board, ROLE_NONE);
+};
+
+/** The next sector that the journal writes fails for good. */
+const wear: SiteFault = async (stage, dice, world) => {
+	const [{ chip, id }, via] = await victims(stage, dice, world);
+	const { flash } = chip;
+	const write = () => stage.boards.wait(via.cluster.delete("nothing").catch(() => {}));
+	const before = flash.bytes.slice();
+	await write();
+	await stage.pass(1000);
+	const offset = before.reduce((last, byte, at) => (byte === flash.bytes[at] ? last : at), 0);
+	flash.stuck.add(Math.floor(offset / flash.sectorSize));
+	flash.onSilentFault = () => world.health.worn.add(id);
+	stage.record(`board ${id}: a sector of its flash fails`);
+	await write();
+};
+
+export const FAULTS: Readonly<Record<FaultName, SiteFault>> = {
+	ordinary: (stage, dice) => dice.pick(...KINDS)(stage, dice),
+	takeover: TAKEOVER,
+	router: ROUTER_OUTAGE,
+	"sick minority": sickMinority,
+	"failing holder": failingHolder,
+	"late boot": lateBoot,
+	bug,
+	recurring,
+	replacement,
+	removal,
+	wear,
+	async hang(stage, dice) {
+		const [board, durationMs] = [dice.pick(...stage.boards.all), dice.between(500, 14_000)];
+		board.pause(durationMs);
+		await strike(stage, board, "its program hangs", durationMs);
+	},
+	async blackout(stage, dice) {
+		for (const board of stage.boards.all) board.cutPower();
+		await strike(stage, null, "the site has no power", dice.below(6000));
+		await stage.pass(dice.below(15_000));
+	},
+	async internet(stage, dice) {
+		stage.boards.setInternet(false);
+		await strike(stage, null, "the site has no internet", dice.below(40_000));
+		stage.boards.setInternet(true);
+	},
+	async death(stage, dice, world) {
+		const [board] = await victims(stage, dice, world);
+		stage.record(`board ${board.id}: ${powerCut(board)} for good`);
+	},
+};

@@ -1,0 +1,110 @@
+/** Cars that follow their limit slowly or not at all, and a house with a meter, behind one fuse. */
+import type { Dice, Plan } from "./plan";
+
+export const FUSE_AMPERES = 32;
+/** A lower total holds after the default lease and the default `followSeconds`. */
+const FALLING_MS = 5000 + 6000;
+
+type GaragePlan = NonNullable<Plan["chargers"]>;
+
+class Car {
+	readonly plan: GaragePlan["cars"][number];
+	/** The most that the car can use; 0 while it is away. */
+	wanted = 16;
+	amperes = 0;
+	#pilot = 0;
+	#isOn = false;
+	/** The limits that the car has yet to follow. */
+	#coming: { readonly dueMs: number; readonly limit: number }[] = [];
+
+	constructor(plan: Car["plan"]) {
+		this.plan = plan;
+	}
+
+	get clampAmperes(): number {
+		return this.amperes && this.amperes + this.plan.errorAmperes;
+	}
+
+	get isWaiting(): boolean {
+		return this.wanted > 0 && this.amperes === 0;
+	}
+
+	setPilot(limit: number, nowMs: number): void {
+		const isAtOnce = this.plan.risesAtOnce && limit > this.#pilot;
+		this.#pilot = limit;
+		this.#coming.push({ dueMs: nowMs + (isAtOnce ? 0 : this.plan.fallMs), limit });
+	}
+
+	/** A car whose contactor has opened begins again with its present limit. */
+	follow(isOn: boolean, nowMs: number): void {
+		const { habit } = this.plan;
+		if (isOn !== this.#isOn) [this.amperes, this.#coming] = [0, [{ dueMs: nowMs, limit: this.#pilot }]];
+		this.#isOn = isOn;
+		for (; isOn && this.#coming[0]?.dueMs <= nowMs; this.#coming.shift())
+			this.amperes = Math.max(this.#coming[0].limit, habit === "never lowers" ? this.amperes : 0);
+		if (isOn && habit === "always draws 16 A") this.amperes = 16;
+	}
+}
+
+export class Garage {
+	readonly plan: GaragePlan;
+	readonly cars: readonly Car[];
+	readonly safeAmperes: number;
+	/** What the house leaves of the fuse. */
+	room = FUSE_AMPERES;
+	isMeterDead = false;
+	/** Each total that the meter has begun to write, and until when the boards may follow it. */
+	#totals = [{ amperes: FUSE_AMPERES, untilMs: Infinity }];
+
+	constructor(plan: GaragePlan) {
+		this.plan = plan;
+		this.cars = plan.cars.map((car) => new Car(car));
+		this.safeAmperes = Object.values(plan.safe).reduce((sum, amperes) => sum + amperes, 0);
+	}
+
+	get amperes(): number {
+		return this.cars.reduce((sum, { amperes }) => sum + amperes, 0);
+	}
+
+	/** True if each car can get its least amount, and nothing gives a reason to hold one back. */
+	get hasRoomForAll(): boolean {
+		const { cars, fixed, meter, safe } = this.plan;
+		const needed = this.cars.reduce((sum, { plan, wanted }, at) => sum + (safe[at + 1] ?? (wanted && plan.least)), 0);
+		return (
+			needed <= this.room &&
+			!meter &&
+			fixed.length === 0 &&
+			cars.every(({ habit, errorAmperes }) => habit === "obeys" && errorAmperes <= 0)
+		);
+	}
+
+	/** The highest total that a board may still follow. */
+	writtenTotal(nowMs: number): number {
+		return this.#totals.reduce(
+			(most, { amperes, untilMs }) => Math.max(most, nowMs <= untilMs ? amperes : 0),
+			this.safeAmperes,
+		);
+	}
+
+	/** The meter begins to write a total. @returns a function to call when it has succeeded */
+	announce(amperes: number): (nowMs: number) => void {
+		const earlier = this.#totals;
+		this.#totals = [...earlier, { amperes, untilMs: Infinity }];
+		return (nowMs) => {
+			for (const total of earlier) total.untilMs = Math.min(total.untilMs, nowMs + FALLING_MS);
+			this.#totals = this.#totals.filter(({ untilMs }) => untilMs >= nowMs);
+		};
+	}
+
+	/** Lets something happen. @returns its description */
+	change(dice: Dice): string {
+		const { meter } = this.plan;
+		if (meter?.dies && dice.chance(200))
+			return (this.isMeterDead = !this.isMeterDead) ? "the meter dies" : "the meter is repaired";
+		if (meter && dice.chance(500)) return `the house leaves ${(this.room = dice.between(0, FUSE_AMPERES))} A`;
+		const at = dice.below(this.cars.length);
+		const car = this.cars[at];
+		car.wanted = dice.chance(250) ? 0 : dice.between(car.plan.least, FUSE_AMPERES);
+		return `car ${at + 1} wants ${car.wanted} A`;
+	}
+}

@@ -1,0 +1,73 @@
+/** What the faults have done to each board. The promises take their conditions from here. */
+import type { Board } from "../../host/testing/board";
+import type { Boards } from "../../host/testing/boards";
+
+/** Erasing flash blocks a board for less. */
+const HANG_MS = 450;
+
+type Place = "timer" | "onStart" | "onStop";
+type Delays = { delay(milliseconds: number): void };
+
+export class Health {
+	/** The members that have power and a good link to a majority, and that no fault makes sick. */
+	reachable: readonly Board[] = [];
+	/** Those of them whose program runs. */
+	working: readonly Board[] = [];
+	/** The members that have no power. */
+	dark: readonly Board[] = [];
+	/** True if the reachable boards are a majority, and none has dropped out in this step. */
+	hasMajority = false;
+	/** The same for the working boards. */
+	isCalm = false;
+	/** True if all members work. */
+	isWhole = false;
+	/** How often a working board has dropped out. */
+	dropouts = 0;
+	/** Since when a sick minority is the only fault. */
+	sickSinceMs = Infinity;
+	readonly sick = new Set<number>();
+	readonly worn = new Set<number>();
+	/** The boards whose program has thrown, and has not been started again. */
+	readonly crashed = new Set<number>();
+	/** By id: what the program runs into. */
+	readonly traps = new Map<number, (place: Place, timer: Delays) => void>();
+	readonly #boots = new Map<Board, number>();
+
+	strike(id: number, place: Place, timer: Delays): void {
+		this.traps.get(id)?.(place, timer);
+	}
+
+	crash(id: number, place: Place = "timer"): never {
+		if (place === "timer") this.crashed.add(id);
+		throw new Error("on purpose");
+	}
+
+	noteStart(id: number): void {
+		this.crashed.delete(id);
+	}
+
+	/** True if only other boards have been sick since that time. */
+	isSpared(id: number, sinceMs: number): boolean {
+		return sinceMs >= this.sickSinceMs && !this.sick.has(id);
+	}
+
+	/** True if the board has power and time for its program, whatever the network does. */
+	isAwake(board: Board, nowMs: number): boolean {
+		const isSameBoot = this.#boots.get(board) === board.boots;
+		return board.isOn && isSameBoot && !this.sick.has(board.id) && board.chip.busyUntilMs < nowMs + HANG_MS;
+	}
+
+	update({ network: { members }, nowMs }: Boards): void {
+		const reachable = members.filter((board) => this.isAwake(board, nowMs) && !board.isCutOff);
+		const working = reachable.filter(({ id }) => !this.crashed.has(id));
+		const dropouts = this.working.filter((board) => !working.includes(board)).length;
+		this.hasMajority =
+			2 * reachable.length > members.length && this.reachable.every((board) => reachable.includes(board));
+		this.isCalm = 2 * working.length > members.length && dropouts === 0;
+		this.isWhole = working.length === members.length;
+		this.dropouts += dropouts;
+		this.dark = members.filter(({ isOn }) => !isOn);
+		[this.reachable, this.working] = [reachable, working];
+		for (const board of members) this.#boots.set(board, board.boots);
+	}
+}

@@ -1,0 +1,156 @@
+/** What a seed draws: a site, its program, its world and its faults. */
+import { HIGHEST_LEVEL, PROBLEMS_LEVEL } from "../../core/level";
+import { Random } from "../../sim/random";
+import { LAST_RELEASE } from "../release/released";
+
+/** The situations for which the last release promises nothing. A site without one avoids it, or expects less in it. */
+export const CAUSES = [
+	"alarm that moves",
+	"fatal setting",
+	"alarms beyond their limit",
+	"storm of posts",
+	"removed board with power",
+	"worn flash",
+	"dropped post",
+	"stubborn car",
+	"dead meter",
+	"endless rest",
+] as const;
+export type Cause = (typeof CAUSES)[number];
+export type Plan = ReturnType<typeof drawPlan>;
+
+const PASSING_FAULTS = [
+	"takeover",
+	"hang",
+	"blackout",
+	"router",
+	"internet",
+	"sick minority",
+	"late boot",
+	"failing holder",
+	"bug",
+	"replacement",
+] as const;
+export type FaultName = (typeof PASSING_FAULTS)[number] | "ordinary" | "recurring" | "death" | "removal" | "wear";
+
+export class Dice extends Random {
+	/** Each part of a run has dice of its own, so that a change of one part leaves the others as they were. */
+	constructor(seed: number, part: string) {
+		super([...part].reduce((hash, letter) => (Math.imul(hash, 0x01000193) ^ letter.charCodeAt(0)) >>> 0, seed));
+	}
+
+	pick<const Choice>(...choices: readonly Choice[]): Choice {
+		return choices[this.below(choices.length)];
+	}
+
+	maybe<Value>(perMille: number, value: Value): Value | undefined {
+		return this.chance(perMille) ? value : undefined;
+	}
+}
+
+function drawSite(dice: Dice, isLong: boolean) {
+	// Large sites take much longer to simulate.
+	const boards: number = dice.chance(isLong ? 900 : 500) ? 3 : dice.pick(3, 4, 4, 5, 5, 5, 6, 7);
+	const ids = dice.shuffle(Array.from({ length: boards }, (_, at) => at + 1));
+	const old = dice.maybe(150, { commit: LAST_RELEASE.commit, ids: ids.slice(dice.between(1, boards - 1)) });
+	return {
+		boards,
+		old,
+		level: dice.maybe(100, dice.between(3, PROBLEMS_LEVEL)) ?? (old ? PROBLEMS_LEVEL : HIGHEST_LEVEL),
+		spareChannel: dice.maybe(150, dice.pick(1, 6, 11)),
+		freeKeys: dice.maybe(100, dice.below(6)),
+	};
+}
+
+function drawAlarms(dice: Dice, causes: readonly Cause[]) {
+	const rooms: number = dice.pick(0, 1, 1, 1, 2, 3, 8, 8, 20);
+	const mayExceed = causes.includes("alarms beyond their limit");
+	return {
+		rooms: mayExceed ? rooms : Math.min(rooms, 15),
+		hasLongNames: dice.chance(80) && mayExceed,
+		/** Otherwise each board raises them. */
+		areOfHolder: dice.chance(250) && causes.includes("alarm that moves"),
+		/** The only board with a smoke detector. */
+		smokeBoard: dice.between(1, 3),
+	};
+}
+
+export function drawChargers(dice: Dice, boards: number, causes: readonly Cause[]) {
+	const safe = dice.pick<Record<number, number>>({}, {}, { 1: 6, 2: 6, 3: 6 }, { 2: 10 });
+	const drawCar = (id: number) => {
+		const habit = dice.chance(750) ? "obeys" : dice.pick("never lowers", "always draws 16 A");
+		const errorAmperes = dice.maybe(200, dice.pick(-0.4, 0.2, 0.6)) ?? 0;
+		return {
+			least: safe[id] ? 6 : dice.between(6, 12),
+			fallMs: dice.below(5000),
+			risesAtOnce: dice.chance(500),
+			habit: habit === "always draws 16 A" && !causes.includes("stubborn car") ? "obeys" : habit,
+			// Nobody can know of a car that neither obeys nor is truly measured.
+			errorAmperes: habit === "obeys" ? errorAmperes : 0,
+		};
+	};
+	const meter = {
+		board: dice.between(1, 3),
+		dies: dice.chance(400),
+		expires: dice.chance(500) && causes.includes("dead meter"),
+	};
+	return {
+		safe,
+		meter: dice.maybe(500, meter),
+		/** These boards ask `share` for a fixed amount. */
+		fixed: [] as number[],
+		cars: Array.from({ length: boards }, (_, at) => drawCar(at + 1)),
+	};
+}
+
+function drawProgram(dice: Dice, isLong: boolean) {
+	const shortRestMs = dice.between(1000, 9000);
+	return {
+		pump: {
+			seconds: dice.maybe(200, dice.between(3, 6)) ?? 5,
+			restMs: isLong ? dice.pick(shortRestMs, 60_000, 300_000) : dice.pick(0, 0, shortRestMs),
+		},
+		sump: dice.maybe(300, { afterMs: dice.below(16_000), restMs: dice.pick(0, shortRestMs) }),
+		queue: dice.maybe(300, { tries: dice.between(1, 4), countOutages: dice.chance(500) }),
+		hasHeaters: dice.chance(150),
+		hasReadings: dice.chance(200),
+		hasContact: dice.chance(700),
+		hasPage: dice.chance(600),
+		hasAlerts: dice.chance(750),
+		/** Such a program keeps closing its jobs and asking again, and its `onAmount` throws now and then. */
+		isRestless: dice.chance(150) && !isLong,
+	};
+}
+
+function drawFaults(dice: Dice, isLong: boolean): FaultName[] {
+	const passing = Array.from({ length: dice.between(1, 4) }, () =>
+		dice.chance(400) ? "ordinary" : dice.pick(...PASSING_FAULTS),
+	);
+	const lasting = dice.chance(250) ? [dice.pick("death", "removal", "wear")] : [];
+	return [...(isLong ? (["recurring"] as const) : passing), ...lasting];
+}
+
+/** @param allowed the causes that the site may have, if all its boards are new and its level is the highest */
+export function drawPlan(seed: number, allowed: readonly Cause[]) {
+	const dice = (part: string) => new Dice(seed, part);
+	const isLong = dice("length").chance(15);
+	const site = drawSite(dice("site"), isLong);
+	const causes = site.old || site.level < HIGHEST_LEVEL ? [] : allowed;
+	const program = drawProgram(dice("program"), isLong);
+	const server = dice("server").chance(850) ? "works" : dice("posts").pick("refuses", "delays", "drops");
+	return {
+		seed,
+		causes,
+		...site,
+		...program,
+		hasPage: program.hasPage && site.level >= PROBLEMS_LEVEL,
+		// A site without a key simulates faster.
+		hasKey: program.hasPage || site.spareChannel !== undefined || dice("key").chance(200),
+		alarms: dice("alarms").maybe(700, drawAlarms(dice("rooms"), causes)),
+		chargers: dice("chargers").maybe(400, drawChargers(dice("cars"), site.boards, causes)),
+		server: server === "drops" && !causes.includes("dropped post") ? "works" : server,
+		/** If true, the program throws while the owner's setting is 0. */
+		dividesBySetting: dice("setting").chance(300) && causes.includes("fatal setting"),
+		faults: drawFaults(dice("faults"), isLong),
+	};
+}

@@ -1,0 +1,195 @@
+/** The program of each board: the features that the plan has drawn, as the manual advises to use them. */
+import assert from "node:assert/strict";
+import type Timer from "timer";
+import type { Cluster } from "../../core/application/cluster";
+import type * as Recipes from "../../core/application/recipes/all";
+import { FUSE_AMPERES } from "./garage";
+import { HEATERS_AMPERES, heaterAmperes, PINS, SETTING, type World } from "./world";
+
+export type Kit = typeof Recipes & {
+	readonly cluster: Cluster;
+	readonly Timer: typeof Timer;
+	sendAlerts(cluster: Cluster, options?: object): unknown;
+	servePage(cluster: Cluster, name: string, entities: object): unknown;
+};
+/** Begins a feature on one board. @returns what the program does for it in each tick */
+type Feature = (kit: Kit, world: World, id: number) => (() => void) | undefined;
+
+const TICK_MS = 250;
+const DOSE_MS = 2000;
+const METER_MS = 10_000;
+const ENTITIES = { [SETTING]: { type: "number", name: "Speed", min: 0, max: 9, default: 1, job: "pump" } };
+
+function ignore(): void {}
+
+/** The callbacks of a job, in which a fault can strike. */
+function callbacks({ Timer }: Kit, { health }: World, id: number) {
+	return { onStart: () => health.strike(id, "onStart", Timer), onStop: () => health.strike(id, "onStop", Timer) };
+}
+
+/** A job whose output follows the need for water. */
+function pumping({ cluster }: Kit, world: World, name: "pump" | "sump", restMs: number, options: object) {
+	const rest = restMs > 0 ? { restMs } : {};
+	let job = cluster.lead(name, options);
+	let output = job.output(PINS[name], rest);
+	return () => {
+		// After a block, this comes before Balsa has had a turn.
+		if (restMs === 0 && world.plan.isRestless) output.write(0);
+		output.write(world.needsWater);
+		if (!world.hasWhim(10)) return job;
+		job.close();
+		job = cluster.lead(name, options);
+		output = job.output(PINS[name], rest);
+		return job;
+	};
+}
+
+const pumpWithAlarms: Feature = (kit, world, id) => {
+	const { alarms, pump } = world.plan;
+	const drive = pumping(kit, world, "pump", pump.restMs, { seconds: pump.seconds, ...callbacks(kit, world, id) });
+	const sensors = world.sensors.filter(({ board = id }) => board === id);
+	return () => {
+		const judgesRooms = drive().token > 0 || !alarms?.areOfHolder;
+		for (const { board, isBad, name } of sensors)
+			kit.alarm(kit.cluster, name, isBad && (board || judgesRooms) ? "look at it" : undefined);
+	};
+};
+
+const sump: Feature = (kit, world) => {
+	const { sump } = world.plan;
+	return sump && pumping(kit, world, "sump", sump.restMs, { allowManyHoldersAfterMs: sump.afterMs });
+};
+
+function sharing(kit: Kit, world: World, name: "heater" | "charger", options: Parameters<Kit["share"]>[2]) {
+	let mine: { close(): void } | undefined;
+	return () => {
+		if (mine && !world.hasWhim(25)) return;
+		mine?.close();
+		const asked = (mine = kit.share(kit.cluster, name, options));
+		asked.output(PINS[name], { activeLow: name === "heater" }).write(1);
+	};
+}
+
+const heater: Feature = (kit, world, id) => {
+	const { hasHeaters, pump, seed } = world.plan;
+	const options = { total: HEATERS_AMPERES, amount: heaterAmperes(seed, id), seconds: pump.seconds };
+	return hasHeaters ? sharing(kit, world, "heater", { ...options, ...callbacks(kit, world, id) }) : undefined;
+};
+
+const charger: Feature = (kit, world, id) => {
+	if (!world.garage) return undefined;
+	const { fixed, safe } = world.garage.plan;
+	const car = world.garage.cars[id - 1];
+	if (fixed.includes(id)) {
+		const amount = 2 * car.plan.least - 4;
+		car.setPilot(amount, -Infinity);
+		return sharing(kit, world, "charger", { total: FUSE_AMPERES, amount });
+	}
+	let mine: Recipes.FairShare | undefined;
+	let most = 0;
+	const ask = () => {
+		const onAmount = (amperes: number) => {
+			if (world.hasWhim(10)) throw new Error("on purpose");
+			if (mine === asked) car.setPilot(amperes, world.nowMs);
+		};
+		const options = { total: FUSE_AMPERES, least: car.plan.least, most: car.wanted, safe, onAmount };
+		const asked: Recipes.FairShare = (mine = kit.fairShare(kit.cluster, "charger", options));
+		asked.output(PINS.charger).write(1);
+	};
+	return () => {
+		if (car.wanted > 0 && most === 0) ask();
+		else if (car.wanted === 0 && most > 0) mine?.close();
+		else if (car.wanted !== most) mine?.ask(car.wanted);
+		most = car.wanted;
+		mine?.confirm(car.clampAmperes);
+	};
+};
+
+const meter: Feature = ({ cluster }, world, id) => {
+	const { garage } = world;
+	if (garage?.plan.meter?.board !== id) return undefined;
+	const options = garage.plan.meter.expires ? { ttlSeconds: 30 } : {};
+	let [dueMs, written] = [0, -1];
+	return () => {
+		if (garage.isMeterDead || dueMs === Infinity || (world.nowMs < dueMs && written === garage.room)) return;
+		[dueMs, written] = [Infinity, garage.room];
+		const confirm = garage.announce(written);
+		world.noteWork();
+		void cluster
+			.put("charger/total", String(written), options)
+			.then(() => confirm(world.nowMs), ignore)
+			.then(() => (dueMs = world.nowMs + METER_MS));
+	};
+};
+
+const doser: Feature = ({ cluster, Queue, Timer }, world, id) => {
+	const { old, queue: options } = world.plan;
+	if (!options) return undefined;
+	const queue = new Queue(cluster, "doses");
+	queue.work(
+		async (item) => {
+			const order = world.orders[Number(item.value)];
+			order.doses++;
+			world.noteWork();
+			await new Promise((resolve) => Timer.set(resolve, DOSE_MS));
+			if (order.jams) throw new Error("on purpose");
+			order.isDone = true;
+		},
+		old ? { tries: options.tries } : options,
+	);
+	return () => {
+		const order = world.orders.at(-1);
+		if (order?.board !== id || order.isSeen) return;
+		order.isSeen = true;
+		queue.push(String(world.orders.length - 1)).then(() => (order.isAccepted = true), ignore);
+	};
+};
+
+/** Each board writes the time. The program itself judges what it reads, because no person can see that. */
+const readings: Feature = ({ ageOf, cluster }, world, id) => {
+	if (!world.plan.hasReadings) return undefined;
+	const { health, readings: log } = world;
+	const beforeBoot = new Map(log.finished);
+	const checkValue = (key: string, value = "0") =>
+		assert.ok(
+			Number(value) >= (beforeBoot.get(key) ?? 0),
+			`board ${id} sees a value of ${key} that was replaced before its boot`,
+		);
+	cluster.watch("reading/", checkValue);
+	cluster.ready().then(() => {
+		for (const key of beforeBoot.keys()) checkValue(key, cluster.get(key));
+		for (const [key, value] of cluster.list("reading/")) checkValue(key, value);
+	}, ignore);
+	return () => {
+		log.checkAge(cluster.get("reading/1"), ageOf(cluster, "reading/1"), world.nowMs);
+		if (!world.isLively || !world.dice.chance(80)) return;
+		const [key, startMs] = [`reading/${id}`, world.nowMs];
+		const mustSucceed = () => health.isSpared(id, startMs);
+		world.noteWork();
+		cluster.put(key, String(startMs)).then(
+			() => log.finish(key, startMs, mustSucceed() ? world.nowMs - startMs : 0),
+			(error) =>
+				assert.ok(
+					!mustSucceed() || error.code === "NO_SPACE",
+					`a write of the healthy board ${id} fails with ${error.code}`,
+				),
+		);
+	};
+};
+
+export function main(kit: Kit, world: World, id: number): void {
+	const { cluster, Timer } = kit;
+	const { health, plan } = world;
+	if (plan.hasAlerts) kit.sendAlerts(cluster);
+	if (plan.hasPage) kit.servePage(cluster, "site", ENTITIES);
+	if (plan.hasContact) kit.faultContact(cluster, PINS.contact);
+	const ticks = [pumpWithAlarms, sump, heater, charger, meter, doser, readings].map((begin) => begin(kit, world, id));
+	health.noteStart(id);
+	cluster.watch(SETTING, (_, value) => world.displays.set(id, value));
+	world.displays.delete(id);
+	Timer.repeat(() => {
+		health.strike(id, "timer", Timer);
+		if (plan.dividesBySetting && world.displays.get(id) === "0") health.crash(id);
+		for (const tick of ticks) tick?.();
+	}, TICK_MS);
+}

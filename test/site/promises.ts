@@ -1,0 +1,168 @@
+/**
+ * What a site promises. Each check compares the modelled world with what a person can observe: pins, posts, the page, and
+ * the wear of the flash. A clause that names a cause goes beyond the last release (plan.ts).
+ */
+import { PROBLEMS_LEVEL } from "../../core/level";
+import type { Boards } from "../../host/testing/boards";
+import type { Judge, SitePromise } from "./judge";
+import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, type World } from "./world";
+
+const [SECOND, MINUTE] = [1000, 60_000];
+const THREE_ELECTIONS = 7200;
+/** A site may post so many messages at once, and then one in ten minutes. Ends get only half of them. */
+const BURST = 32;
+export const NO_PUMP = "no pump runs";
+
+const ONE_OUTPUT: SitePromise = {
+	sentence:
+		"An ordinary job's output is on at one board at most, and each output keeps its rest. This has no condition.",
+	isInstant: true,
+	check({ plan }, boards, judge) {
+		const checkRest = (load: string, isOn: boolean, restMs: number) => {
+			const lastedMs = judge.changed(load, isOn) ?? Infinity;
+			if (isOn && lastedMs < restMs) judge.fail(`${load} has rested for only ${lastedMs} ms`);
+		};
+		const pumps = boards.high(PINS.pump).length;
+		if (pumps > 1) judge.fail(`${pumps} boards run the pump`);
+		checkRest("the pump", pumps === 1, plan.pump.restMs);
+		if (plan.sump)
+			for (const board of boards.all) checkRest(`sump ${board.id}`, board.pin(PINS.sump) === 1, plan.sump.restMs);
+	},
+};
+
+const WITHIN_TOTAL: SitePromise = {
+	sentence:
+		"If each car obeys or is truly measured, the real loads stay within the total. A lower total holds 11 s after its write, or after a minute if the meter cannot write. A car that ignores its limit adds to that for 15 s at most.",
+	isInstant: true,
+	check({ garage, nowMs, plan }, { all }, judge) {
+		const heaters = plan.hasHeaters ? all.filter((board) => board.pin(PINS.heater) === 0) : [];
+		const heating = heaters.reduce((sum, { id }) => sum + heaterAmperes(plan.seed, id), 0);
+		// A pin that is active low reads 0 until a program has opened it.
+		if (heating > HEATERS_AMPERES && nowMs > SECOND) judge.fail(`the heaters draw ${heating} A`);
+		if (!garage) return;
+		const { amperes, cars, room, safeAmperes } = garage;
+		if (amperes > garage.writtenTotal(nowMs)) {
+			const stubborn = cars.some((car) => car.amperes > 0 && car.plan.habit === "always draws 16 A");
+			if (stubborn) judge.allow(15 * SECOND, "the cars exceed the total");
+			else judge.fail(`the cars draw ${cars.map((car) => car.amperes)} A of ${garage.writtenTotal(nowMs)}`);
+		}
+		if (plan.causes.includes("dead meter") && amperes > Math.max(room, safeAmperes))
+			judge.allow(MINUTE, `the cars exceed the ${room} A that the house leaves`);
+	},
+};
+
+/** True unless one of the site's ways to the owner looks as if the work were being done. */
+function isOwnerWarned({ browser, phone, plan }: World, boards: Boards): boolean {
+	const isOfWork = (subject: string) => /^[A-Z]/.test(subject);
+	if (plan.hasAlerts && [...phone.words.keys()].some((subject) => isOfWork(subject) && phone.says(subject)))
+		return true;
+	if (plan.hasPage) return browser.problems?.some(isOfWork) ?? false;
+	if (plan.hasContact) return plan.level < PROBLEMS_LEVEL || boards.high(PINS.contact).length === 0;
+	return !plan.hasAlerts || phone.messages >= BURST;
+}
+
+const WORK_GETS_DONE: SitePromise = {
+	sentence:
+		"While a majority works and the store has room, a job starts within its lease, three elections and its rest, a dose within two minutes, and a car that fits within three. A job for many holders needs no majority. If work stays undone for longer, the owner is told within ten minutes and three rests.",
+	check(world, boards, judge) {
+		const { garage, health, needsWater, nowMs, orders, plan, whimMs } = world;
+		const { pump, sump } = plan;
+		const isSteady = plan.freeKeys === undefined && nowMs > whimMs + STEP_MS;
+		const lacks = (pin: number) => needsWater && boards.high(pin).length === 0;
+		if (lacks(PINS.pump)) {
+			const takeoverMs = SECOND * Math.max(pump.seconds, 5) + THREE_ELECTIONS;
+			if (isSteady && health.isCalm) judge.allow(takeoverMs + 1.03 * pump.restMs, NO_PUMP);
+			if ((health.isCalm || plan.causes.includes("endless rest")) && !isOwnerWarned(world, boards))
+				judge.allow(10 * MINUTE + 3 * pump.restMs, "the owner does not learn that no pump runs");
+		}
+		const isAwake = boards.network.members.every(
+			(board) => health.isAwake(board, nowMs) && !health.crashed.has(board.id),
+		);
+		if (sump && isSteady && lacks(PINS.sump) && (health.isCalm || (isAwake && boards.network.ssid === "")))
+			judge.allow(sump.afterMs + 2 * sump.restMs + 20 * SECOND, "no sump pump runs");
+		if (!isSteady || !health.isCalm) return;
+		const undone = orders.findIndex(({ isAccepted, isDone }) => isAccepted && !isDone);
+		if (undone >= 0 && !isOwnerWarned(world, boards))
+			judge.allow(2 * MINUTE + world.phone.backoffMs, `dose ${undone} waits`);
+		if (garage?.hasRoomForAll)
+			for (const { id } of health.working)
+				if (garage.cars[id - 1].isWaiting) judge.allow(3 * MINUTE, `car ${id} waits`);
+	},
+};
+
+/** @returns by subject, whether a problem stands. What the boards cannot know is left out */
+function truthOf({ health, plan, sensors }: World, { network }: Boards): Map<string, boolean> {
+	const truth = new Map<string, boolean>();
+	for (const { board, isBad, subject } of sensors) {
+		const isRead = board
+			? health.working.some(({ id }) => id === board)
+			: health.isCalm && !(plan.alarms?.areOfHolder && plan.freeKeys !== undefined);
+		if (isBad ? isRead : health.isWhole) truth.set(subject, isBad);
+	}
+	if (plan.level < PROBLEMS_LEVEL) return truth;
+	for (const { id, isOn } of network.members) if (!isOn || health.isWhole) truth.set(`NO_ANSWER ${id}`, !isOn);
+	if (plan.causes.includes("worn flash")) for (const id of health.worn) truth.set(`FLASH_WORN ${id}`, true);
+	return truth;
+}
+
+function checkPhone({ nowMs, phone, plan }: World, subject: string, stands: boolean, judge: Judge): void {
+	const isReserved = plan.causes.includes("storm of posts") && !phone.words.has(subject);
+	const mayPost = isReserved || phone.messages < (stands ? BURST : BURST / 2) - 1;
+	if (phone.says(subject) === stands || !mayPost || phone.misbehaves || nowMs <= phone.messageMs + STEP_MS) return;
+	const limitMs = 30 * SECOND * (plan.boards + 1) + phone.backoffMs + (phone.hasDropped ? 5 * MINUTE : 0);
+	judge.allow(limitMs, `the phone is silent about the ${stands ? "begin" : "end"} of ${subject}`);
+}
+
+const TRUE_WORDS: SitePromise = {
+	sentence:
+		'While a majority works, the page is true within 45 s. While the last message about a problem is false, the next one comes within 30 s and 30 more for each board, if the server, the backoff and the rate of posts allow it. From level 5 on, "All is well" and a closed contact never outlast a problem by more than 45 s.',
+	check(world, boards, judge) {
+		const { browser, health, phone, plan, sensors } = world;
+		// Alarms beyond the limit are only counted.
+		const areCounted = sensors.filter(({ isBad }) => isBad).length > (plan.alarms?.hasLongNames ? 6 : 15);
+		const content = phone.content.values().next().value ?? boards.high(PINS.contact)[0]?.id;
+		for (const [subject, stands] of truthOf(world, boards)) {
+			if (stands && plan.level >= PROBLEMS_LEVEL && judge.lasted(subject) > 45 * SECOND && content)
+				judge.fail(`board ${content} shows that all is well, despite ${subject}`);
+			if (!health.isCalm || (stands && areCounted)) continue;
+			if (browser.problems?.includes(subject) === !stands)
+				judge.allow(45 * SECOND, `the page is wrong about ${subject}`);
+			if (plan.hasAlerts && boards.network.hasInternet) checkPhone(world, subject, stands, judge);
+		}
+	},
+};
+
+const PAGE_WORKS: SitePromise = {
+	sentence:
+		"While a majority has power and Wi-Fi, the page answers within 30 s, and a change reaches each board within a minute. Hangs, a full heap and a full store are excepted.",
+	check({ browser, displays, health, plan }, _, judge) {
+		if (!plan.hasPage || !health.hasMajority || plan.freeKeys !== undefined) return;
+		const { problems, shown, wish } = browser;
+		if (problems === undefined) judge.allow(30 * SECOND, "the page does not answer");
+		if (wish !== undefined && (shown !== wish || health.reachable.some(({ id }) => displays.get(id) !== wish)))
+			judge.allow(MINUTE, `the setting ${wish} does not arrive`);
+	},
+};
+
+const BOUNDS: SitePromise = {
+	sentence:
+		"Each boot posts at most 32 messages, and one in ten minutes. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, and a dose three. A dose is given once for each of its tries, and without countOutages once more for each outage.",
+	check({ garage, health, idleWrites, keys, nowMs, orders, phone, plan, workMs }, { all }, judge) {
+		const boots = all.reduce((sum, board) => sum + board.boots, 0);
+		if (phone.messages > boots * BURST + (all.length * nowMs) / (10 * MINUTE))
+			judge.fail(`there are ${phone.messages} posts`);
+		if (idleWrites > 10 * plan.boards + (plan.boards * (nowMs - workMs)) / (10 * SECOND))
+			judge.fail(`the boards have written ${idleWrites} times without a reason`);
+		const jobs = [plan.pump, plan.sump, plan.hasHeaters, garage].filter(Boolean).length;
+		const undone = orders.filter(
+			({ doses, isDone }) => !isDone || (doses >= (plan.queue?.tries ?? 0) && health.dropouts > 0),
+		).length;
+		if (keys > plan.boards * (jobs + 2) + 3 * undone + 6) judge.fail(`the store has ${keys} keys`);
+		const repeats = plan.queue?.countOutages && !plan.old ? 0 : health.dropouts;
+		for (const [at, { doses, jams }] of orders.entries())
+			if (doses > Math.min((plan.queue?.tries ?? 0) + repeats, jams ? Infinity : 1 + health.dropouts))
+				judge.fail(`dose ${at} is given ${doses} times`);
+	},
+};
+
+export const PROMISES = [ONE_OUTPUT, WITHIN_TOTAL, WORK_GETS_DONE, TRUE_WORDS, PAGE_WORKS, BOUNDS];

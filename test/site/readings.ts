@@ -1,0 +1,27 @@
+/** What the boards have written as their readings, and when they have seen it. Each value is the time of its `put`. */
+import assert from "node:assert/strict";
+
+export class Readings {
+	writes = 0;
+	slowestWriteMs = 0;
+	knownAges = 0;
+	/** By key: the latest value whose write has finished. */
+	readonly finished = new Map<string, number>();
+	/** By value: when the first board saw it, which was after its write. */
+	readonly #seenMs = new Map<string, number>();
+
+	finish(key: string, value: number, durationMs: number): void {
+		this.writes++;
+		this.slowestWriteMs = Math.max(this.slowestWriteMs, durationMs);
+		this.finished.set(key, value);
+	}
+
+	checkAge(value: string | undefined, ageMs: number, nowMs: number): void {
+		if (value === undefined) return assert.equal(ageMs, Infinity);
+		const seenMs = this.#seenMs.get(value) ?? nowMs;
+		this.#seenMs.set(value, seenMs);
+		if (ageMs < Infinity) this.knownAges++;
+		// The world's time is up to 100 ms old.
+		if (ageMs < nowMs - seenMs - 100) assert.fail(`an age of ${ageMs} ms is too low`);
+	}
+}

@@ -1,0 +1,142 @@
+/** Runs one site on the boards of `balsa/testing`, and checks its promises at every step. */
+import type { Board } from "../../host/testing/board";
+import { Boards, type BoardsOptions, type Programs, programsOf } from "../../host/testing/boards";
+import { seconds } from "../../host/testing/faults/duration";
+import { messageOf, Stage } from "../../host/testing/faults/stage";
+import { tokensFor } from "../../host/testing/page";
+import { checkOut } from "../release/builds";
+import { countKeys, fillStore } from "./computer";
+import { FAULTS } from "./faults";
+import { Broken, Judge } from "./judge";
+import { Dice, type Plan } from "./plan";
+import { type Kit, main } from "./program";
+import { NO_PUMP, PROMISES } from "./promises";
+import { World } from "./world";
+
+const TIMELINE_LINES = 40;
+/** Longer than any promise allows. */
+const SETTLING_MS_MAX = 1_800_000;
+
+export interface RunOptions {
+	readonly log?: ((line: string) => void) | undefined;
+	/** The root of other sources for the new boards. */
+	readonly sources?: string;
+	/** The number of a promise that is not checked. */
+	readonly unchecked?: number;
+}
+
+export interface Outcome {
+	/** The promise is 0 if the program or the simulator has failed. */
+	readonly failure?: { readonly promise: number; readonly report: string };
+	readonly figures: Readonly<
+		Record<"simulatedMs" | "longestGapMs" | "slowestWriteMs" | "writes" | "knownAges" | "starts" | "amperes", number>
+	>;
+}
+
+let programs: Promise<Programs> | undefined;
+
+function optionsOf(world: World, judges: readonly Judge[], { log, sources }: RunOptions): BoardsOptions {
+	const { boards, level, old, seed, spareChannel } = world.plan;
+	const check = (all: Boards, isInstant: boolean) => {
+		for (const judge of judges)
+			if (Boolean(judge.promise.isInstant) === isInstant) judge.promise.check(world, all, judge);
+	};
+	return {
+		program: new URL("./site.program.js", import.meta.url),
+		boards,
+		seed,
+		key: world.plan.hasKey,
+		...(spareChannel && { spareChannel }),
+		...(log && { log }),
+		modules: {
+			site:
+				({ id }) =>
+				(kit: Kit) =>
+					main(kit, world, id),
+		},
+		// A call that refuses a value is judged by what it does to the site.
+		expectedErrors: /on purpose|^RangeError/,
+		wire(board: Board) {
+			board.sources = old?.ids.includes(board.id) ? checkOut(old.commit) : sources;
+			board.chip.config["clusterLevel"] = String(level);
+		},
+		model(all) {
+			world.step(all);
+			check(all, false);
+			world.phone.content.clear();
+		},
+		rule(all) {
+			world.follow(all);
+			check(all, true);
+		},
+	};
+}
+
+/** Lets the world's events and the posts appear in the timeline. */
+function connect(world: World, stage: Stage): void {
+	world.onEvent = (text) => stage.record(text);
+	stage.boards.hooks.onWarning = () => {};
+	for (const { chip, id } of stage.boards.all)
+		chip.server.answer = (post) => {
+			const outcome = world.takePost(post);
+			stage.record(`  board ${id} posts "${post.message}"${outcome === 200 ? "" : ", and gets no good answer"}`);
+			return outcome;
+		};
+}
+
+async function install(world: World, boards: Boards): Promise<void> {
+	const { browser, dice, health, plan } = world;
+	await boards.until(() => health.isWhole && boards.all.every(({ cluster }) => cluster.isReady));
+	if (plan.hasPage)
+		browser.open((await tokensFor(boards, boards.all[0]))[1], () => dice.shuffle([...health.reachable])[0]);
+	boards.hooks.onWrite = () => world.noteWork();
+	if (plan.freeKeys !== undefined) await fillStore(boards, plan.freeKeys);
+	boards.hooks.onWrite = () => {};
+}
+
+async function play(world: World, stage: Stage, judges: readonly Judge[]): Promise<void> {
+	const { health, plan } = world;
+	await install(world, stage.boards);
+	world.isLively = true;
+	await stage.pass(world.dice.below(8000));
+	for (const [at, name] of plan.faults.entries()) await FAULTS[name](stage, new Dice(plan.seed, `fault ${at}`), world);
+	if (!plan.faults.some((name) => name === "death" || name === "removal")) stage.repair();
+	await stage.pass(10_000);
+	world.calmDown();
+	await stage.pass(plan.hasAlerts || plan.hasContact ? 50_000 : 15_000);
+	const isSettled = () => health.isCalm && judges.every(({ pendingMs }) => world.nowMs > pendingMs + 3000);
+	await stage.pass(SETTLING_MS_MAX, isSettled);
+	if (!isSettled()) throw new Error("the site does not come to rest");
+	world.keys = await countKeys(stage.boards, health.working[0]);
+	await stage.pass(200);
+}
+
+export async function runSite(plan: Plan, given: RunOptions = {}): Promise<Outcome> {
+	const world = new World(plan);
+	const judges = PROMISES.flatMap((promise, at) =>
+		at + 1 === given.unchecked ? [] : new Judge(at + 1, promise, world),
+	);
+	const options = optionsOf(world, judges, given);
+	const stage = new Stage(new Boards(options, await (programs ??= programsOf(options)), () => {}), options);
+	connect(world, stage);
+	const failure = await play(world, stage, judges).catch((error) => ({
+		promise: error instanceof Broken ? error.promise : 0,
+		report: [
+			`seed ${plan.seed}: ${error instanceof Broken ? error.message : `at ${seconds(world.nowMs)}: ${messageOf(error)}`}`,
+			`The site: ${JSON.stringify(plan)}`,
+			...stage.timeline.lines.slice(-TIMELINE_LINES),
+		].join("\n"),
+	}));
+	const { knownAges, slowestWriteMs, writes } = world.readings;
+	const longestGapMs = Math.max(...judges.map(({ longestMs }) => longestMs.get(NO_PUMP) ?? 0));
+	const figures = {
+		simulatedMs: world.nowMs,
+		longestGapMs,
+		slowestWriteMs,
+		writes,
+		knownAges,
+		starts: world.starts,
+		amperes: world.peakAmperes,
+	};
+	return failure ? { failure, figures } : { figures };
+}

@@ -1,0 +1,57 @@
+/** The step "sites" of `npm test -- --all` tries new seeds. These tests show that its checks can fail. */
+import assert from "node:assert/strict";
+import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash";
+import { trySeeds } from "../cases";
+import { AIMS } from "./aims";
+import { KNOWN_FAULTS, MENDED_CAUSES } from "./known-faults";
+import { MUTANTS, withMutant } from "./mutants";
+import { drawPlan, type Plan } from "./plan";
+import { type RunOptions, runSite } from "./run";
+
+async function pass(plan: Plan, options?: RunOptions) {
+	const { failure, figures } = await runSite(plan, options);
+	assert.ok(!failure, failure?.report);
+	return figures;
+}
+
+describe("the simulator of whole sites", function () {
+	this.timeout(600_000);
+
+	for (const { cause, issue, promise, row, seed } of KNOWN_FAULTS)
+		it(`still finds ${row} of issue ${issue}: ${cause}`, async () => {
+			const { failure } = await runSite(drawPlan(seed, [...MENDED_CAUSES, cause]));
+			assert.equal(failure?.promise, promise, "`npm run check -- site --known` looks for another seed");
+		});
+
+	for (const [at, { edit, name, seed }] of MUTANTS.entries())
+		it(`notices only by promise ${at + 1} that ${name}`, () =>
+			withMutant(edit, async (sources) => {
+				const plan = drawPlan(seed, []);
+				const { failure } = await runSite(plan, { sources });
+				assert.match(
+					`${failure?.report}`,
+					new RegExp(`^seed ${seed}: promise ${at + 1} .*\n.*\nThe site: {.*}\n.* s: `),
+				);
+				await pass(plan, { sources, unchecked: at + 1 });
+				await pass(plan);
+			}));
+
+	it("repeats a seed exactly", async () => {
+		const logs: string[][] = [[], []];
+		for (const lines of logs) await pass(drawPlan(5, MENDED_CAUSES), { log: (line) => lines.push(line) });
+		assert.ok(logs[0].length > 20);
+		assert.deepEqual(logs[0], logs[1]);
+	});
+
+	for (const [aim, command, figure, least] of [
+		["sick", "pumps --sick", "writes", 20],
+		["failing", "pumps --failing", "starts", 1],
+		["cold-room", "machines --only cold-room", "knownAges", 0],
+		["fuse", "machines --only fuse", "amperes", 0],
+		["mixed-fuse", "machines --only mixed-fuse", "amperes", 0],
+	] as const)
+		it(`keeps the promises in \`${command}\`${aim === "mixed-fuse" ? " (needs git)" : ""}`, async () => {
+			assert.ok((await pass(AIMS[aim](1)))[figure] > least);
+			await trySeeds(7, [...SIMULATED_BOARDS, "test/site"], command, (seed) => pass(AIMS[aim](seed)));
+		});
+});

@@ -1,0 +1,178 @@
+/** Everything around the boards: the machines, the sensors and the owner. */
+import type { Post } from "../../core/application/alerts/post";
+import type { Boards } from "../../host/testing/boards";
+import { Browser } from "./browser";
+import { Garage } from "./garage";
+import { Health } from "./health";
+import { Phone } from "./phone";
+import { Dice, type Plan } from "./plan";
+import { Readings } from "./readings";
+
+export const PINS = Object.freeze({ pump: 4, sump: 5, heater: 6, charger: 7, contact: 10 });
+export const SETTING = "speed";
+export const HEATERS_AMPERES = 32;
+export const STEP_MS = 100;
+const ORDERS_MAX = 12;
+
+export function heaterAmperes(seed: number, id: number): number {
+	return 9 + ((seed * id) % (id === 3 ? 24 : 8));
+}
+
+export interface Sensor {
+	readonly subject: string;
+	readonly name: string;
+	/** The only board that reads it; undefined if all do. */
+	readonly board?: number;
+	isBad: boolean;
+}
+
+/** A press of the button for a dose at one board. */
+interface Order {
+	readonly board: number;
+	readonly jams: boolean;
+	isSeen?: boolean;
+	isAccepted?: boolean;
+	isDone?: boolean;
+	doses: number;
+}
+
+function sensorsOf({ alarms }: Plan): Sensor[] {
+	if (!alarms) return [];
+	const suffix = alarms.hasLongNames ? " im Obergeschoß des Nebengebäudes" : "";
+	const rooms = Array.from({ length: alarms.rooms }, (_, at) => ({
+		subject: `room${at}`,
+		name: `room${at}${suffix}`,
+		isBad: false,
+	}));
+	return [{ subject: "smoke", name: "smoke", board: alarms.smokeBoard, isBad: false }, ...rooms];
+}
+
+export class World {
+	readonly plan: Plan;
+	readonly dice: Dice;
+	readonly health = new Health();
+	readonly browser = new Browser();
+	readonly readings = new Readings();
+	readonly phone: Phone;
+	readonly garage: Garage | undefined;
+	readonly sensors: readonly Sensor[];
+	readonly orders: Order[] = [];
+	/** By id: the setting that a board's program shows on its display. */
+	readonly displays = new Map<number, string | undefined>();
+	nowMs = 0;
+	needsWater = true;
+	/** False at the start and at the end of a run, where nothing new happens. */
+	isLively = false;
+	/** The last time at which something gave the boards a reason to write. */
+	workMs = 0;
+	/** In how many steps since then a flash was written. */
+	idleWrites = 0;
+	/** When a restless program has last given a job away. */
+	whimMs = 0;
+	/** The keys in the store, as the owner's computer counts them at the end, without those that only fill it. */
+	keys = 0;
+	starts = 0;
+	peakAmperes = 0;
+	onEvent: (text: string) => void = () => {};
+	readonly #events: Dice;
+	#programs = 0;
+	#isPumping = false;
+
+	constructor(plan: Plan) {
+		this.plan = plan;
+		this.dice = new Dice(plan.seed, "world");
+		this.#events = new Dice(plan.seed, "events");
+		this.phone = new Phone(plan, this.dice);
+		this.garage = plan.chargers && new Garage(plan.chargers);
+		this.sensors = sensorsOf(plan);
+	}
+
+	noteWork(): void {
+		this.idleWrites = 0;
+		this.workMs = this.nowMs;
+	}
+
+	/** Decides whether a restless program does something unusual now. */
+	hasWhim(perMille: number): boolean {
+		if (!(this.isLively && this.plan.isRestless && this.dice.chance(perMille))) return false;
+		this.whimMs = this.nowMs;
+		this.noteWork();
+		return true;
+	}
+
+	/** @returns the outcome for the board */
+	takePost(post: Post): number {
+		if (post.state !== "alive") {
+			this.phone.messageMs = this.nowMs;
+			this.noteWork();
+		}
+		return this.phone.take(post);
+	}
+
+	/** Lets the machines follow the pins. */
+	follow({ all, nowMs }: Boards): void {
+		this.nowMs = nowMs;
+		for (const board of all) this.garage?.cars[board.id - 1].follow(board.pin(PINS.charger) === 1, nowMs);
+	}
+
+	step(boards: Boards): void {
+		const { health, phone } = this;
+		this.follow(boards);
+		health.update(boards);
+		this.browser.step();
+		phone.misbehaves = this.isLively && this.plan.server !== "works";
+		if (phone.misbehaves || boards.all.some(({ chip }) => chip.isOn && !chip.isOnline)) phone.troubleMs += STEP_MS;
+		if (!health.isCalm || health.working.length + health.dark.length < boards.network.members.length) this.noteWork();
+		this.#measure(boards);
+		if (this.isLively && this.nowMs % 1000 === 0) for (const text of this.#happenings()) this.#note(text);
+	}
+
+	/** From now on nothing new happens. The owner takes back a setting that has stopped the machine. */
+	calmDown(): void {
+		this.isLively = false;
+		if (this.browser.wish === "0") this.#note(this.#set(1));
+	}
+
+	#measure(boards: Boards): void {
+		const programs = this.health.working[0]?.chip.flash.programs;
+		const isPumping = boards.high(PINS.pump).length > 0;
+		if (programs !== this.#programs) this.idleWrites++;
+		if (isPumping && !this.#isPumping) this.starts++;
+		this.peakAmperes = Math.max(this.peakAmperes, this.garage?.amperes ?? 0);
+		[this.#programs, this.#isPumping] = [programs, isPumping];
+	}
+
+	#note(text: string): void {
+		this.noteWork();
+		this.onEvent(text);
+	}
+
+	#set(value: number): string {
+		this.browser.wish = String(value);
+		return `the owner wants the setting ${value}`;
+	}
+
+	/** What happens in one second. */
+	*#happenings(): Generator<string> {
+		const { garage, orders, plan } = this;
+		const dice = this.#events;
+		const pace = plan.faults.includes("recurring") ? 20 : 1;
+		const every = (seconds: number) => dice.below(pace * seconds) === 0;
+		const [smoke, ...rooms] = this.sensors;
+		if (every(this.needsWater ? (plan.isRestless ? 10 : 90) : 3))
+			yield (this.needsWater = !this.needsWater) ? "water is needed" : "no water is needed";
+		if (every(90) && smoke) yield (smoke.isBad = !smoke.isBad) ? "there is smoke" : "the smoke is gone";
+		if (every(40) && rooms.length > 0) {
+			const chosen = dice.chance(500) ? rooms : [dice.pick(...rooms)];
+			const isBad = !chosen[0].isBad;
+			for (const room of chosen) room.isBad = isBad;
+			yield `${chosen.length > 1 ? "each room" : chosen[0].subject} is ${isBad ? "cold" : "warm"}`;
+		}
+		if (every(40) && plan.hasPage) yield this.#set(dice.pick(0, 9, dice.below(10)));
+		if (every(plan.isRestless ? 3 : 15) && garage) yield garage.change(dice);
+		if (every(20) && plan.queue && orders.length < ORDERS_MAX) {
+			orders.push({ board: dice.between(1, plan.boards), jams: dice.chance(150), doses: 0 });
+			yield `dose ${orders.length - 1} is ordered`;
+		}
+	}
+}
