@@ -2,7 +2,7 @@
 import type { Release } from "../../released";
 import { Recording } from "../recording";
 import type { Host } from "./loads";
-import { type Measurement, type Pace, Stage } from "./stage";
+import { type Measurement, type Pace, type Prepared, Stage } from "./stage";
 import { STORES, type StoreName } from "./stores";
 
 /** The later version may need this many times as much time or as many bytes for a unit of work. */
@@ -29,7 +29,7 @@ const recording = new Recording<Measurement>("size", [
 	"size/stage.ts",
 	"size/stores.ts",
 ]);
-const stages = new Map<string, Stage>();
+const stores = new Map<string, Prepared>();
 const measurements = new Map<string, Measurement>();
 
 async function cached<Value>(cache: Map<string, Value>, key: unknown[], make: () => Promise<Value>): Promise<Value> {
@@ -41,10 +41,10 @@ async function cached<Value>(cache: Map<string, Value>, key: unknown[], make: ()
 function measure(release: Release | undefined, { host, loads, pace, store }: Run): Promise<Measurement> {
 	const title = [host, store, ...Object.values(PACES[pace]), ...loads].join("; ");
 	const compute = async () => {
-		const stage = await cached(stages, [release?.version, host, store], () =>
-			Stage.start(release, host, STORES[store]),
+		const prepared = await cached(stores, [release?.version, host, store], () =>
+			Stage.prepare(release, host, STORES[store]),
 		);
-		return stage.measure(loads, PACES[pace]);
+		return Stage.measure(prepared, loads, PACES[pace]);
 	};
 	return cached(measurements, [release?.version, title], () =>
 		release ? recording.of(release, title, compute) : compute(),

@@ -90,12 +90,6 @@ export class Computer {
 		}
 	}
 
-	/** Ends all scripts. */
-	cutPower(): void {
-		this.#timers.clear();
-		this.#sockets.clear();
-	}
-
 	#set(ring: () => void, delayMs: number): Timer {
 		const timer = { dueMs: this.#boards.nowMs + delayMs, ring, unref: () => timer };
 		this.#timers.add(timer);

@@ -8,6 +8,7 @@ import { isAtLeast, type Release, releaseOf, releasesSince } from "../../release
 import { AT_SIZE } from "../differences";
 import { findings, type Run, titleOf } from "./compare";
 import { HOSTS, type Host, LOADS } from "./loads";
+import { Stage } from "./stage";
 import { STORES, type Store, type StoreName } from "./stores";
 
 /** `npm test -- --all` has time only for this store. */
@@ -60,6 +61,15 @@ function describeKnownFaults(): void {
 			),
 		);
 }
+
+describe("at size, a measurement", () => {
+	for (const host of HOSTS)
+		it(`of ${host} does not depend on those before it`, async () => {
+			const prepared = await Stage.prepare(undefined, host, STORES["an empty store"]);
+			const measure = () => Stage.measure(prepared, ["add"], { runMs: 15_000, stepMs: 1000 });
+			assert.deepEqual(await measure(), await measure());
+		});
+});
 
 const [chosen, later] = process.env["BALSA_COMPARE"]?.split(",").map(releaseOf) ?? [];
 

@@ -1,5 +1,9 @@
-/** Three simulated members of one release with a prepared store, on which loads are measured one after the other. */
+/**
+ * Three simulated members of one release. Each measurement has new ones with the same seed, so it does not depend on
+ * earlier ones. A load then also has the same Raft leader as the idle run, whose bytes are subtracted from its own.
+ */
 import type { Boards } from "../../../../host/exports/testing";
+import type { Chip } from "../../../../host/testing/esp32/chip";
 import { addressNumber } from "../../../../platform/node/drivers/network";
 import { rootOf } from "../../builds";
 import type { Release } from "../../released";
@@ -16,6 +20,8 @@ const ACTORS: Readonly<Record<Host, readonly number[]>> = {
 const FILL_MS_MAX = 600_000;
 const SETTLE_MS = 5000;
 const POLL_MS = 100;
+/** They differ, because a board must not draw the random numbers again that it has stored. */
+const SEEDS = { prepare: 1, measure: 2 };
 
 export interface Pace {
 	readonly runMs: number;
@@ -36,6 +42,15 @@ export interface Measurement {
 	readonly bytes: number;
 }
 
+/** A store that a release has filled. */
+export interface Prepared {
+	readonly release: Release | undefined;
+	readonly host: Host;
+	readonly store: Store;
+	/** Of the members, and then of the client boards. */
+	readonly chips: readonly Chip[];
+}
+
 type Platform = Omit<Kit, "output"> & Partial<Pick<Actor, "client" | "driver" | "connect">>;
 
 export class Stage {
@@ -45,8 +60,6 @@ export class Stage {
 	#computer: Computer | undefined;
 	/** What each board does at its next boot. */
 	#main: (kit: Kit, id: number) => unknown = () => {};
-	/** Each puts the prepared flash and settings back into one board. */
-	#resets: (() => void)[] = [];
 	#bytes = 0;
 
 	private constructor(host: Host, store: Store) {
@@ -55,16 +68,32 @@ export class Stage {
 	}
 
 	/** @param release undefined for today's code */
-	static async start(release: Release | undefined, host: Host, store: Store): Promise<Stage> {
+	static async prepare(release: Release | undefined, host: Host, store: Store): Promise<Prepared> {
+		const stage = await Stage.#start(release, host, store, SEEDS.prepare);
+		await stage.#fill();
+		return { release, host, store, chips: stage.#everyBoard.map(({ chip }) => chip) };
+	}
+
+	/** Boots new boards from the prepared store, and runs these loads at the same time. */
+	static async measure(prepared: Prepared, names: readonly string[], pace: Pace): Promise<Measurement> {
+		const { chips, host, release, store } = prepared;
+		const stage = await Stage.#start(release, host, store, SEEDS.measure);
+		if (host === "scripts") stage.#computer = new Computer(rootOf(release), stage.#boards);
+		stage.#countBytes();
+		return stage.#run(chips, names, pace);
+	}
+
+	static async #start(release: Release | undefined, host: Host, store: Store, seed: number): Promise<Stage> {
 		const stage = new Stage(host, store);
 		const main = (imports: Imports, id: number) => void stage.#main(kitOf(imports, store.machine?.()), id);
 		const clients = host === "client boards" && { clients: { program: PROGRAM, boards: ACTORS[host].length } };
 		// A load may do what `balsa/testing` warns of, and its errors are among its outcomes.
-		stage.#boards = await startBoards(release, main, { profile: store.profile, expectedErrors: /./, ...clients });
-		if (host === "scripts") stage.#computer = new Computer(rootOf(release), stage.#boards);
-		stage.#countBytes();
-		await stage.#prepare();
+		stage.#boards = await startBoards(release, main, { profile: store.profile, seed, expectedErrors: /./, ...clients });
 		return stage;
+	}
+
+	get #everyBoard() {
+		return [...this.#boards.all, ...this.#boards.clients];
 	}
 
 	#countBytes(): void {
@@ -79,7 +108,7 @@ export class Stage {
 		};
 	}
 
-	async #prepare(): Promise<void> {
+	async #fill(): Promise<void> {
 		const boards = this.#boards;
 		let [filled, hasEnded] = [Promise.resolve(), this.#store.fill === undefined];
 		await boards.advance(SETTLE_MS);
@@ -88,20 +117,19 @@ export class Stage {
 		await boards.until(() => hasEnded, FILL_MS_MAX);
 		await filled;
 		await boards.advance(SETTLE_MS);
-		this.#resets = [...boards.all, ...boards.clients].map((board) => {
-			const [flash, settings] = [board.chip.flash.bytes.slice(), [...board.chip.nvs]];
-			return () => {
-				board.cutPower();
-				board.chip.flash.bytes.set(flash);
-				board.chip.nvs.clear();
-				for (const entry of settings) board.chip.nvs.set(...entry);
-				board.powerOn();
-			};
-		});
 	}
 
-	/** Boots the boards from the prepared store, and runs these loads at the same time. */
-	async measure(names: readonly string[], { runMs, stepMs }: Pace): Promise<Measurement> {
+	#bootFrom(chips: readonly Chip[]): void {
+		for (const [at, board] of this.#everyBoard.entries()) {
+			board.cutPower();
+			board.chip.flash.bytes.set(chips[at].flash.bytes);
+			board.chip.nvs.clear();
+			for (const entry of chips[at].nvs) board.chip.nvs.set(...entry);
+			board.powerOn();
+		}
+	}
+
+	async #run(chips: readonly Chip[], names: readonly string[], { runMs, stepMs }: Pace): Promise<Measurement> {
 		const [boards, computer, ids] = [this.#boards, this.#computer, ACTORS[this.#host]];
 		const tallies = new Map(names.map((name) => [name, new Tally()]));
 		const act = (platform: Platform, id: number) => {
@@ -122,9 +150,8 @@ export class Stage {
 			while (!hasBegun) await kit.delay(POLL_MS);
 			if (!computer && ids.includes(id)) act(kit, id);
 		};
-		computer?.cutPower();
-		for (const reset of this.#resets) reset();
-		await boards.until(() => ready.size === this.#resets.length);
+		this.#bootFrom(chips);
+		await boards.until(() => ready.size === chips.length);
 		const scripts = computer ? ids.map(async (id) => act(await this.#connect(computer), id)) : [];
 		[hasBegun, this.#bytes] = [true, 0];
 		await (computer ?? boards).advance(runMs);
