@@ -6,8 +6,10 @@ export const OPENINGS_LEVEL = 3;
 export const SHORT_LEASES_LEVEL = 4;
 /** From this level on, the leader passes the members' problems on (core/replica/calls/problem-relay.ts). */
 export const PROBLEMS_LEVEL = 5;
+/** From this level on, members report more kinds of problem (core/wire/problems.ts). */
+export const SITE_LEVEL = 6;
 /** The highest level that this build speaks. */
-export const HIGHEST_LEVEL = PROBLEMS_LEVEL;
+export const HIGHEST_LEVEL = SITE_LEVEL;
 
 /** The head of an empty array in CBOR. */
 const ARRAY = 0x80;

@@ -18,7 +18,11 @@ export const PROBLEM_CODES = Object.freeze([
 	"PROGRAM_LEFT_OUT",
 	"NO_ANSWER",
 	"NO_MAJORITY",
+	"LOAD_EXCEEDS",
+	"STALE_TOTAL",
 ] as const);
+/** Members report the codes from this position on only at SITE_LEVEL, so an update alone opens no site's contacts. */
+export const FIRST_SITE_CODE = 13;
 
 /** A problem of one member. */
 export interface Finding {

@@ -29,6 +29,14 @@ function wordsOf(members: readonly number[], subject: string, detail: string) {
 			text: `${who} cannot write for ${subject}, and keeps trying: ${detail}. Make room in the store, or correct the key or its value (docs/debugging.md)`,
 		},
 		{ name: "SHARE_TOTAL", text: `the budget ${subject} has no valid total on ${who}: ${detail} (docs/debugging.md)` },
+		{
+			name: "LOAD_EXCEEDS",
+			text: `the load of ${who} draws more than its amount of the budget ${subject}: ${detail}. Check the load and its meter (docs/debugging.md)`,
+		},
+		{
+			name: "STALE_TOTAL",
+			text: `the total of the budget ${subject} is too old or missing on ${who}: ${detail}. Check the meter that writes it (docs/debugging.md)`,
+		},
 		{ name: "UNKNOWN", text: `${who} reports a problem that only a later Balsa can name: ${subject} ${detail}` },
 	];
 }

@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { inspect } from "node:util";
 import { checkOptions, checkRange } from "../../core/application/data";
 import { DRIFT_PER_MILLE } from "../../core/configuration";
-import { HIGHEST_LEVEL } from "../../core/level";
+import { PROBLEMS_LEVEL } from "../../core/level";
 import { PROFILE_A, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { Random } from "../../sim/random";
 import { clusterLevelIn, targetIn } from "../build/project";
@@ -274,7 +274,8 @@ export class Boards {
 		};
 		const ids = Array.from({ length: boards }, (_, at) => at + 1);
 		const members = ids.map((id) => `${id}=${network.subnet}.${10 + id}`).join();
-		const clusterLevel = String(clusterLevelIn(dirname(program.path)) ?? HIGHEST_LEVEL);
+		// The default never rises, because a higher level may change the result of an existing test.
+		const clusterLevel = String(clusterLevelIn(dirname(program.path)) ?? PROBLEMS_LEVEL);
 		const config = { ssid: SSID, cluster: CLUSTER, clusterLevel, members, key: key ? KEY : "" };
 		this.#options = options;
 		this.#programs = programs;

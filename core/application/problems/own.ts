@@ -1,8 +1,10 @@
 /** Finds the problems that a member knows by itself. While there are none, it allocates nothing. */
-import { type Finding, RECENT_FAILURE_MS } from "../../wire/problems";
+import { SITE_LEVEL } from "../../level";
+import { FIRST_SITE_CODE, type Finding, PROBLEM_CODES, RECENT_FAILURE_MS } from "../../wire/problems";
 import { PROGRAM_ENDED, PROGRAM_ERROR } from "../../wire/records";
 import type { Campaign } from "../campaign";
 import type { LoneCampaign } from "../lone-campaign";
+import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { loneProblem, noteFailure } from "./jobs";
 import type { Note } from "./notebook";
@@ -36,6 +38,10 @@ function plus(found: readonly Finding[], one: Finding | undefined): readonly Fin
 	return longer;
 }
 
+function isOfEachLevel({ code }: Finding): boolean {
+	return PROBLEM_CODES.indexOf(code) < FIRST_SITE_CODE;
+}
+
 export function ownProblems(runtime: Runtime, failure: ProgramFailure | undefined): readonly Finding[] {
 	const { activities, nowMs } = runtime;
 	let found = plus(NONE, failure && programProblem(failure, nowMs));
@@ -51,5 +57,5 @@ export function ownProblems(runtime: Runtime, failure: ProgramFailure | undefine
 		if (nowMs < notes[at].untilMs) found = plus(found, notes[at].problem());
 		else notes.splice(at--, 1);
 	}
-	return found;
+	return found.length === 0 || levelOf(runtime.host) >= SITE_LEVEL ? found : found.filter(isOfEachLevel);
 }

@@ -232,6 +232,16 @@ describe("the list of problems and the fault contacts", () => {
 		assert.equal(other.lines.filter((line) => line.includes("only from cluster level 5")).length, 1);
 	});
 
+	it("have the later kinds of problem only from level 6 on", async () => {
+		for (const clusterLevel of ["5", "6"]) {
+			const s = await ProblemSite.start({ seed, wire: ({ chip }) => Object.assign(chip.config, { clusterLevel }) });
+			const problem = () => ({ code: "STALE_TOTAL", name: "fuse", text: "" }) as const;
+			s.boards.all[0].inside((runtime) => runtime.begin({ isOver: false, turn: () => Infinity, close() {}, problem }));
+			await s.boards.advance(15_000);
+			await s.shows(clusterLevel === "6" ? "STALE_TOTAL fuse at 1" : "", s.boards.all, 0);
+		}
+	});
+
 	it("cost no request while no program follows the list and all is well", async () => {
 		const s = await ProblemSite.start({ seed }, (one) => [1, 2, 3].map((id) => one.deaf.add(id)));
 		const requestsIn = async (milliseconds: number) => {

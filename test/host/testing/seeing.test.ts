@@ -1,6 +1,5 @@
 /** A test sees the faults that it must excuse, and its report tells only what is so. */
 import assert from "node:assert/strict";
-import { HIGHEST_LEVEL } from "../../../core/level";
 import { type Board, Boards, type FaultOptions } from "../../../host/exports/testing";
 import { reportText } from "../../../host/testing/faults/report";
 import { tryQuietly } from "../../../host/testing/faults/try-faults";
@@ -144,7 +143,7 @@ describe("a test", () => {
 	it("has the level of its manifest", async () => {
 		for (const [manifest, level] of [
 			[{ config: { clusterLevel: "3" } }, 3],
-			[{}, HIGHEST_LEVEL],
+			[{}, 5],
 		] as const) {
 			const boards = await Boards.start({ program: project(PUMP, manifest), boards: 1 });
 			await boards.until(() => boards.high(4).length);

@@ -33,6 +33,8 @@ const WORK_PROBLEMS: Readonly<Record<string, readonly [title: string, state: str
 	ITEMS_SET_ASIDE: ["has work that could not be done", "work is left undone"],
 	WRITE_REFUSED: ["cannot store its data", "cannot store data"],
 	SHARE_TOTAL: ["has no valid limit", "has no valid limit"],
+	LOAD_EXCEEDS: ["has a load that draws too much", "draws too much"],
+	STALE_TOTAL: ["has no recent reading of its meter", "has no recent limit"],
 };
 /** By the name of a problem: what is wrong with the boards that it names. The most urgent comes first. */
 const PROBLEMS: Readonly<Record<string, readonly [title: string, state: string]>> = {
