@@ -59,6 +59,8 @@ export interface Host {
 	 * boot are left to expire.
 	 */
 	readonly note?: { read(): string; write(text: string): void };
+	/** Only on a board: further persistent strings, by a key of up to 15 letters. */
+	readonly memos?: { read(key: string): string; write(key: string, text: string): void };
 	/** Only on a board. `timeOfDay` reads it once, so it may be a getter that makes the socket. */
 	readonly timeSocket?: TimeSocket;
 	/** Only on a computer: its own time, in milliseconds since 1970. */

@@ -25,6 +25,8 @@ export interface Activity {
 	readonly isStopping?: boolean;
 	/** True if it never calls the program, so that it cannot keep a failed program going. */
 	readonly isPassive?: boolean;
+	/** True if it tells the owner of problems, and so goes on when the program has failed. */
+	readonly outlivesProgram?: boolean;
 	/** True for a lease under which a job runs that is better off at a follower (core/replica/placement). */
 	readonly holdsJob?: boolean;
 	/**
@@ -124,10 +126,13 @@ export class Runtime {
 		return activity;
 	}
 
-	/** Closes all activities. Each campaign that leads gets its `onStop`. */
-	closeAll(): void {
+	/**
+	 * Closes all activities. Each campaign that leads gets its `onStop`.
+	 * @param hasFailed true spares those that outlive the program
+	 */
+	closeAll(hasFailed = false): void {
 		this.closings++;
-		for (const activity of this.activities.slice()) activity.close();
+		for (const activity of this.activities.slice()) if (!(hasFailed && activity.outlivesProgram)) activity.close();
 		this.host.wake();
 	}
 

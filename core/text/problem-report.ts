@@ -5,34 +5,64 @@ import { textFrom } from "./utf8";
 const NAME_BYTES_MAX = 64;
 const TEXT_BYTES_MAX = 120;
 
+const MARK = "…";
+const MARK_BYTES = 3;
+/** What a cut may have left of a number, or of a character. */
+const TORN = "0123456789.,:+-' \ufffd";
+
+/** @returns the beginning of a longer text, with a mark. It never ends with a number, because 12 may have been 125 */
+export function cutShort(start: string): string {
+	let end = start.length;
+	while (end > 0 && (TORN.includes(start[end - 1]) || start.charCodeAt(end - 1) >> 10 === 0x36)) end--;
+	return start.slice(0, end) + MARK;
+}
+
 /** @returns as many whole characters as fit, in UTF-8 after their length. Half of a surrogate pair does not throw */
-function counted(text: string, bytesMax: number): string {
-	let bytes = "";
+export function countedBytes(text: string, bytesMax: number): Uint8Array {
+	const { length } = text;
+	const bytes = new Uint8Array(1 + Math.max(0, Math.min(4 * length, bytesMax)));
+	let end = 1;
 	for (const character of text) {
 		const code = character.codePointAt(0) as number;
 		const later = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-		if (bytes.length + later >= bytesMax) break;
-		bytes += String.fromCharCode(later === 0 ? code : ((0xf80 >> later) & 0xf0) | (code >> (6 * later)));
-		for (let left = later - 1; left >= 0; left--) bytes += String.fromCharCode(0x80 | ((code >> (6 * left)) & 0x3f));
+		if (end + later > bytesMax) break;
+		bytes[end++] = later === 0 ? code : ((0xf80 >> later) & 0xf0) | (code >> (6 * later));
+		for (let left = later - 1; left >= 0; left--) bytes[end++] = 0x80 | ((code >> (6 * left)) & 0x3f);
 	}
-	return String.fromCharCode(bytes.length) + bytes;
+	bytes[0] = end - 1;
+	return bytes.slice(0, end);
+}
+
+/** As `countedBytes`, but it marks a cut. */
+function countedText(text: string, bytesMax: number): Uint8Array {
+	// One more character shows whether the text goes on.
+	const bytes = countedBytes(text, bytesMax + 4);
+	if (bytes[0] <= bytesMax) return bytes;
+	return countedBytes(cutShort(textFrom(bytes, 1, Math.max(0, bytesMax - MARK_BYTES))), bytesMax);
+}
+
+/** @returns a name and a text as the other boards get them: shortened, and without halves of surrogate pairs */
+export function relayed(given: Pick<Finding, "name" | "text">): typeof given {
+	const name = countedBytes(given.name, NAME_BYTES_MAX);
+	const text = countedText(given.text, TEXT_BYTES_MAX);
+	return { name: textFrom(name, 1, name[0]), text: textFrom(text, 1, text[0]) };
 }
 
 /** If the findings do not fit, their texts are shortened. If that is not enough, the last findings are left out. */
 export function encodeReport(findings: readonly Finding[], bytesMax: number): Uint8Array {
-	const heads = findings.map(
-		({ code, name }) => String.fromCharCode(PROBLEM_CODES.indexOf(code)) + counted(name, NAME_BYTES_MAX),
-	);
-	let textRoom = heads.reduce((room, head) => room - head.length - 1, bytesMax);
-	let bytes = "";
-	for (let at = 0; at < heads.length && bytes.length + heads[at].length < bytesMax; at++) {
-		const text = counted(findings[at].text, Math.min(Math.floor(textRoom / (heads.length - at)), TEXT_BYTES_MAX));
-		textRoom -= text.length - 1;
-		bytes += heads[at] + text;
+	const names = findings.map(({ name }) => countedBytes(name, NAME_BYTES_MAX));
+	let textRoom = names.reduce((room, name) => room - name.length - 2, bytesMax);
+	const report = new Uint8Array(names.length === 0 ? 0 : bytesMax);
+	let end = 0;
+	for (let at = 0; at < names.length && end + names[at].length + 2 <= bytesMax; at++) {
+		const text = countedText(findings[at].text, Math.min(Math.floor(textRoom / (names.length - at)), TEXT_BYTES_MAX));
+		textRoom -= text[0];
+		report[end++] = PROBLEM_CODES.indexOf(findings[at].code);
+		report.set(names[at], end);
+		report.set(text, end + names[at].length);
+		end += names[at].length + text.length;
 	}
-	const report = new Uint8Array(bytes.length);
-	for (let at = 0; at < bytes.length; at++) report[at] = bytes.charCodeAt(at);
-	return report;
+	return report.slice(0, end);
 }
 
 /** The leader may have cut the report off anywhere. A finding counts if its name is whole. */
@@ -42,7 +72,9 @@ export function decodeReport(bytes: Uint8Array, offset: number, end: number): Fi
 		const textAt = at + 3 + bytes[at + 1];
 		const textLength = Math.min(bytes[textAt - 1], end - textAt);
 		const name = textFrom(bytes, at + 2, bytes[at + 1]);
-		findings.push({ code: PROBLEM_CODES[bytes[at]] ?? "UNKNOWN", name, text: textFrom(bytes, textAt, textLength) });
+		const start = textFrom(bytes, textAt, textLength);
+		const text = textLength < bytes[textAt - 1] ? cutShort(start) : start;
+		findings.push({ code: PROBLEM_CODES[bytes[at]] ?? "UNKNOWN", name, text });
 		at = textAt + textLength;
 	}
 	return findings;

@@ -20,16 +20,38 @@ export const PROBLEM_CODES = Object.freeze([
 	"NO_MAJORITY",
 	"LOAD_EXCEEDS",
 	"STALE_TOTAL",
+	"FLASH_WORN",
+	"NO_SPACE",
+	"NODE_FAULT",
+	"NO_SPARE_PATH",
+	// No list shows these (core/application/problems/site-alarms.ts).
+	"SITE_RAISED",
+	"SITE_CLEARED",
+	"SITE_HELD",
 ] as const);
 /** Members report the codes from this position on only at SITE_LEVEL, so an update alone opens no site's contacts. */
 export const FIRST_SITE_CODE = 13;
 
-/** A problem of one member. */
-export interface Finding {
-	readonly code: (typeof PROBLEM_CODES)[number];
-	/** Names the alarm, job, queue or budget; "" if the problem concerns the whole board. */
+/** An entry of the cluster's list of problems. */
+export interface Problem {
+	/** The kind of problem, such as `ALARM` or `JOB_FAILS`. docs/debugging.md lists the codes. */
+	readonly code: string;
+	/** The id of the member that has the problem; 0 for an alarm of the site. */
+	readonly board: number;
+	/** The name of the alarm, job, queue or budget; "" if the problem concerns the whole board. */
 	readonly name: string;
+	/** The text of the alarm, the error, or another detail. A text that was shortened ends with "…". */
 	readonly text: string;
+	/** True for the alarm of a board that has fallen silent. */
+	readonly isLastKnown?: boolean;
+}
+
+/** The `board` of an alarm of the site. */
+export const THE_SITE = 0;
+
+/** A problem in its member's own report. */
+export interface Finding extends Pick<Problem, "name" | "text"> {
+	readonly code: (typeof PROBLEM_CODES)[number];
 }
 
 /** A failure after which the program goes on is a problem for so long. */

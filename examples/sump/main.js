@@ -15,10 +15,11 @@ const TURN_SECONDS = 60;
 const COURTESY_SECONDS = 3;
 /** Both pumps have had their turn by then. */
 const ALARM_SECONDS = 150;
+const OF_SITE = Object.freeze({ site: true });
 
 export default function main() {
 	const cluster = new Cluster();
-	sendAlerts(cluster);
+	sendAlerts(cluster, { site: "Sump", boards: entities.boards, remindMinutes: 15 });
 	servePage(cluster, "sump", entities);
 	if (!BOARDS_WITH_PUMP.includes(cluster.id)) return;
 	const float = new Digital({ pin: 0, mode: Digital.InputPullUp });
@@ -29,7 +30,9 @@ export default function main() {
 	let heldSeconds = 0;
 	Timer.repeat(() => {
 		wetSeconds = float.read() === 0 ? wetSeconds + 1 : 0;
-		alarm(cluster, "pit", wetSeconds > ALARM_SECONDS ? "the water does not fall" : undefined);
+		// Only a float that is down ends the alarm. After a restart, one that is up says nothing yet.
+		if (wetSeconds > ALARM_SECONDS) alarm(cluster, "pit", "the water does not fall", OF_SITE);
+		else if (wetSeconds === 0) alarm(cluster, "pit", undefined, OF_SITE);
 		// Without a majority there is no token, and no turn ends.
 		heldSeconds = job?.token ? heldSeconds + 1 : 0;
 		if (heldSeconds === REST_SECONDS) cluster.put("sump/last", me).catch(() => {});

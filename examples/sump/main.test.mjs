@@ -65,13 +65,19 @@ it("stops the pumps when the owner switches them off on the page", async () => {
 	assert.deepEqual(boards.high(PUMP), []);
 });
 
-it("posts an alarm if no pump lowers the water, and its end", async () => {
+it("posts an alarm if no pump lowers the water, and its end only when the water has fallen", async () => {
 	const boards = await Boards.start({ program });
-	const posted = (message) => boards.all.some(({ posts }) => posts.some((post) => post.message === message));
-	boards.all[1].setPin(FLOAT, 0);
-	await boards.until(() => posted("pit: the water does not fall (board 2)"), 160_000);
-	boards.all[1].setPin(FLOAT, 1);
-	await boards.until(() => posted("Over: pit (board 2)"));
+	const posts = () => boards.all.flatMap((board) => board.posts);
+	const posted = (message) => posts().some((post) => post.message === message);
+	for (const board of boards.all) board.setPin(FLOAT, 0);
+	await boards.until(() => posted("Sump: pit: the water does not fall"), 160_000);
+	await boards.advance(5000);
+	const { length } = posts();
+	for (const board of boards.all) board.powerOn();
+	await boards.advance(120_000);
+	assert.equal(posts().length, length, "a power cut is no news");
+	for (const board of boards.all) board.setPin(FLOAT, 1);
+	await boards.until(() => posted("Sump: Over: pit"));
 });
 
 for (const broken of [{ pump: 1 }, { floatDown: 2 }, { pump: 2, floatUp: 2 }])

@@ -62,6 +62,13 @@ export class ApplicationBoard extends Board implements Host {
 		return { read: () => this.crashes.store.read(NOTE), write: (text) => this.crashes.noteIfPossible(text, NOTE) };
 	}
 
+	get memos(): NonNullable<Host["memos"]> {
+		return {
+			read: (key) => this.crashes.store.read(key),
+			write: (key, text) => this.crashes.noteIfPossible(text, key),
+		};
+	}
+
 	get timeSocket(): TimeSocket {
 		return timeSocketOf(this);
 	}

@@ -1,10 +1,13 @@
 /** The boards' own page, on the TCP port and the mDNS of a chip. */
 import { Cluster } from "../../core/application/cluster";
+import { Changes } from "../../core/application/page/changes";
 import { type Entities, Overview } from "../../core/application/page/overview";
 import { type Port, Server } from "../../core/application/page/server";
 import { multicastHear } from "../../platform/moddable/natives";
 import { pageEnd, pageFree, pageListen, pageRead, pageWrite } from "../../platform/moddable/page/natives";
 import type { ApplicationBoard } from "./board";
+import { memberSupervisor } from "./chip";
+import { noteCall } from "./standby";
 
 function portOf(board: ApplicationBoard): Port {
 	return {
@@ -34,10 +37,13 @@ export function servePage(cluster: Cluster, name: string, entities: Entities): {
 	const board = runtime.host as ApplicationBoard;
 	if (board.alias !== undefined) throw new Error("this board serves its page already; call servePage only once");
 	const port = portOf(board);
-	const server = runtime.begin(new Server(runtime, port, new Overview(runtime, name, entities)));
+	const overview = new Overview(runtime, name, entities);
+	const server = runtime.begin(new Server(runtime, port, overview));
 	if (!port.open(name)) {
 		board.print("the page is not served, because port 80 is in use or the memory is short");
 		server.close();
 	}
-	return server;
+	const supervisor = memberSupervisor();
+	if (supervisor.isLooping) runtime.begin(new Changes(runtime, overview.controls, supervisor));
+	return noteCall(supervisor, "page", [name], entities, server);
 }

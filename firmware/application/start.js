@@ -10,6 +10,11 @@ function run() {
 	return import("main").then(({ default: main }) => ({ result: typeof main === "function" ? main() : undefined }));
 }
 
-export default function start() {
-	Cluster.supervisor().start(run, Cluster);
+/** Only a program that imports the page or the alerts has their code, so their names cannot stand here. */
+function importByName(name) {
+	return import(name);
+}
+
+export default function start(load = importByName) {
+	Cluster.supervisor().start(run, Cluster, load);
 }

@@ -4,7 +4,7 @@
  *
  * A program that crashes again and again must not keep its board out of reach of the update that would replace it. So after
  * five crashes in a row, the board runs its member without the program for a while. A program that brings the radio or the
- * state machine cannot be left out. Its exceptions then stop restarting the board.
+ * state machine cannot be left out. Its exceptions then stop restarting the board. Either way, the page and the alerts go on.
  */
 import { ClusterError } from "../../core/application/errors";
 import type { ClusterOptions } from "../../core/application/options";
@@ -29,6 +29,7 @@ import {
 import { CALM_MS, Crashes } from "../board/crashes";
 import type { TextStore } from "../board/settings";
 import { framesOf, messageOf } from "../board/text";
+import { forgetCalls, type Load, repeatCalls } from "./standby";
 
 /** A setting: whether the member can run without the program. It is missing until a program has made its `Cluster`. */
 const NEEDS = "program";
@@ -96,11 +97,16 @@ export class Supervisor extends Crashes {
 		return this.store.read(NEEDS) === NEEDED ? this.isLoopingLong : this.isLooping;
 	}
 
-	/** @param Cluster the default export of the module "balsa" */
-	start(run: Run, Cluster: new () => unknown): void {
+	/**
+	 * @param Cluster the default export of the module "balsa"
+	 * @param load only on a board
+	 */
+	start(run: Run, Cluster: new () => unknown, load?: Load): void {
+		if (!this.isLastTry && !this.isLooping) forgetCalls(this);
 		if (this.mustLeaveOut) {
 			this.fail(PROGRAM_LEFT_OUT, this.failure?.error ?? "");
-			new Cluster();
+			const cluster = new Cluster();
+			if (load && !this.isLoopingOn) repeatCalls(this.store, cluster, load);
 			this.onLeftOut();
 			return;
 		}
@@ -153,7 +159,7 @@ export class Supervisor extends Crashes {
 		if (this.isLeftOut) return true;
 		this.fail(PROGRAM_LEFT_OUT, describe(thrown));
 		this.print(`the program has crashed too often, so its jobs end and the board stays on: ${messageOf(thrown)}`);
-		this.runtime.closeAll();
+		this.runtime.closeAll(true);
 		return true;
 	}
 
@@ -168,8 +174,9 @@ export class Supervisor extends Crashes {
 	}
 
 	override calm(): void {
-		if (this.isLeftOut) this.retry(0);
-		else super.calm();
+		if (this.isLeftOut) return this.retry();
+		super.calm();
+		forgetCalls(this);
 	}
 
 	print(line: string): void {
@@ -240,10 +247,10 @@ export class Supervisor extends Crashes {
 	}
 
 	/**
-	 * Restarts the board, unless an update is under way.
+	 * Restarts the board to try the program again, unless an update is under way.
 	 * @param receivedBefore bytes of the update's image at the last look
 	 */
-	private retry(receivedBefore: number): void {
+	retry(receivedBefore = 0): void {
 		const { platform } = this;
 		const received = platform.firmware.state(FIRMWARE_RECEIVED_BYTES);
 		if (received !== receivedBefore) return void platform.timers.set(() => this.retry(received), CALM_MS);

@@ -43,6 +43,16 @@ export class Crashes {
 		return this.count >= CRASHES_MAX;
 	}
 
+	/** True if one more crash makes a loop. */
+	get isLastTry(): boolean {
+		return this.count === CRASHES_MAX - 1;
+	}
+
+	/** True if the board has crashed twice more in a loop, so that the program may not be the cause. */
+	get isLoopingOn(): boolean {
+		return this.count >= CRASHES_MAX + 2;
+	}
+
 	/** Milliseconds for which the board runs only its console. */
 	get pauseMs(): number {
 		return this.isLooping ? CALM_MS : 0;

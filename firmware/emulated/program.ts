@@ -25,7 +25,7 @@ export class Program implements Guest {
 		const modules = provided({ Cluster: BoardCluster, ClusterError, recipes, sendAlerts, servePage, timers, wiring });
 		// For platform/qemu/application/main.js.
 		Object.assign(globalThis, { balsaProgram: () => program(modules, (...texts) => this.trace(texts.join(""))) });
-		start();
+		start(async () => ({ sendAlerts, servePage }));
 	}
 
 	begin(): void {

@@ -42,7 +42,8 @@ function wordsOf(members: readonly number[], subject: string, detail: string) {
 }
 
 /**
- * Failed programs are left out, because program-problems.ts also learns of them from older firmware.
+ * Failed programs and the problems of the node are left out, because the other questions of a survey also learn of them
+ * from older firmware.
  * @param reports the findings of each member
  * @returns one problem for each finding, with all members that report it
  */

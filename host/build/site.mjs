@@ -32,9 +32,14 @@ async function boardPage() {
 		...OPTIONS,
 		entryPoints: ["overview/main.tsx", "style.css", "overview/style.css"],
 		external: ["*.woff2"],
+		// Old phones have no nested rules.
+		supported: { nesting: false },
 		define: { ON_BOARD: "true" },
 	});
 	const [script, ...styles] = parts.map(({ text }) => text.replace(/@font-face\{.*?\}/, ""));
+	// They also lack light-dark(), and get the light colours.
+	const light = styles[0].match(/--[\w-]+: ?light-dark\([^,]+/g).map((each) => each.replace("light-dark(", ""));
+	styles.push(`@supports not (color:light-dark(red,red)){:root{color-scheme:light;${light.join(";")}}}`);
 	const hash = createHash("sha256").update(script).digest("base64");
 	const policy = `default-src 'none'; script-src 'sha256-${hash}'; style-src 'unsafe-inline'; img-src data:; connect-src http: 'self'`;
 	return readFileSync(join(SOURCES, "overview/index.html"), "utf8")

@@ -26,6 +26,8 @@ const CALL_MS = 10_000;
 const POLL_MS = 250;
 const OFF = "off";
 const LOW_LEVEL = `below cluster level ${PROBLEMS_LEVEL}, nobody posts a dead board; \`balsa member set --level ${PROBLEMS_LEVEL}\` raises the level (docs/update.md)`;
+const ALIVE_ON_NTFY =
+	"warning: each board posts 288 signs of life a day to --alive-url. ntfy.sh takes 250 messages a day from a site, and then refuses its alarms. Use a service such as Healthchecks (docs/operate.md)";
 const TITLES = { problems: "problems", alive: "sign of life" };
 
 /** @returns the URL as a board needs it. No error repeats it @throws CommandFailure */
@@ -76,6 +78,7 @@ async function trial(client: BalsaClient, purpose: Purpose, timeoutMs: number): 
 async function run(options: AlertsOptions, output: Output): Promise<void> {
 	const urls = { problems: checked(options.url, "--url"), alive: checked(options.aliveUrl, "--alive-url") };
 	const purposes = Object.keys(urls) as Purpose[];
+	if (/^https?:\/\/[^/]*\bntfy\b/.test(urls.alive ?? "")) output.error(ALIVE_ON_NTFY);
 	let hasFailed = false;
 	await withClient({ ...options, timeout: Math.min(options.timeout, CALL_MS) }, async (client, target) => {
 		for (const purpose of purposes) if (urls[purpose]) await set(client, target, purpose, urls[purpose]);

@@ -68,6 +68,8 @@ export interface BoardProblem {
 	/** Only for a problem of the work: the name of its alarm, job, queue or budget, and the program's own words. */
 	readonly subject?: string;
 	readonly detail?: string;
+	/** True for an alarm of the site. Each board lists it, and it says nothing about that board. */
+	readonly isOfSite?: boolean;
 }
 
 export interface BoardHealth {
@@ -97,6 +99,8 @@ export function problemsAmong(boards: readonly BoardHealth[]): ListedProblem[] {
 
 /** The answer to `GET /boards`. */
 export interface BoardsReply {
+	/** True if the boards will remind the owner of a problem. */
+	readonly reminds?: boolean | undefined;
 	readonly boards: readonly BoardHealth[];
 	/** By id: the outputs that are on. Only emulated boards with an application have this, and inputs to set. */
 	readonly outputs?: Readonly<Record<number, readonly string[]>>;

@@ -462,7 +462,11 @@ export class Board implements Connections {
 			program.run(provided, scope).then(({ result }) => ({ result: Promise.resolve(result).catch(onEnd) }), onCrash);
 		this.#begin = () => {
 			this.#begin = null;
-			supervisor.start(run, Own);
+			supervisor.start(
+				run,
+				Own,
+				(name) => new Promise((resolve) => timers.set(() => resolve(Reflect.get(provided, name)))),
+			);
 		};
 		// In a turn of the board, so that what follows an `await` runs on this board too.
 		timers.set(() => this.#begin?.());

@@ -4,6 +4,7 @@ import type { Cluster } from "../../core/application/cluster";
 import { LEASE_SECONDS } from "../../core/application/lease";
 import type { ClusterOptions } from "../../core/application/options";
 import { type Entity, namesBoards } from "../../core/application/page/entity";
+import { NAME_BYTES_MAX, nameNote, shortName } from "../../core/application/problems/alarms";
 import type * as recipes from "../../core/application/recipes/all";
 import { zoneNote } from "../../core/application/time/zone";
 import type { Transaction } from "../../core/application/transaction";
@@ -116,6 +117,10 @@ export function observedRecipes(real: typeof recipes, observer: Observer): typeo
 			const onChange = options?.onChange?.bind?.(options);
 			const told = onChange ? { ...options, onChange: watched(observer, "onChange of lastKnown", onChange) } : options;
 			return real.lastKnown(cluster, prefix, told);
+		},
+		alarm(cluster, name, ...rest) {
+			real.alarm(cluster, name, ...rest);
+			if (Buffer.byteLength(name) > NAME_BYTES_MAX) observer.onNote(nameNote(shortName(name)));
 		},
 		problems: (cluster, onChange) => real.problems(cluster, watched(observer, "the callback of problems", onChange)),
 		timeOfDay(cluster, options) {

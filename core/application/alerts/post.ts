@@ -1,5 +1,4 @@
 /** A post: its body, the port that sends it, and its outcome. */
-import type { Problem } from "../problems/reporter";
 
 /** The body of a post, which is sent as JSON. */
 export interface Post {
@@ -7,12 +6,14 @@ export interface Post {
 	readonly message: string;
 	/** A problem has `begun` or `ended`. `alive` is a sign of life, and `trial` comes from `balsa alerts`. */
 	readonly state: "begun" | "ended" | "alive" | "trial";
-	/** The member that has the problem, or that sends the sign of life or the trial. */
+	/** The member that has the problem, or that sends the sign of life or the trial; 0 for an alarm of the site. */
 	readonly board: number;
 	/** As in the list of problems. */
 	readonly code?: string;
 	/** As in the list of problems. */
 	readonly name?: string;
+	/** True if the post repeats a problem that still stands. Its state is `begun`. */
+	readonly reminder?: boolean;
 }
 
 // An outcome is the status of the answer, or one of these. platform/moddable/alerts/post.c has the same numbers.
@@ -48,6 +49,11 @@ export function isDelivered(outcome: number): boolean {
 	return outcome >= 200 && outcome < 300;
 }
 
+/** Status 504 is a proxy's word for a server that answers too late. */
+export function mayHaveArrived(outcome: number): boolean {
+	return isDelivered(outcome) || outcome === NO_STATUS || outcome === 504;
+}
+
 export function outcomeText(outcome: number): string {
 	return WORDS[outcome - NO_URL] ?? `the server answers with status ${outcome}`;
 }
@@ -56,10 +62,4 @@ export function outcomeText(outcome: number): string {
 export function flat(text: string): string {
 	// biome-ignore lint/suspicious/noControlCharactersInRegex: it looks for them
 	return text.replace(/[\0-\x1f\x7f-\x9f\u2028\u2029]/g, " ");
-}
-
-export function postOf({ board, code, name, text }: Problem, state: "begun" | "ended"): Post {
-	const subject = code === "ALARM" ? name : `${code} ${name}`.trim();
-	const words = state === "ended" ? `Over: ${subject}` : text === "" ? subject : `${subject}: ${text}`;
-	return { message: `${words} (board ${board})`, state, board, code, name };
 }

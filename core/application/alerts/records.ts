@@ -4,7 +4,8 @@
  *   balsa/alerts/url/problems   a sealed URL: the id of the cluster key 1 | nonce 13 | the encrypted URL | tag 8
  *   balsa/alerts/url/alive      the same for the sign of life
  *   balsa/alerts/trial          "problems" or "alive" asks for a trial message; "2 200" says that board 2 got status 200
- *   balsa/alerts/posted         the problems that have been posted (ledger.ts)
+ *   balsa/alerts/posted         the problems that have been posted (sheet.ts)
+ *   balsa/alerts/site/NAME      the text of an alarm of the site (../problems/site-alarms.ts)
  *
  * The store brings the URLs to each member, also to one that joins later. Only a holder of the cluster key can open them.
  */

@@ -1,27 +1,38 @@
 /**
  * Posts the problems of the site, and a sign of life. Each member runs a sender, and they take turns: a board leaves each
- * post for a while to every living member with a lower id. The board that posts it notes that in the store (ledger.ts).
+ * post for a while to every living member with a lower id. The board that posts it notes that in the store (sheet.ts).
  */
-import type { Client } from "../../client/client";
 import { bytesOf } from "../../client/recipes/names";
-import { PROBLEMS_LEVEL } from "../../level";
-import { CONFLICT, DONE } from "../../reasons";
-import type { Finding } from "../../wire/problems";
-import { Chore, doubled } from "../chore";
+import { PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
+import { DONE } from "../../reasons";
+import { type Finding, type Problem, THE_SITE } from "../../wire/problems";
+import { doubled } from "../chore";
 import { Cluster } from "../cluster";
 import { textOf } from "../data";
 import { clusterKeysOf, levelOf, memberIdsOf } from "../member/roster";
 import { SavedKeys } from "../member/saved-keys";
-import { type Problem, Reporter } from "../problems/reporter";
+import { ProblemList, type Reminders } from "../problems/list";
+import { Writer } from "../problems/writer";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { NO_STATE, type View } from "../view";
-import { type Entry, Ledger, RETRY_MS_MAX, RETRY_MS_MIN } from "./ledger";
-import { isDelivered, NO_STATUS, outcomeText, type Post, type Poster, postOf, UNDER_WAY } from "./post";
-import { POSTED, TRIAL, URLS } from "./records";
+import { type Entry, isTold, type Kind, RETRY_MS_MAX, RETRY_MS_MIN, SEEN, type Sight, UNTOLD } from "./entry";
+import { Ledger } from "./ledger";
+import { Memo } from "./memo";
+import { isDelivered, NO_STATUS, outcomeText, type Post, type Poster, UNDER_WAY } from "./post";
+import { TRIAL, URLS } from "./records";
+import { Sheets } from "./sheet";
 import { Url } from "./urls";
+import { type AlertOptions, checkAlertOptions, Wording } from "./wording";
 
 /** How long a board leaves a post to each board before it. */
 const TURN_MS = 30_000;
+/** A problem that the leader has not passed on after this time does not fit into its board's report. */
+const SHARING_MS = 10_000;
+/** The pause between two steps, in which the node has its turn. */
+const STEP_MS = 7;
+const CROWD = 8;
+/** The sooner a post is recorded, the less often a power cut doubles it. */
+const POLL_MS = 250;
 const ALIVE_MS = 300_000;
 /** A poster has its own time limits. This one is for a poster that hangs. */
 const POST_MS_MAX = 60_000;
@@ -31,61 +42,34 @@ const FAILING_MS = 4 * RETRY_MS_MIN;
 const OWN_ALARM = "balsa/alerts";
 const UNREADABLE = "a URL is sealed with another cluster key; set it again with `balsa alerts`";
 
-/** Writes one key at a time, unless another board has changed it first. */
-class Writer extends Chore {
-	private key!: Uint8Array;
-	private revision = 0;
-	private value!: Uint8Array;
-
-	protected get subject(): string {
-		return "the record of the alerts";
-	}
-
-	offer(key: Uint8Array, revision: number, value: Uint8Array | undefined): void {
-		if (this.isUnderWay || value === undefined) return;
-		this.key = key;
-		this.revision = revision;
-		this.value = value;
-		this.attempt(this.runtime.nowMs);
-	}
-
-	begin(client: Client, call: number): number {
-		const { key, revision, value } = this;
-		return client.compareAndPut(call, revision, key, 0, key.length, value, 0, value.length);
-	}
-
-	override end(reason: number): void {
-		super.end(reason === CONFLICT ? DONE : reason, null);
-	}
-
-	protected ended(): void {}
-}
-
 interface Trial {
 	readonly url: Url;
 	readonly sinceMs: number;
 	answer?: Uint8Array;
 }
 
-class Sender implements Activity {
+class Sender implements Activity, Reminders {
 	isOver = false;
 	private readonly runtime: Runtime;
 	private readonly poster: Poster;
-	private readonly reporter: Reporter;
+	private readonly list: ProblemList;
+	private readonly wording: Wording;
+	private readonly remindMs: number;
 	private readonly writer: Writer;
 	private readonly ledger = new Ledger();
+	private readonly sheets = new Sheets(this.ledger);
+	private readonly memo: Memo;
 	/** A board that boots without a majority needs the URLs most, so it reads them from its snapshot. */
 	private readonly saved: SavedKeys;
 	private readonly problemsUrl = new Url("problems");
 	private readonly aliveUrl = new Url("alive");
-	private readonly postedKey = bytesOf(POSTED);
 	private readonly trialKey = bytesOf(TRIAL);
-	/** The modification revisions of those two keys when the board has read them. */
-	private postedRevision = NO_STATE;
+	/** The modification revision of that key when the board has read it. */
 	private trialRevision = 0;
 	private trial: Trial | undefined = undefined;
-	/** The list that the ledger has seen. */
-	private list: readonly Problem[] | undefined = undefined;
+	/** The list that the ledger has seen; null if it must look again. */
+	private seen: readonly Problem[] | undefined | null = null;
+	private level = 0;
 	private lacksMajority = false;
 	/** How long the board leaves a post to others. */
 	private waitMs = 0;
@@ -98,21 +82,48 @@ class Sender implements Activity {
 	private aliveMs = 0;
 	private aliveBackoffMs = 0;
 
-	constructor(runtime: Runtime, poster: Poster) {
+	constructor(runtime: Runtime, poster: Poster, options: AlertOptions) {
 		this.runtime = runtime;
 		this.poster = poster;
+		this.wording = new Wording(options);
+		this.remindMs = 60_000 * (options.remindMinutes ?? Infinity);
 		this.writer = new Writer(runtime);
+		this.memo = new Memo(runtime.host, this.ledger);
 		this.saved = new SavedKeys(runtime.host, bytesOf(URLS));
-		this.reporter = Reporter.of(runtime);
-		this.reporter.follow();
+		this.list = ProblemList.follow(runtime);
+		this.list.reminders = this;
+	}
+
+	get outlivesProgram(): boolean {
+		return true;
 	}
 
 	get isPassive(): boolean {
 		return true;
 	}
 
+	/** All times of the sender and its ledger are on the clock of the memo. */
+	private get nowMs(): number {
+		return this.memo.bootMs + this.runtime.nowMs;
+	}
+
+	get areOn(): boolean {
+		return (
+			!this.isOver && this.ledger.remindMs < Infinity && this.ledger.entries.some(({ next }) => next === "reminder")
+		);
+	}
+
+	get areShared(): boolean {
+		return this.ledger.entries.every(({ recorded, state }) => state !== SEEN || recorded === SEEN);
+	}
+
+	end(seenMs: number): void {
+		for (const entry of this.areOn ? this.ledger.entries : [])
+			if (entry.next === "reminder" && entry.sightMs <= this.memo.bootMs + seenMs) entry.seen();
+	}
+
 	close(): void {
-		if (!this.isOver) this.reporter.unfollow();
+		if (!this.isOver) this.list.unfollow();
 		this.isOver = true;
 	}
 
@@ -120,26 +131,44 @@ class Sender implements Activity {
 		const { entries } = this.ledger;
 		let text = this.problemsUrl.isUnreadable || this.aliveUrl.isUnreadable ? UNREADABLE : "";
 		for (let at = 0; at < entries.length && text === ""; at++)
-			if (entries[at].isPending && entries[at].backoffMs >= FAILING_MS) text = outcomeText(this.lastFailure);
+			if (entries[at].backoffMs >= FAILING_MS && entries[at].next) text = outcomeText(this.lastFailure);
 		return text === "" ? undefined : { code: "ALARM", name: OWN_ALARM, text };
 	}
 
-	turn(nowMs: number): number {
-		if (this.isOver || nowMs < this.lookMs) return this.lookMs;
-		this.lookMs = nowMs - (nowMs % LOOK_MS) + LOOK_MS;
-		const { ledger, runtime, writer } = this;
-		const view = runtime.view(this.postedKey);
-		const hasCopy = view.revision !== NO_STATE;
-		this.followUrls(nowMs);
-		if (this.onOutcome) this.poll(nowMs);
-		if (hasCopy) this.followStore(view, nowMs);
-		if (this.reporter.list !== this.list) this.followList(nowMs);
-		// Until the board has its copy, it does not know what the others have posted.
-		if (!this.onOutcome && nowMs >= this.untilMs && (hasCopy || this.lacksMajority)) this.beginNext(nowMs);
-		writer.offer(this.trialKey, this.trialRevision, this.trial?.answer);
-		if (hasCopy)
-			writer.offer(this.postedKey, this.postedRevision, ledger.change(nowMs, runtime.host.limits.valueBytes));
+	turn(uptimeMs: number): number {
+		if (this.isOver || uptimeMs < this.lookMs) return this.lookMs;
+		// With many problems, the board's own look has taken much of this turn.
+		const isCrowded = this.lookMs % LOOK_MS === 0 && (this.list.problems?.length ?? 0) > CROWD;
+		const hasMore = isCrowded || (!this.list.isRemoved && this.step(this.nowMs));
+		const pauseMs = this.onOutcome ? POLL_MS : LOOK_MS;
+		this.lookMs = hasMore ? this.runtime.nowMs + STEP_MS : uptimeMs - (uptimeMs % pauseMs) + pauseMs;
 		return this.lookMs;
+	}
+
+	/** Does one piece of work whose time grows with the number of problems. @returns true if there may be more */
+	private step(nowMs: number): boolean {
+		const { memo, runtime, sheets, writer } = this;
+		const view = runtime.view(this.trialKey);
+		const hasCopy = view.revision !== NO_STATE;
+		if (this.poll(nowMs) || (hasCopy && sheets.read(view, nowMs))) {
+			memo.save(nowMs);
+			this.seen = null;
+			return true;
+		}
+		if (hasCopy) memo.restoreTimes();
+		if (this.list.problems !== this.seen) {
+			this.followList(nowMs);
+			return true;
+		}
+		memo.tick(nowMs);
+		this.followUrls(nowMs);
+		if (hasCopy) this.followTrial(view, nowMs);
+		// Until the board has its copy, it does not know what the others have posted.
+		if (!this.onOutcome && nowMs >= this.untilMs && (hasCopy || this.lacksMajority) && this.beginNext(nowMs))
+			return true;
+		writer.offer(this.trialKey, this.trialRevision, this.trial?.answer);
+		if (hasCopy) sheets.write(writer, runtime.host.limits.valueBytes, nowMs);
+		return false;
 	}
 
 	private followUrls(nowMs: number): void {
@@ -149,7 +178,7 @@ class Sender implements Activity {
 			problemsUrl.read(saved);
 			aliveUrl.read(saved);
 			// What has failed may work with the new URLs.
-			for (const entry of this.ledger.entries) entry.retryMs = entry.backoffMs = 0;
+			for (const entry of this.ledger.entries) entry.forgive();
 			this.aliveMs = 0;
 		}
 		saved.save(nowMs);
@@ -157,13 +186,7 @@ class Sender implements Activity {
 		writer.offer(aliveUrl.key, aliveUrl.revision, aliveUrl.follow(clusterKeysOf(host), host.entropy));
 	}
 
-	private followStore(view: View, nowMs: number): void {
-		const posted = view.find(this.postedKey)?.modRevision ?? 0;
-		if (posted !== this.postedRevision) {
-			this.ledger.read(textIn(view, this.postedKey), nowMs);
-			this.list = undefined;
-		}
-		this.postedRevision = posted;
+	private followTrial(view: View, nowMs: number): void {
 		const revision = view.find(this.trialKey)?.modRevision ?? 0;
 		if (revision === this.trialRevision) return;
 		const asked = textIn(view, this.trialKey);
@@ -174,73 +197,112 @@ class Sender implements Activity {
 
 	private followList(nowMs: number): void {
 		const { host } = this.runtime;
-		this.list = this.reporter.list;
-		const list = (this.list ?? []).filter(({ name }) => name !== OWN_ALARM);
-		const has = (id: number, wanted?: string) =>
-			list.some(({ board, code }) => board === id && code === (wanted ?? code));
-		this.lacksMajority = has(host.id, "NO_MAJORITY");
-		const before = memberIdsOf(host).filter((id) => id < host.id && !has(id, "NO_ANSWER"));
+		const { problems } = this.list;
+		const list = (problems ?? []).filter(({ name }) => name !== OWN_ALARM);
+		const boardsWith = (wanted: string) => others.filter(({ code }) => code === wanted).map(({ board }) => board);
+		const others = list.filter(({ code }) => code !== "ALARM");
+		const [silent, leftOut] = [boardsWith("NO_ANSWER"), boardsWith("PROGRAM_LEFT_OUT")];
+		const troubled = new Set(list.map(({ board }) => board));
+		this.lacksMajority = boardsWith("NO_MAJORITY").length > 0;
+		const before = memberIdsOf(host).filter((id) => id < host.id && !silent.includes(id));
 		this.waitMs = this.lacksMajority ? 0 : before.length * TURN_MS;
-		const isLed = this.list !== undefined && !this.lacksMajority;
-		// A board that has other problems may be silent, or its report may be cut off. It knows best what has ended.
-		const isInSight = (id: number) => isLed && (id === host.id || (levelOf(host) >= PROBLEMS_LEVEL && !has(id)));
-		this.ledger.see(list, isInSight, nowMs);
+		const isLed = problems !== undefined && !this.lacksMajority;
+		const sightOf = ({ problem: { board, code }, sight, state }: Entry): Sight => {
+			// The board that has raised an untold alarm may be dead.
+			if (!isLed) return code === "ALARM" && board !== host.id && state === UNTOLD ? sight : "hidden";
+			if (code === "PROGRAM_CRASHED" && leftOut.includes(board)) return "hidden";
+			if (board === host.id || board === THE_SITE) return "gone";
+			// A board that has other problems may be silent, or its report may be cut off. It knows best what has ended.
+			return levelOf(host) >= PROBLEMS_LEVEL && !troubled.has(board) ? "gone" : "hidden";
+		};
+		this.seen = this.ledger.see(list, sightOf, nowMs) ? problems : null;
 	}
 
-	private beginNext(nowMs: number): void {
-		const { trial } = this;
-		if (trial && !trial.answer && nowMs >= trial.sinceMs + this.waitMs) return this.postTrial(trial);
+	/** @returns when this board sends a post that the boards before it have not sent */
+	turnMs({ problem, sight }: Entry, readyMs: number): number {
 		// Below that level, no other board knows the problems of this one.
-		const entry = this.ledger.due(nowMs, levelOf(this.runtime.host) < PROBLEMS_LEVEL ? 0 : this.waitMs);
-		if (entry) this.postProblem(entry);
+		if (this.level < PROBLEMS_LEVEL) return readyMs;
+		const isOnlyHere = problem.board === this.runtime.host.id && sight === "stands" && !this.list.isShared(problem);
+		if (isOnlyHere) return readyMs + Math.min(this.waitMs, SHARING_MS);
+		return Math.max(readyMs, this.ledger.othersMs) + this.waitMs;
+	}
+
+	/** @returns true if it has begun a post */
+	private beginNext(nowMs: number): boolean {
+		const { ledger, trial } = this;
+		this.followLevel();
+		const entry = ledger.due(nowMs, this);
+		if (trial && !trial.answer && nowMs >= trial.sinceMs + this.waitMs) this.postTrial(trial);
+		// The store must have the doubt before the end is posted.
+		else if (entry?.next === "end" && isTold(entry.recorded)) entry.doubt();
+		else if (entry?.next) this.postProblem(entry, entry.next);
 		// Each board sends its own, because an agreement on the sender would need a write for each.
-		else if (this.list?.length === 0 && nowMs >= this.aliveMs) this.postAlive();
+		else if (this.seen?.length === 0 && nowMs >= this.aliveMs && this.isCalm(nowMs)) this.postAlive();
+		return this.onOutcome !== undefined;
+	}
+
+	private isCalm(nowMs: number): boolean {
+		return this.level < PROBLEMS_LEVEL || this.ledger.isCalm(nowMs);
+	}
+
+	private followLevel(): void {
+		const { host } = this.runtime;
+		if (levelOf(host) === this.level) return;
+		this.level = levelOf(host);
+		if (this.level >= SITE_LEVEL) this.ledger.remindMs = this.remindMs;
+		else if (this.remindMs < Infinity) host.print(`reminders need cluster level ${SITE_LEVEL}; see \`balsa status\``);
 	}
 
 	private postTrial(trial: Trial): void {
 		const board = this.runtime.host.id;
-		this.post(trial.url, { message: `A trial message (board ${board})`, state: "trial", board }, (outcome) => {
+		this.post(trial.url, this.wording.sign("A trial message", "trial", board), (outcome) => {
 			trial.answer = bytesOf(`${board} ${outcome}`);
 		});
 	}
 
-	private postProblem(entry: Entry): void {
-		const { ledger } = this;
-		const isBegin = entry.stands === true;
+	private postProblem(entry: Entry, kind: Kind): void {
+		const { ledger, runtime, sheets, writer } = this;
 		ledger.current = entry;
-		this.post(this.problemsUrl, postOf(entry, isBegin ? "begun" : "ended"), (outcome, nowMs) => {
-			ledger.current = this.list = undefined;
-			ledger.settle(entry, isBegin, outcome, nowMs);
+		this.memo.save(this.nowMs);
+		const post = this.wording.post(kind, entry.problem, ledger.copyOf(entry));
+		this.post(this.problemsUrl, post, (outcome, nowMs) => {
+			// The other boards cannot count a post that the store does not record, and each of them may send it too.
+			const hasLine = entry.recorded !== UNTOLD || (writer.refusal === DONE && !sheets.areFull);
+			const cost = isDelivered(outcome) && hasLine ? 1 : memberIdsOf(runtime.host).length || 1;
+			ledger.settle(entry, kind, outcome, cost, nowMs);
 			if (isDelivered(outcome)) return;
 			this.lastFailure = outcome;
 			// Many posts that fail must not come in a burst.
 			this.untilMs = nowMs + RETRY_MS_MIN;
-			this.runtime.host.print(`the post about ${entry.name || entry.code} is repeated: ${outcomeText(outcome)}`);
+			runtime.host.print(`the post about ${post.name || post.code} is repeated: ${outcomeText(outcome)}`);
 		});
 	}
 
 	private postAlive(): void {
 		const board = this.runtime.host.id;
-		this.post(this.aliveUrl, { message: `All is well (board ${board})`, state: "alive", board }, (outcome, nowMs) => {
+		this.post(this.aliveUrl, this.wording.sign("All is well", "alive", board), (outcome, nowMs) => {
 			this.aliveBackoffMs = isDelivered(outcome) ? 0 : doubled(this.aliveBackoffMs, FAILING_MS, RETRY_MS_MAX);
 			this.aliveMs = nowMs + (this.aliveBackoffMs || ALIVE_MS);
 		});
 	}
 
 	private post(url: Url, post: Post, onOutcome: (outcome: number, nowMs: number) => void): void {
-		const { nowMs } = this.runtime;
+		const { nowMs } = this;
 		if (!this.poster.postBegin(url.text, bytesOf(JSON.stringify(post)))) return onOutcome(NO_STATUS, nowMs);
 		this.onOutcome = onOutcome;
 		this.untilMs = nowMs + POST_MS_MAX;
 	}
 
-	private poll(nowMs: number): void {
+	/** @returns true if a post has ended */
+	private poll(nowMs: number): boolean {
 		const { onOutcome } = this;
+		if (!onOutcome) return false;
 		const outcome = this.poster.postOutcome();
-		if (outcome === UNDER_WAY && nowMs < this.untilMs) return;
+		if (outcome === UNDER_WAY && nowMs < this.untilMs) return false;
 		this.onOutcome = undefined;
 		this.untilMs = 0;
-		onOutcome?.(outcome || NO_STATUS, nowMs);
+		onOutcome(outcome || NO_STATUS, nowMs);
+		return true;
 	}
 }
 
@@ -250,10 +312,11 @@ function textIn(view: View, key: Uint8Array): string {
 }
 
 /** Serves `sendAlerts` of the module "balsa/alerts", to which each platform adds its poster. */
-export function beginAlerts(cluster: Cluster, poster: Poster): { close(): void } {
+export function beginAlerts(cluster: Cluster, poster: Poster, options: AlertOptions = {}): { close(): void } {
 	const runtime = Cluster.runtimeOf(cluster, "sendAlerts", false);
 	if (!runtime.side.isMember) throw new TypeError("sendAlerts works only on a member; call it in the members' program");
 	if (runtime.activities.some((one) => one instanceof Sender && !one.isOver))
 		throw new Error("this board sends alerts already; call sendAlerts once, at the start of the program");
-	return runtime.begin(new Sender(runtime, poster));
+	checkAlertOptions(options);
+	return runtime.begin(new Sender(runtime, poster, options));
 }

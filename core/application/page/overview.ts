@@ -9,11 +9,11 @@ import { dottedAddress } from "../../text/address-check";
 import { keyFrom, textOf, valueFrom } from "../data";
 import { ClusterError } from "../errors";
 import { addressOf, levelOf, memberIdsOf } from "../member/roster";
-import { Reporter } from "../problems/reporter";
+import { ProblemList } from "../problems/list";
 import type { Runtime } from "../runtime";
 import { Draft } from "../transaction";
 import type { Entry, View } from "../view";
-import { checkCommand, completed, type Entity, namesBoards } from "./entity";
+import { checkCommand, completed, type Entity, isSensor, namesBoards } from "./entity";
 import { Errand, Gate, noMajority, type Pass, type Waiting } from "./gate";
 import { type HttpRequest, headOf, jsonOf, Refusal } from "./http";
 import { LINKS_KEY } from "./protocol";
@@ -25,6 +25,8 @@ export type Entities = Readonly<Record<string, Readonly<Record<string, unknown>>
 /** A change is dropped this long after the board has sent the state that the person saw. */
 const CHANGE_MS = 12_000;
 const WRITE_MS = 5000;
+/** So many problems or entities make one piece of a reply. More would make a step long, and fewer the reply slow. */
+const ROWS = 6;
 
 /** @returns the label of the job's oldest waiter */
 function holderOf(view: View, job: string): string | undefined {
@@ -37,6 +39,15 @@ function holderOf(view: View, job: string): string | undefined {
 	return front && textOf(front.value);
 }
 
+/** @returns a part of an array in JSON, which begins at this index */
+function pieceOf(rows: readonly object[], at: number): string {
+	return (at > 0 ? "," : "") + jsonOf(rows).slice(1, -1);
+}
+
+function checkWriter({ mayWrite }: Pass): void {
+	if (!mayWrite) throw new Refusal(403, "This link changes no value. Open the first link of `balsa page`.");
+}
+
 export class Overview implements Site {
 	private readonly runtime: Runtime;
 	private readonly name: string;
@@ -44,7 +55,7 @@ export class Overview implements Site {
 	private readonly entities: Entities;
 	private readonly keys: readonly string[];
 	private readonly gate: Gate;
-	private readonly reporter: Reporter;
+	private readonly list: ProblemList;
 	private write: Errand | undefined = undefined;
 
 	constructor(runtime: Runtime, name: string, entities: Entities) {
@@ -54,8 +65,7 @@ export class Overview implements Site {
 		this.keys = Object.keys(entities).filter((key) => !namesBoards(key, entities[key]));
 		for (const key of this.keys) this.check(key);
 		this.gate = new Gate(runtime);
-		this.reporter = Reporter.of(runtime);
-		this.reporter.follow();
+		this.list = ProblemList.follow(runtime);
 	}
 
 	/** Checks only what the board relies on. A test applies all rules of an entities file. */
@@ -65,6 +75,17 @@ export class Overview implements Site {
 		const isKnown = ["switch", "number", "sensor", "binary_sensor"].includes(type as string);
 		if (typeof job !== "string" || !(isKnown || (type === "select" && Array.isArray(options))))
 			throw new TypeError(`the entity ${key} has a wrong type, job or list of options; see docs/entities.md`);
+	}
+
+	/** The keys that a person can change. */
+	get controls(): string[] {
+		return this.keys.filter((key) => !isSensor(this.entities[key] as Entity));
+	}
+
+	/** mDNS tells the addresses to everybody too. */
+	get addresses(): string[] {
+		const { host } = this.runtime;
+		return memberIdsOf(host).flatMap((id) => (addressOf(host, id) > 0 ? dottedAddress(addressOf(host, id)) : []));
 	}
 
 	private entity(key: string): Entity {
@@ -79,30 +100,39 @@ export class Overview implements Site {
 		else if (route === "POST /control") {
 			yield* this.control(yield* this.gate.admit(fields["token"]), fields);
 			yield headOf(200, "text/plain");
+		} else if (route === "POST /seen") {
+			yield* this.endReminders(yield* this.gate.admit(fields["token"]), fields);
+			yield headOf(200, "text/plain");
 		} else throw new Refusal(404, "There is no such page.");
 	}
 
-	/** Each problem and each entity is a piece of its own, so that no step takes long. */
 	private *state({ mayWrite }: Pass): Reply {
 		const { host, nowMs } = this.runtime;
 		if (levelOf(host) < PROBLEMS_LEVEL)
 			throw new Refusal(409, `The page needs a higher level. Run \`balsa member set --level ${PROBLEMS_LEVEL}\`.`);
-		const problems = this.reporter.list;
+		const { problems, reminders } = this.list;
 		if (problems === undefined) throw noMajority();
 		const names = this.keys.includes("boards") ? undefined : this.entities["boards"];
 		const members = memberIdsOf(host).map((id) => {
 			const address = addressOf(host, id);
 			return { id, name: names?.[id], address: address > 0 ? dottedAddress(address) : "" };
 		});
-		const start = jsonOf({ name: this.name, uptimeMs: nowMs, mayWrite, members }).slice(0, -1);
+		const start = jsonOf({
+			name: this.name,
+			uptimeMs: nowMs,
+			mayWrite,
+			members,
+			reminds: reminders?.areOn || undefined,
+		}).slice(0, -1);
 		yield `${headOf(200, "application/json")}${start},"problems":[`;
-		for (let at = 0; at < problems.length; at++) yield (at > 0 ? "," : "") + jsonOf(problems[at]);
+		for (let at = 0; at < problems.length; at += ROWS) yield pieceOf(problems.slice(at, at + ROWS), at);
 		yield '],"entities":[';
-		for (let at = 0; at < this.keys.length; at++) {
+		for (let at = 0; at < this.keys.length; at += ROWS) {
 			const view = this.runtime.side.local();
 			// The page takes a reply that is cut short for none.
 			if (view === undefined) return;
-			yield (at > 0 ? "," : "") + jsonOf(this.row(view, this.entity(this.keys[at])));
+			const rows = this.keys.slice(at, at + ROWS).map((key) => this.row(view, this.entity(key)));
+			yield pieceOf(rows, at);
 		}
 		yield "]}";
 	}
@@ -113,16 +143,30 @@ export class Overview implements Site {
 		return { ...entity, value, holder: entity.job && holderOf(view, entity.job) };
 	}
 
+	/** @returns the time that is left for a change @throws Refusal */
+	private leftMs(seen: string | undefined): number {
+		const leftMs = Number(seen) + CHANGE_MS - this.runtime.nowMs;
+		if (!(leftMs > 0 && leftMs <= CHANGE_MS)) throw new Refusal(409, "the change came too late; try again");
+		return leftMs;
+	}
+
+	private *endReminders(pass: Pass, { seen }: HttpRequest["fields"]): Waiting<void> {
+		const { reminders } = this.list;
+		checkWriter(pass);
+		const endMs = this.runtime.nowMs + Math.min(this.leftMs(seen), WRITE_MS);
+		reminders?.end(Number(seen));
+		for (; reminders?.areShared === false; yield)
+			if (this.runtime.nowMs >= endMs) throw new Refusal(409, "the other boards may still remind you");
+	}
+
 	/** One change is under way at a time, so the program's own writes get their turns in between. */
 	private *control(pass: Pass, { key = "", seen, value = "" }: HttpRequest["fields"]): Waiting<void> {
 		const { runtime } = this;
-		if (!pass.mayWrite) throw new Refusal(403, "This link changes no value. Open the first link of `balsa page`.");
+		checkWriter(pass);
 		if (!this.keys.includes(key)) throw new Refusal(409, "the program has no such entity");
 		const program = this.change(key, value, pass.salt);
 		while (this.write !== undefined && this.write.reason === undefined) yield;
-		const leftMs = Number(seen) + CHANGE_MS - runtime.nowMs;
-		if (!(leftMs > 0 && leftMs <= CHANGE_MS)) throw new Refusal(409, "the change came too late; try again");
-		const write = new Errand(runtime, Math.min(leftMs, WRITE_MS), (client, call) =>
+		const write = new Errand(runtime, Math.min(this.leftMs(seen), WRITE_MS), (client, call) =>
 			client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0),
 		);
 		this.write = write;
@@ -146,6 +190,6 @@ export class Overview implements Site {
 	}
 
 	close(): void {
-		this.reporter.unfollow();
+		this.list.unfollow();
 	}
 }

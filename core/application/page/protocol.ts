@@ -4,10 +4,13 @@
  *   GET  /                                   the page itself, for everybody
  *   GET  /state?token=                       a `State` in JSON
  *   POST /control?token=&key=&value=&seen=   sets an entity; `seen` is the `uptimeMs` of the state that the person saw
+ *   POST /seen?token=&seen=                  ends the reminders of the problems in that state
+ *
+ * Status 503 says that the board has no majority. Its header `balsa-members` has the addresses of the members.
  */
 import { bytesOf } from "../../client/recipes/names";
 import type { Cipher } from "../../ports";
-import type { Problem } from "../problems/reporter";
+import type { Problem } from "../../wire/problems";
 import type { Entity } from "./entity";
 
 /** Its value is the salt of the tokens. A new value revokes all links, and without the key no link is valid. */
@@ -21,6 +24,8 @@ export interface State {
 	readonly mayWrite: boolean;
 	/** The address is "" if the board does not know it. */
 	readonly members: readonly { readonly id: number; readonly name?: string; readonly address: string }[];
+	/** True if the owner will be reminded of one of the problems. */
+	readonly reminds?: boolean;
 	readonly problems: readonly Problem[];
 	/** With the label of the board that holds the entity's job, if one does. */
 	readonly entities: readonly (Entity & { readonly value?: string; readonly holder?: string })[];

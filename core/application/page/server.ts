@@ -44,6 +44,8 @@ export interface Port {
 export type Reply = Generator<string | null | undefined, void, undefined>;
 
 export interface Site {
+	/** Of all members. */
+	readonly addresses: readonly string[];
 	answer(request: HttpRequest): Reply;
 	close(): void;
 }
@@ -63,7 +65,8 @@ function* replyTo(request: HttpRequest | Refusal, site: Site): Reply {
 	} catch (error) {
 		// A request must not crash the board, whatever the program has put into its entities.
 		const { status, text } = error instanceof Refusal ? error : new Refusal(409, `The page has failed: ${error}`);
-		yield headOf(status, "text/plain") + text;
+		// The name may have led to the one board that is cut off, and then the page asks the others.
+		yield headOf(status, "text/plain", status === 503 ? `balsa-members: ${site.addresses}\r\n` : "") + text;
 	}
 }
 
@@ -81,6 +84,10 @@ export class Server implements Activity {
 		this.runtime = runtime;
 		this.port = port;
 		this.site = site;
+	}
+
+	get outlivesProgram(): boolean {
+		return true;
 	}
 
 	get isPassive(): boolean {

@@ -7,6 +7,7 @@ import type { LoneCampaign } from "../lone-campaign";
 import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { loneProblem, noteFailure } from "./jobs";
+import { noteNodeFaults } from "./node";
 import type { Note } from "./notebook";
 
 /** What the supervisor knows, as `ProgramState` of core/replica/node-ports.ts. */
@@ -44,6 +45,8 @@ function isOfEachLevel({ code }: Finding): boolean {
 
 export function ownProblems(runtime: Runtime, failure: ProgramFailure | undefined): readonly Finding[] {
 	const { activities, nowMs } = runtime;
+	const hasSiteLevel = levelOf(runtime.host) >= SITE_LEVEL;
+	if (hasSiteLevel) noteNodeFaults(runtime);
 	let found = plus(NONE, failure && programProblem(failure, nowMs));
 	for (let at = 0; at < activities.length; at++) {
 		// Fields tell the jobs from other activities, because `instanceof` takes XS 2,000 instructions.
@@ -57,5 +60,5 @@ export function ownProblems(runtime: Runtime, failure: ProgramFailure | undefine
 		if (nowMs < notes[at].untilMs) found = plus(found, notes[at].problem());
 		else notes.splice(at--, 1);
 	}
-	return found.length === 0 || levelOf(runtime.host) >= SITE_LEVEL ? found : found.filter(isOfEachLevel);
+	return found.length === 0 || hasSiteLevel ? found : found.filter(isOfEachLevel);
 }

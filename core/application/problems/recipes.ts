@@ -1,16 +1,14 @@
 /** Alarms, the cluster's list of problems, and a pin that shows whether that list is empty. */
-import { bytesOf } from "../../client/recipes/names";
 import { CALLBACK_WATCH } from "../../text/thrown";
+import type { Problem } from "../../wire/problems";
 import { Cluster } from "../cluster";
 import { checkOptions } from "../data";
 import { guarded } from "../errors";
 import type { OutputDriver } from "../host";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
-import { keepNote, NOTES_MAX, notesOf, placeOfNote, Told } from "./notebook";
-import { type Problem, Reporter } from "./reporter";
+import { Alarms } from "./alarms";
+import { ProblemList } from "./list";
 
-const NAME_BYTES_MAX = 32;
-const TEXT_LENGTH_MAX = 120;
 /** A contact opens this long after the program's last turn. Erasing flash blocks a board for much less. */
 const HOLD_MS = 5000;
 
@@ -24,18 +22,17 @@ function memberRuntime(cluster: Cluster, verb: string): Runtime {
 abstract class Follower implements Activity {
 	isOver = false;
 	protected readonly runtime: Runtime;
-	protected readonly reporter: Reporter;
+	protected readonly list: ProblemList;
 
 	constructor(runtime: Runtime) {
 		this.runtime = runtime;
-		this.reporter = Reporter.of(runtime);
-		this.reporter.follow();
+		this.list = ProblemList.follow(runtime);
 	}
 
 	abstract turn(nowMs: number): number;
 
 	close(): void {
-		if (!this.isOver) this.reporter.unfollow();
+		if (!this.isOver) this.list.unfollow();
 		this.isOver = true;
 	}
 }
@@ -50,7 +47,7 @@ class Listener extends Follower {
 	}
 
 	turn(): number {
-		const { list } = this.reporter;
+		const list = this.list.problems;
 		if (!this.isOver && list !== undefined && list !== this.shown) this.show(list);
 		return Infinity;
 	}
@@ -74,7 +71,7 @@ class Contact extends Follower {
 	}
 
 	turn(nowMs: number): number {
-		if (this.isOver || this.reporter.list?.length !== 0) this.switchOff();
+		if (this.isOver || this.list.problems?.length !== 0) this.switchOff();
 		else if (nowMs >= this.renewMs) {
 			this.renewMs = nowMs + LOOK_MS;
 			// After a missed deadline, the pin stays off until it has been driven with 0.
@@ -99,38 +96,35 @@ class Contact extends Follower {
 }
 
 /**
- * Raises or clears an alarm of this board. `balsa status`, the page, MQTT and `problems` show it, and it opens each
- * `faultContact`. The call needs no majority and writes nothing to flash, so call it with each reading of your sensor. A
- * restart clears the board's alarms.
- * @param name 1 to 32 bytes. Each board has its own alarms, and up to 16 at once
- * @param text says what is wrong, in up to 120 bytes. The rest is cut off. `undefined` clears the alarm
+ * Raises or clears an alarm. `balsa status`, the page, MQTT and `problems` show it, and it opens each `faultContact`. The
+ * call needs no majority, so make it with each reading of your sensor. Without the option `site`, the alarm belongs to this
+ * board, is not written to flash, and ends with a restart.
+ * @param name a name of more than 32 bytes is shortened. A board lists 16 alarms, and counts further ones in one entry
+ * @param text says what is wrong, in up to 120 bytes. `undefined` says that the cause is gone. For an alarm of the site,
+ * `null` says that this board cannot judge: it no longer raises the alarm, and does not end it
+ * @param options with `site`, all boards share one alarm of this name, which outlasts takeovers and power cuts. It ends
+ * when for 15 s a board says that the cause is gone, and no board raises it. That needs cluster level 6
  * @example
  * import { alarm } from "balsa/recipes";
  *
  * const celsius = 41;
- * alarm(cluster, "cellar", celsius > 35 ? "too warm" : undefined);
+ * alarm(cluster, "cellar", celsius > 35 ? "too warm" : undefined, { site: true });
  */
-export function alarm(cluster: Cluster, name: string, text: string | undefined): void {
+export function alarm(
+	cluster: Cluster,
+	name: string,
+	text: string | null | undefined,
+	options?: { readonly site?: boolean },
+): void {
 	const runtime = memberRuntime(cluster, "alarm");
+	const isOfSite = options?.site === true;
 	if (typeof name !== "string") throw new TypeError("alarm needs a name as its second argument");
-	if (text !== undefined && typeof text !== "string")
+	// The check allocates, and the usual call must not.
+	if (options !== undefined && !isOfSite) checkOptions(options, { site: "boolean" });
+	if ((text as unknown) === false || (text === null && !isOfSite))
 		throw new TypeError("the text of an alarm must be a string, or undefined to clear the alarm");
-	const notes = notesOf(runtime);
-	const at = placeOfNote(runtime, "ALARM", name);
-	const short = text !== undefined && text.length > TEXT_LENGTH_MAX ? text.slice(0, TEXT_LENGTH_MAX) : text;
-	if (at < 0 && short !== undefined) raise(runtime, name, short);
-	else if (short !== undefined) (notes[at] as Told).text = short;
-	else if (at >= 0) notes.splice(at, 1);
-}
-
-function raise(runtime: Runtime, name: string, text: string): void {
-	if (name === "" || bytesOf(name).length > NAME_BYTES_MAX)
-		throw new RangeError(`the name of an alarm must have 1 to ${NAME_BYTES_MAX} bytes`);
-	if (notesOf(runtime).filter(({ code }) => code === "ALARM").length >= NOTES_MAX)
-		throw new RangeError(`a board has at most ${NOTES_MAX} alarms at once; put what varies into the text`);
-	keepNote(runtime, new Told("ALARM", name, text));
-	// The reporter keeps the turns coming while the cluster rests.
-	Reporter.of(runtime);
+	// A reading or an error in place of the text would be noticed only when the alarm is due.
+	Alarms.of(runtime).set(name, text === undefined || text === null ? text : String(text), isOfSite);
 }
 
 /**

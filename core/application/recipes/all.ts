@@ -1,7 +1,7 @@
 /** The module "balsa/recipes" (docs/recipes.md). A program takes memory for a recipe only when it uses that recipe. */
 
+export type { Problem } from "../../wire/problems";
 export { alarm, faultContact, problems } from "../problems/recipes";
-export type { Problem } from "../problems/reporter";
 export type { LocalTime } from "../time/zone";
 export { ageOf } from "./age";
 export type { Item, ItemChanges } from "./claim";

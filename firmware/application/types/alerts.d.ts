@@ -1,5 +1,8 @@
 /** The types of the module "balsa/alerts" on a board, for the SDK's build and for tsconfig-application.json. */
+import type { AlertOptions } from "../../../core/application/alerts/wording";
 import type { Cluster } from "../../../core/application/cluster";
 
+export type { AlertOptions };
+
 /** Posts each problem of the site, its end, and a sign of life to the URLs of `balsa alerts`. Call it on every member. */
-export function sendAlerts(cluster: Cluster): { close(): void };
+export function sendAlerts(cluster: Cluster, options?: AlertOptions): { close(): void };

@@ -72,7 +72,9 @@ export function loadedBy(manifest: Manifest): Map<string, Module | undefined> {
 			code = code.slice(0, start) + JSON.stringify(imported) + code.slice(end);
 		loaded.set(name, { path, code, origin });
 		for (const each of certain) follow(each.name, name);
-		if (hasComputed) for (const each of manifest.modules.keys()) follow(each, name);
+		// Balsa computes only the names of modules that the program imports too (firmware/application/standby.ts).
+		if (hasComputed && name !== manifest.first && name !== "balsa-bundle")
+			for (const each of manifest.modules.keys()) follow(each, name);
 	};
 	for (const name of [manifest.first, ...manifest.preload]) follow(name, "the start of the chip");
 	return loaded;

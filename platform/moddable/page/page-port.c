@@ -45,6 +45,19 @@ struct PageCall {
 	uint32_t length;
 };
 
+/* A lost socket leaves lwIP's backlog at once, but its slot stays in use until the script frees it. */
+static void fitBacklog(void)
+{
+	u8_t backlog = CONNECTIONS;
+
+	for (const struct Slot *slot = gPage.slots; slot < gPage.slots + CONNECTIONS; slot++)
+		if (slot->isUsed && NULL == slot->socket)
+			backlog--;
+	/* tcp_backlog_set cannot set 0. */
+	if (NULL != gPage.listener)
+		((struct tcp_pcb_listen *)gPage.listener)->backlog = backlog;
+}
+
 /* lwIP has freed the socket. */
 static void lost(void *argument, err_t error)
 {
@@ -52,6 +65,7 @@ static void lost(void *argument, err_t error)
 
 	(void)error;
 	slot->socket = NULL;
+	fitBacklog();
 	__atomic_store_n(&slot->length, ENDED, __ATOMIC_RELEASE);
 }
 
@@ -107,6 +121,7 @@ static err_t freeOnStack(struct tcpip_api_call_data *data)
 
 	(void)drop(slot);
 	slot->isUsed = 0;
+	fitBacklog();
 	return ERR_OK;
 }
 

@@ -19,5 +19,6 @@ export async function readProblems(connection: Connection, member: number, timeo
 					: [],
 		}),
 	);
-	return findings;
+	// Whatever a member says about an alarm of the site, the alarm stands while it does.
+	return findings.map((one) => (one.code.startsWith("SITE_") ? { ...one, code: "ALARM" } : one));
 }

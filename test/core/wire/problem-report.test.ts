@@ -24,8 +24,18 @@ describe("a report of problems", () => {
 			const report = encodeReport(FINDINGS, bytesMax);
 			const found = decoded(report);
 			assert.ok(report.length <= bytesMax && (bytesMax < 19 || found.length === FINDINGS.length), `${bytesMax}`);
-			for (const [at, { text }] of found.entries()) assert.ok(FINDINGS[at].text.startsWith(text));
+			for (const [at, { text }] of found.entries()) assert.ok(FINDINGS[at].text.startsWith(text.replace(/…$/, "")));
 		}
+	});
+
+	it("marks each cut, and leaves no part of a number", () => {
+		const text = "has risen to -1,125.5 °C 🌱 today";
+		const whole = encodeReport([{ code: "ALARM", name: "a", text }], 320);
+		for (let end = 7; end < whole.length; end++)
+			for (const [cut] of [decoded(whole, end), decoded(encodeReport([{ code: "ALARM", name: "a", text }], end))]) {
+				assert.match(cut.text, /^[a-z ]*(-1,125\.5 °.*)?…$/);
+				assert.ok(text.startsWith(cut.text.slice(0, -1)));
+			}
 	});
 
 	it("may be cut off anywhere", () => {

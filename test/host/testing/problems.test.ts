@@ -79,8 +79,6 @@ describe("the list of problems and the fault contacts", () => {
 		assert.equal(lastIndex(), before);
 		await s.on(sick, ({ alarm, cluster }) => {
 			for (let at = 0; at < 16; at++) alarm(cluster, `sensor ${at}`, "\ud83c🌱".repeat(500));
-			assert.throws(() => alarm(cluster, "one more", "x"), /at most 16 alarms/);
-			assert.throws(() => alarm(cluster, "x".repeat(33), "x"), /1 to 32 bytes/);
 			assert.throws(() => alarm(cluster, "door", false as never), /must be a string/);
 		});
 		await s.shows(/sensor 0 .*sensor 15 /, others);

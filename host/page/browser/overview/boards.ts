@@ -1,5 +1,6 @@
 /** Gives the overview the answers of `balsa view` from the state of any living board (core/application/page/protocol.ts). */
 import type { State } from "../../../../core/application/page/protocol";
+import { THE_SITE } from "../../../../core/wire/problems";
 import type { BoardProblem, BoardsReply, KeysReply } from "../../../entities/model";
 import { LINK, NO_ANSWER, type Outcome, request } from "./request";
 
@@ -21,17 +22,18 @@ function keysOf({ entities, mayWrite }: State): KeysReply {
 	return { keys: [], jobs, entities, isCurrent: true, readMs: Date.now(), note: "", prefix: "", mayWrite };
 }
 
-function problemOf({ code, name, text }: State["problems"][number]): BoardProblem {
-	const words = code.startsWith("PROGRAM_") ? { error: text } : name && { subject: name, detail: text };
-	return { name: code, text: `${code} ${name}`, ...words };
+function problemOf({ board, code, isLastKnown, name, text }: State["problems"][number]): BoardProblem {
+	const detail = isLastKnown ? `${text} (last known)`.trim() : text;
+	const words = code.startsWith("PROGRAM_") ? { error: text } : name && { subject: name, detail };
+	return { name: code, text: `${code} ${name}`, ...words, ...(board === THE_SITE && { isOfSite: true }) };
 }
 
-function boardsOf({ members, problems }: State): BoardsReply {
+function boardsOf({ members, problems, reminds }: State): BoardsReply {
 	const boards = members.map(({ id, name }) => {
-		const own = problems.filter(({ board }) => board === id).map(problemOf);
+		const own = problems.filter(({ board }) => board === id || board === THE_SITE).map(problemOf);
 		return { id, name, role: own.some((one) => one.name === "NO_ANSWER") ? "silent" : "member", problems: own };
 	});
-	return { boards: boards.sort((one, other) => one.id - other.id) };
+	return { boards: boards.sort((one, other) => one.id - other.id), reminds };
 }
 
 /** A reply that is cut short, or that of some other device at a board's old address, counts as none. */
@@ -50,27 +52,30 @@ export class Boards {
 	/** The board that has answered last, and its last state. */
 	#origin = location.origin;
 	#state: State | undefined;
+	#addresses: readonly string[] = [];
 	#asking: Promise<Answer> | undefined;
 
 	/** A browser reaches emulated boards only through ports of their computer, which the link names. */
 	get #origins(): string[] {
 		const ports = LINK.get("ports")?.match(/\d+/g);
 		const hosts =
-			ports?.map((port) => `${location.hostname}:${port}`) ?? this.#state?.members.map((one) => one.address);
-		return [...new Set([location.origin, ...(hosts ?? []).flatMap((host) => (host ? `http://${host}` : []))])];
+			ports?.map((port) => `${location.hostname}:${port}`) ??
+			this.#state?.members.map((one) => one.address) ??
+			this.#addresses;
+		return [...new Set([location.origin, ...hosts.flatMap((host) => (host ? `http://${host}` : []))])];
 	}
 
 	async call(path: string, fields: Record<string, string>): Promise<Outcome> {
-		if (path === "control") return this.#control(fields);
+		if (path === "control" || path === "seen") return this.#control(path, fields);
 		// The questions for keys and for boards share one request.
 		const { state, ...outcome } = await (this.#asking ??= this.#ask().finally(() => (this.#asking = undefined)));
 		return state ? { status: 200, text: JSON.stringify(path === "keys" ? keysOf(state) : boardsOf(state)) } : outcome;
 	}
 
 	/** A change goes to one board only, and is never repeated. */
-	async #control(fields: Record<string, string>): Promise<Outcome> {
+	async #control(path: string, fields: Record<string, string>): Promise<Outcome> {
 		const order = { ...fields, seen: `${this.#state?.uptimeMs}` };
-		const outcome = await request("POST", `${this.#origin}/control`, order, CHANGE_MS);
+		const outcome = await request("POST", `${this.#origin}/${path}`, order, CHANGE_MS);
 		// A question that is under way may still bring the old value, and a switch would flip back.
 		await this.#asking;
 		return outcome;
@@ -78,6 +83,7 @@ export class Boards {
 
 	async #ask(): Promise<Answer> {
 		const first = await askAt(this.#origin);
+		this.#addresses = first.members ?? this.#addresses;
 		const others = first.state ? [] : this.#origins.filter((origin) => origin !== first.origin).map(askAt);
 		const good = others.map((asking) => asking.then((answer) => (answer.state ? answer : Promise.reject())));
 		const best = await Promise.any(good).catch(async () => {

@@ -6,8 +6,9 @@ import { Inputs } from "./inputs";
 import { Keys } from "./keys";
 import { isInTrouble } from "./readings";
 import { TOKEN } from "./request";
+import { Receipt, useSaving } from "./saving";
 import { BOARDS, KEYS } from "./server";
-import { holderName, isMissing, jobProblem, type Summary, stateOf, summaryOf, withAlarms } from "./summary";
+import { ALSO_MAX, holderName, isMissing, jobProblem, type Summary, stateOf, summaryOf, withAlarms } from "./summary";
 
 const DRAW_MS = 500;
 const MARKS = {
@@ -65,6 +66,40 @@ function Headline({ keys, summary: { advice, also, title, tone } }: { summary: S
 	);
 }
 
+function Reminders({ keys, reminds }: { keys: KeysReply; reminds: boolean | undefined }) {
+	const [saving, save] = useSaving("seen", keys);
+	if (!reminds && !saving.phase && !saving.problem) return null;
+	return (
+		<Card title="Reminders">
+			<ul>
+				<li>
+					<span class="name">Stop the reminders</span>
+					<Receipt {...saving} />
+					<button type="button" disabled={saving.phase !== undefined} onClick={() => save({})}>
+						Seen
+					</button>
+					<p class="hint">{saving.problem ?? "A problem stays listed until its cause is gone."}</p>
+				</li>
+			</ul>
+		</Card>
+	);
+}
+
+/** The headline has room for only a few. */
+function SiteAlarms({ boards = [] }: { boards: readonly BoardHealth[] | undefined }) {
+	const alarms = problemsAmong(boards).filter(({ isOfSite }) => isOfSite);
+	if (alarms.length <= ALSO_MAX) return null;
+	return (
+		<Card title="Alarms">
+			<ul>
+				{alarms.map(({ detail, subject }) => (
+					<li key={subject}>{[subject, detail].filter(Boolean).join(": ")}</li>
+				))}
+			</ul>
+		</Card>
+	);
+}
+
 /** The jobs that no control tells of. */
 function Jobs({ boards, keys }: { keys: KeysReply; boards: readonly BoardHealth[] | undefined }) {
 	const jobs = keys.jobs.filter(({ name }) => keys.entities.every(({ job }) => job !== name));
@@ -91,9 +126,10 @@ function Jobs({ boards, keys }: { keys: KeysReply; boards: readonly BoardHealth[
 }
 
 function Boards({ boards, isCurrent, outputs }: BoardsReply & { isCurrent: boolean }) {
+	const each = boards.map((board) => ({ ...board, problems: board.problems.filter(({ isOfSite }) => !isOfSite) }));
 	return (
 		<ul>
-			{boards.map((board) => (
+			{each.map((board) => (
 				<li key={board.id}>
 					<span class="name">
 						{board.name ? (
@@ -167,11 +203,12 @@ function Overview() {
 		<>
 			<Headline summary={summary} keys={keys} />
 			<main aria-busy={summary === ASKING}>
+				{keys?.isCurrent && keys.mayWrite && <Reminders keys={keys} reminds={BOARDS.reply?.reminds} />}
 				{keys !== undefined && keys.entities.length > 0 && (
 					<Card title="Controls">
 						<ul>
-							{keys.entities
-								.toSorted((a, b) => Number(isInTrouble(b)) - Number(isInTrouble(a)))
+							{[...keys.entities]
+								.sort((a, b) => Number(isInTrouble(b)) - Number(isInTrouble(a)))
 								.map((row) => (
 									<Control key={row.key} row={row} keys={keys} boards={boards} />
 								))}
@@ -179,6 +216,7 @@ function Overview() {
 						</ul>
 					</Card>
 				)}
+				<SiteAlarms boards={boards} />
 				{keys && <Jobs keys={keys} boards={boards} />}
 				{BOARDS.reply && (
 					<Card title="Boards">

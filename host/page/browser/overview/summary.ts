@@ -51,7 +51,7 @@ const PROBLEMS: Readonly<Record<string, readonly [title: string, state: string]>
 };
 const ASK_FOR_HELP = "If this lasts, show this page to your installer.";
 /** More lines would push the controls off a phone's screen. */
-const ALSO_MAX = 4;
+export const ALSO_MAX = 4;
 
 const listed = (words: readonly string[]) => new Intl.ListFormat("en-GB").format(words);
 const has = (things: readonly unknown[]) => (things.length === 1 ? "has" : "have");
@@ -186,7 +186,7 @@ export function withAlarms(rest: Summary, keys: KeysReply | undefined, boards: r
 	const also =
 		more.length > ALSO_MAX ? [...more.slice(0, ALSO_MAX - 1), `and ${more.length - ALSO_MAX + 1} more`] : more;
 	if (rest.tone !== "well") return { tone, title, also: [...also, rest.title], advice: rest.advice };
-	const reporters = boards.filter((board) => board.problems.some(isAlarm));
+	const reporters = boards.filter((board) => board.problems.some((one) => isAlarm(one) && !one.isOfSite));
 	const source = reporters.length > 0 ? `The alarm comes from ${named(reporters)}.` : rest.advice;
 	return { tone, title, also, advice: others.length > 0 ? ASK_FOR_HELP : source };
 }

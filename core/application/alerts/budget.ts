@@ -1,0 +1,66 @@
+/**
+ * Limits the posts of the whole site, because ntfy.sh refuses all after 250 a day. The common allowance gives 32 + 144 a
+ * day. When it is spent, a reserve of 24 + 12 is left for subjects of which the owner has not heard.
+ */
+import { crc32c } from "../../bytes";
+import { countedBytes } from "../../text/problem-report";
+import { Allowance } from "../problems/allowance";
+
+const BURST = 32;
+const PAUSE_MS = 600_000;
+/** Posts that can wait leave the rest of the burst to begins. A flapping alarm cannot take that, because it needs its ends. */
+const BURST_OF_LESSER = 16;
+const RESERVE = 24;
+const RESERVE_PAUSE_MS = 7_200_000;
+
+/** How urgent a post is. Lower ranks go first. */
+export const NEWS = 0;
+export const BEGIN = 1;
+export const REPETITION = 2;
+export const END = 3;
+
+export type SavedBudget = [commonMs: number, reserveMs: number, drawn: number[]];
+
+function checksumOf(subject: string): number {
+	const bytes = countedBytes(subject, Infinity);
+	return crc32c(0, bytes, 0, bytes.length) >>> 8;
+}
+
+export class Budget {
+	private readonly common = new Allowance(PAUSE_MS);
+	private readonly reserve = new Allowance(RESERVE_PAUSE_MS);
+	/** The checksums of the subjects that have drawn on the reserve. A board that keeps restarting must not draw again. */
+	private drawn: number[] = [];
+
+	get saved(): SavedBudget {
+		return [this.common.paidMs, this.reserve.paidMs, this.drawn];
+	}
+
+	set saved(saved: SavedBudget) {
+		[this.common.paidMs, this.reserve.paidMs, this.drawn] = saved;
+	}
+
+	/** When nothing is owed any more. */
+	get paidMs(): number {
+		return Math.max(this.common.paidMs, this.reserve.paidMs);
+	}
+
+	hasDrawn(subject: string): boolean {
+		return this.drawn.length > 0 && this.drawn.includes(checksumOf(subject));
+	}
+
+	/** @returns from when a post of this rank is allowed */
+	freeMs(rank: number): number {
+		const commonMs = this.common.freeMs(rank > BEGIN ? BURST_OF_LESSER : BURST);
+		return rank === NEWS ? Math.min(commonMs, this.reserve.freeMs(RESERVE)) : commonMs;
+	}
+
+	/** @param count more than 1 if other boards may send the same post without this board's knowledge */
+	spend(subject: string, isNews: boolean, count: number, nowMs: number): void {
+		const { common, reserve } = this;
+		if (nowMs >= common.freeMs(BURST_OF_LESSER)) this.drawn = [];
+		if (!isNews || nowMs >= common.freeMs(BURST)) return common.spend(nowMs, count, BURST + count);
+		reserve.spend(nowMs, count, RESERVE + count);
+		this.drawn = [...this.drawn.slice(1 - RESERVE), checksumOf(subject)];
+	}
+}

@@ -1,0 +1,75 @@
+/**
+ * Carries through a restart what the store cannot: the budget, the times of the last posts, and the posts that are not
+ * recorded. A board may not know the date, so these times are on a clock that adds up its boots. Two settings hold them.
+ */
+import type { Host } from "../host";
+import type { SavedBudget } from "./budget";
+import { type Entry, UNTOLD } from "./entry";
+import type { Ledger } from "./ledger";
+
+const CLOCK = "alertsClock";
+const MEMO = "alertsMemo";
+/** A restart sets the clock back by at most this time. */
+const CLOCK_MS = 60_000;
+const ENTRIES_MAX = 12;
+const EMPTY = "[[0,0,[]],[]]";
+
+/** The time is 0 for a post that the store does not know. */
+type Saved = [budget: SavedBudget, entries: [id: string, toldMs: number][]];
+
+export class Memo {
+	/** Add it to a time of the runtime. */
+	readonly bootMs: number;
+	private readonly settings: Host["memos"];
+	private readonly ledger: Ledger;
+	private clockMs: number;
+	/** The saved times, until the sheets have been read. */
+	private times: Saved[1] = [];
+
+	constructor({ memos: settings }: Host, ledger: Ledger) {
+		this.settings = settings;
+		this.ledger = ledger;
+		this.bootMs = this.clockMs = Number(settings?.read(CLOCK)) || 0;
+		try {
+			const [budget, entries]: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
+			if (this.bootMs > 0) ledger.budget.saved = budget;
+			for (const [id, toldMs] of entries) if (toldMs === 0) ledger.entryOf(id).doubt();
+			this.times = entries.filter(([, toldMs]) => toldMs > 0);
+		} catch {
+			// Without the memo, the board only posts a little more.
+		}
+	}
+
+	/** Call it when the ledger has all sheets. */
+	restoreTimes(): void {
+		while (this.times.length > 0) {
+			const [id, toldMs] = this.times.pop() as Saved[1][number];
+			this.ledger.entryOf(id).toldMs = toldMs;
+		}
+	}
+
+	/** Call it when a post begins or ends, and when a sheet has changed. */
+	save(nowMs: number): void {
+		const { budget, current, entries } = this.ledger;
+		const isOpen = (one: Entry) =>
+			one.recorded === UNTOLD && (one.state !== UNTOLD || one === current || one.backoffMs > 0);
+		const open = entries.filter(isOpen).slice(0, ENTRIES_MAX);
+		const told = entries.filter((one) => one.recorded !== UNTOLD).slice(0, ENTRIES_MAX);
+		const times = this.times.length > 0 ? this.times : told.map(({ id, toldMs }) => [id, toldMs]);
+		const text = JSON.stringify([budget.saved, [...open.map(({ id }) => [id, 0]), ...times].slice(0, ENTRIES_MAX)]);
+		if (text === (this.settings?.read(MEMO) || EMPTY)) return;
+		this.saveClock(nowMs);
+		this.settings?.write(MEMO, text);
+	}
+
+	/** A healthy site writes nothing. */
+	tick(nowMs: number): void {
+		const { budget, entries } = this.ledger;
+		if (nowMs >= this.clockMs + CLOCK_MS && (entries.length > 0 || this.clockMs < budget.paidMs)) this.saveClock(nowMs);
+	}
+
+	private saveClock(nowMs: number): void {
+		this.clockMs = nowMs;
+		this.settings?.write(CLOCK, String(nowMs));
+	}
+}

@@ -1,0 +1,102 @@
+/** The options of `sendAlerts`, and the messages that follow from them. */
+import { relayed } from "../../text/problem-report";
+import { type Problem, THE_SITE } from "../../wire/problems";
+import { checkOptions } from "../data";
+import type { Kind } from "./entry";
+import { flat, type Post } from "./post";
+
+/** The options of `sendAlerts`. With `site` or `boards`, messages have everyday words instead of codes. */
+export interface AlertOptions {
+	/** The name of the site, which begins each message. */
+	readonly site?: string;
+	/** The name of each board by its id, such as the field `boards` of an entities file. */
+	readonly boards?: Readonly<Record<string, string>>;
+	/**
+	 * Repeats a problem that still stands after so many minutes, from 1 to 1440, and then daily, until the owner taps
+	 * "Seen" on the boards' page. It needs cluster level 6.
+	 */
+	readonly remindMinutes?: number;
+}
+
+/** By code. A problem's name comes before the words, and its text follows words that end with a colon. */
+const WORDS: Readonly<Record<string, string>> = Object.freeze({
+	JOB_FAILS: "keeps failing to start:",
+	JOB_WITHOUT_MAJORITY: "runs on a board that is cut off, and may run twice",
+	ITEMS_SET_ASIDE: "has work that could not be done:",
+	WRITE_REFUSED: "cannot store its data",
+	SHARE_TOTAL: "has no valid limit",
+	LOAD_EXCEEDS: "has a load that draws too much:",
+	STALE_TOTAL: "has no recent reading of its meter",
+	PROGRAM_ERROR: "the program has reported an error:",
+	PROGRAM_CRASHED: "the program has crashed:",
+	PROGRAM_ENDED: "the program has ended with an error:",
+	PROGRAM_LEFT_OUT: "the program does not run:",
+	NO_ANSWER: "a board does not answer",
+	NO_MAJORITY: "a board cannot reach the others",
+	FLASH_WORN: "the storage is worn out:",
+	NO_SPACE: "the storage is full",
+	NO_SPARE_PATH: "a failure of the router may stop the work",
+});
+
+/** @throws TypeError, RangeError */
+export function checkAlertOptions(options: AlertOptions): void {
+	checkOptions(options, { site: "string", boards: "object", remindMinutes: "number" });
+	const { boards = {}, remindMinutes = 1 } = options;
+	if (!(remindMinutes >= 1 && remindMinutes <= 1440)) throw new RangeError("remindMinutes must be from 1 to 1440");
+	if (Object.entries(boards).some(([id, name]) => !(Number(id) > 0) || typeof name !== "string"))
+		throw new TypeError('the option boards needs a name for each id, such as { 1: "Left pump" }');
+}
+
+/** @returns a name of the program's in one line of bounded length */
+function tidy(name: string): string {
+	return flat(relayed({ name, text: "" }).name);
+}
+
+export class Wording {
+	private readonly options: AlertOptions;
+
+	constructor(options: AlertOptions) {
+		this.options = options;
+	}
+
+	/** @returns a trial or a sign of life */
+	sign(words: string, state: Post["state"], board: number): Post {
+		return { message: this.message(words + this.source({ board })), state, board };
+	}
+
+	/** @param copy the same problem on another board, if it stands there */
+	post(kind: Kind, problem: Problem, copy: Problem | undefined): Post {
+		const { board, code } = problem;
+		const short = relayed(problem);
+		const name = flat(short.name);
+		const [subject, text] = this.describe(code, name, flat(short.text));
+		const standing = (text === "" ? subject : `${subject}: ${text}`) + this.source(problem);
+		if (kind === "begin") return { message: this.message(standing), state: "begun", board, code, name };
+		if (kind === "reminder")
+			return { message: this.message(`Still: ${standing}`), state: "begun", board, code, name, reminder: true };
+		const words =
+			copy && code === "ALARM"
+				? `${subject}: still stands${this.source(copy)}, and is over only on ${this.boardName(board)}`
+				: `Over: ${subject}${this.source({ board })}`;
+		return { message: this.message(words), state: "ended", board, code, name };
+	}
+
+	private describe(code: string, name: string, text: string): [subject: string, text: string] {
+		if (code === "ALARM") return [name, text];
+		if (this.options.site === undefined && !this.options.boards) return [`${code} ${name}`.trim(), text];
+		const words = `${name} ${WORDS[code] ?? "a board needs attention"}`.trim();
+		return words.endsWith(":") ? [words.slice(0, -1), text] : [words, ""];
+	}
+
+	private message(words: string): string {
+		return this.options.site ? `${tidy(this.options.site)}: ${words}` : words;
+	}
+
+	private source({ board, isLastKnown }: Pick<Problem, "board" | "isLastKnown">): string {
+		return board === THE_SITE ? "" : ` (${this.boardName(board)}${isLastKnown ? ", last known" : ""})`;
+	}
+
+	private boardName(board: number): string {
+		return board === THE_SITE ? "the site" : tidy(this.options.boards?.[board] || `board ${board}`);
+	}
+}

@@ -1,0 +1,112 @@
+/** Takes the calls of `alarm`. No name and no number of alarms makes it throw, because that would stop the machine. */
+import { crc32c } from "../../bytes";
+import { countedBytes, cutShort } from "../../text/problem-report";
+import { textFrom } from "../../text/utf8";
+import type { Finding } from "../../wire/problems";
+import type { Runtime } from "../runtime";
+import { ProblemList } from "./list";
+import { NOTES_MAX, type Note, notesOf, placeOfNote, Told } from "./notebook";
+import { Reporter } from "./reporter";
+
+export const NAME_BYTES_MAX = 32;
+/** A tilde and eight digits. */
+const CHECKSUM_BYTES = 9;
+const TEXT_LENGTH_MAX = 120;
+/** Bounds the RAM for the names that were checked, and for the alarms that are only counted. */
+const KEPT_MAX = 48;
+
+/** @returns the name if it fits, and otherwise its beginning with a checksum of the whole */
+export function shortName(name: string): string {
+	const whole = countedBytes(name, Infinity);
+	if (name !== "" && whole.length - 1 <= NAME_BYTES_MAX && textFrom(whole, 1, whole.length - 1) === name) return name;
+	const start = countedBytes(name, NAME_BYTES_MAX - CHECKSUM_BYTES);
+	const checksum = (0x1_0000_0000 + crc32c(0, whole, 0, whole.length)).toString(16).slice(1);
+	return `${textFrom(start, 1, start.length - 1)}~${checksum}`;
+}
+
+/** Each listed alarm is a note of its own. This note has no name, and counts the further ones. */
+export class Alarms implements Note {
+	readonly code = "ALARM";
+	readonly name = "";
+	readonly untilMs = Infinity;
+	private readonly runtime: Runtime;
+	/** Each name that the program has given, and its short form. */
+	private readonly names: string[] = [];
+	private readonly shortNames: string[] = [];
+	private readonly further: Told[] = [];
+	private listed = 0;
+	declare private list?: ProblemList;
+
+	private constructor(runtime: Runtime) {
+		this.runtime = runtime;
+	}
+
+	static of(runtime: Runtime): Alarms {
+		const notes = notesOf(runtime);
+		const at = placeOfNote(runtime, "ALARM", "");
+		return notes[at < 0 ? notes.push(new Alarms(runtime)) - 1 : at] as Alarms;
+	}
+
+	problem(): Finding | undefined {
+		const { length } = this.further;
+		if (length === 0) return undefined;
+		const text = `${length < KEPT_MAX ? "" : "at least "}${length}, such as ${this.further[length - 1].name}`;
+		return { code: "ALARM", name: "more alarms", text };
+	}
+
+	set(given: string, whole: string | null | undefined, isOfSite: boolean): void {
+		const name = this.shorten(given);
+		const text = whole && whole.length > TEXT_LENGTH_MAX ? cutShort(whole.slice(0, TEXT_LENGTH_MAX - 1)) : whole;
+		if (isOfSite) this.list ??= ProblemList.follow(this.runtime);
+		// If the site has no room for the alarm, it is one of this board.
+		if ((isOfSite && this.list?.siteAlarms.say(name, text)) || text === undefined) this.clear(name);
+		else if (text !== null) this.raise(name, text);
+	}
+
+	private shorten(name: string): string {
+		const at = this.names.indexOf(name);
+		if (at >= 0) return this.shortNames[at];
+		const short = shortName(name);
+		if (this.names.length === KEPT_MAX) return short;
+		this.names.push(name);
+		this.shortNames.push(short);
+		if (short !== name) this.runtime.host.print(`note: ${nameNote(short)}`);
+		return short;
+	}
+
+	private raise(name: string, text: string): void {
+		const { further, runtime } = this;
+		const at = placeOfNote(runtime, "ALARM", name);
+		const known = at < 0 ? further[this.placeOfFurther(name)] : (notesOf(runtime)[at] as Told);
+		if (known) known.text = text;
+		else if (further.length < KEPT_MAX) further.push(new Told("ALARM", name, text));
+		this.fill();
+	}
+
+	private clear(name: string): void {
+		const at = placeOfNote(this.runtime, "ALARM", name);
+		if (at >= 0) this.listed -= notesOf(this.runtime).splice(at, 1).length;
+		else if (this.placeOfFurther(name) < this.further.length) this.further.splice(this.placeOfFurther(name), 1);
+		this.fill();
+	}
+
+	/** @returns the number of further alarms if none has the name */
+	private placeOfFurther(name: string): number {
+		let at = 0;
+		while (at < this.further.length && this.further[at].name !== name) at++;
+		return at;
+	}
+
+	/** Lists the oldest further alarm, if there is room. */
+	private fill(): void {
+		if (this.listed === NOTES_MAX || this.further.length === 0) return;
+		notesOf(this.runtime).push(this.further.shift() as Told);
+		this.listed++;
+		// The reporter keeps the turns coming while the cluster rests.
+		Reporter.of(this.runtime);
+	}
+}
+
+export function nameNote(short: string): string {
+	return `the name of an alarm should have 1 to ${NAME_BYTES_MAX} bytes, so one is shown as "${short}"`;
+}

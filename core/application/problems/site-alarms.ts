@@ -1,0 +1,213 @@
+/**
+ * The alarms of the site. A key keeps each one through power cuts. The boards also tell each other in their reports what
+ * they know of it, so it begins and ends in a full store too:
+ *
+ *   SITE_RAISED    my program's last call has raised it
+ *   SITE_CLEARED   my program's last call has said that its cause is gone
+ *   SITE_HELD      my program does not say, but I have its key, or have seen it raised
+ *
+ * It ends when for END_MS some board reports SITE_CLEARED, and none SITE_RAISED. A restart or a silence only takes reports
+ * away, so it cannot end an alarm that nobody clears.
+ */
+import { bytesOf, keyOf } from "../../client/recipes/names";
+import { SITE_LEVEL } from "../../level";
+import { relayed } from "../../text/problem-report";
+import { type Finding, type Problem, THE_SITE } from "../../wire/problems";
+import { textOf } from "../data";
+import { committedOf } from "../member/copy";
+import { levelOf } from "../member/roster";
+import type { Runtime } from "../runtime";
+import { NO_STATE } from "../view";
+import { Allowance } from "./allowance";
+import { Writer } from "./writer";
+
+const PREFIX = "balsa/alerts/site/";
+const ALARMS_MAX = 16;
+/** Long enough for a board that has restarted, or has a new leader, to object. */
+const END_MS = 15_000;
+/** Spares the flash when an alarm flaps: so many keys are deleted at once, and then one per pause. */
+const ENDS_AT_ONCE = 16;
+const END_PAUSE_MS = 600_000;
+
+class SiteAlarm {
+	readonly name: string;
+	text = "";
+	/** What this board's program has said last, and when. */
+	word: "SITE_RAISED" | "SITE_CLEARED" | undefined = undefined;
+	wordMs = 0;
+	/** What the other boards report: the most telling of their entries. */
+	heard: Problem | undefined = undefined;
+	/** Of its key; 0 without one. */
+	revision = 0;
+	/** True from a raise until the store has the alarm, or it has ended. */
+	isUnstored = false;
+	/** Since when it has been cleared without an objection. */
+	clearedMs = Infinity;
+
+	constructor(name: string) {
+		this.name = name;
+	}
+
+	get isHeld(): boolean {
+		return this.isUnstored || this.revision > 0;
+	}
+}
+
+export function isOfSite({ code }: { readonly code: string }): boolean {
+	return code.startsWith("SITE_");
+}
+
+export class SiteAlarms {
+	private readonly runtime: Runtime;
+	private readonly prefix = bytesOf(PREFIX);
+	private readonly alarms = new Map<string, SiteAlarm>();
+	/** The names that another board raises or holds. */
+	private standing: readonly string[] = [];
+	private readonly ends = new Allowance(END_PAUSE_MS);
+	private writer: Writer | undefined = undefined;
+	/** Of the store, when the board has read the keys. */
+	private revision = NO_STATE;
+
+	constructor(runtime: Runtime) {
+		this.runtime = runtime;
+	}
+
+	get count(): number {
+		return this.alarms.size;
+	}
+
+	/** False while the store may have an alarm that the board has not read. A witness goes by the reports alone. */
+	get isKnown(): boolean {
+		const { host } = this.runtime;
+		return this.revision !== NO_STATE || (committedOf(host) === null && !host.node?.member?.work.isMidway);
+	}
+
+	/** True if the cluster's level is too low, so that they count as alarms of this board. */
+	private get arePlain(): boolean {
+		return (levelOf(this.runtime.host) || SITE_LEVEL) < SITE_LEVEL;
+	}
+
+	/** Takes a call of `alarm`. @returns false if there is no room for the alarm */
+	say(name: string, text: string | null | undefined): boolean {
+		const { host, isReady, nowMs } = this.runtime;
+		if (this.revision === NO_STATE) this.readKeys();
+		const alarm = typeof text === "string" ? this.alarmOf(name) : this.alarms.get(name);
+		if (alarm === undefined) return false;
+		alarm.wordMs = nowMs;
+		if (typeof text === "string") {
+			if (this.arePlain && !alarm.isHeld)
+				host.print(`below cluster level ${SITE_LEVEL}, ${name} is an alarm of this board; see \`balsa status\``);
+			alarm.word = "SITE_RAISED";
+			alarm.text = text;
+			alarm.isUnstored = alarm.revision === 0;
+			alarm.clearedMs = Infinity;
+		} else if (text === null) alarm.word = undefined;
+		else if (this.arePlain) this.alarms.delete(name);
+		// Until the board is ready, `get` returns undefined for each key, which says nothing about the cause.
+		else if (isReady || alarm.word !== undefined) alarm.word = "SITE_CLEARED";
+		return true;
+	}
+
+	/** Takes the entries about these alarms in the reports of the other boards. */
+	hear(reported: readonly Problem[]): void {
+		for (const alarm of this.alarms.values()) alarm.heard = undefined;
+		this.standing = reported.filter(({ code }) => code !== "SITE_CLEARED").map(({ name }) => name);
+		for (const one of reported) {
+			const alarm = one.code === "SITE_CLEARED" ? this.alarms.get(one.name) : this.alarmOf(one.name, 2 * ALARMS_MAX);
+			if (alarm === undefined || alarm.heard?.code === "SITE_RAISED") continue;
+			if (one.code !== "SITE_HELD" || !alarm.heard) alarm.heard = one;
+			const isNews = one.code === "SITE_RAISED" && alarm.word !== "SITE_RAISED" && !one.text.endsWith("…");
+			if (isNews || alarm.text === "") alarm.text = one.text;
+		}
+	}
+
+	/**
+	 * Call it once a second.
+	 * @param isSure true if the reports of the other boards are recent
+	 * @returns the board's findings, with those about these alarms
+	 */
+	look(own: readonly Finding[], isSure: boolean): readonly Finding[] {
+		this.readKeys();
+		return this.alarms.size === 0 ? own : this.lookAtEach(own, isSure);
+	}
+
+	/** @returns the entries for the list of problems */
+	problems(): Problem[] {
+		return Array.from(this.arePlain ? [] : this.alarms.values(), ({ name, text }) =>
+			Object.freeze({ code: "ALARM", board: THE_SITE, name, text }),
+		);
+	}
+
+	private lookAtEach(own: readonly Finding[], isSure: boolean): Finding[] {
+		const { arePlain } = this;
+		if (!arePlain) this.advance(isSure, this.runtime.nowMs);
+		const findings = own.slice();
+		for (const { isHeld, name, text, word } of this.alarms.values()) {
+			// A long report loses its end.
+			if (arePlain || word) findings.unshift({ code: arePlain || !word ? "ALARM" : word, name, text });
+			else if (isHeld) findings.push({ code: "SITE_HELD", name, text });
+		}
+		return findings;
+	}
+
+	private advance(isSure: boolean, nowMs: number): void {
+		let toStore: SiteAlarm | undefined;
+		for (const alarm of this.alarms.values()) {
+			this.judge(alarm, isSure, nowMs);
+			if (nowMs >= alarm.clearedMs + END_MS) this.end(alarm, nowMs);
+			if (alarm.isUnstored && alarm.clearedMs === Infinity) toStore = alarm;
+			if (!alarm.isHeld && !this.standing.includes(alarm.name)) this.alarms.delete(alarm.name);
+		}
+		// It comes last, so that a write which a full store refuses holds up no deletion.
+		if (toStore) this.write(toStore, bytesOf(relayed(toStore).text));
+	}
+
+	private judge(alarm: SiteAlarm, isSure: boolean, nowMs: number): void {
+		const heard = alarm.heard?.code;
+		const isRaised = alarm.word === "SITE_RAISED" || heard === "SITE_RAISED";
+		if (isRaised) alarm.isUnstored = alarm.revision === 0;
+		// A word that another board has outlasted must not end the alarm when that board restarts.
+		if (isRaised && isSure && alarm.word === "SITE_CLEARED" && nowMs >= alarm.wordMs + END_MS) alarm.word = undefined;
+		const isCleared = !isRaised && (alarm.word === "SITE_CLEARED" || heard === "SITE_CLEARED");
+		alarm.clearedMs = isCleared && isSure ? Math.min(alarm.clearedMs, nowMs) : Infinity;
+	}
+
+	private end(alarm: SiteAlarm, nowMs: number): void {
+		alarm.isUnstored = false;
+		if (alarm.revision > 0 && nowMs >= this.ends.freeMs(ENDS_AT_ONCE)) this.write(alarm, null);
+	}
+
+	private write({ name, revision }: SiteAlarm, value: Uint8Array | null): void {
+		if (this.revision === NO_STATE) return;
+		this.writer ??= new Writer(this.runtime);
+		this.writer.offer(keyOf(this.prefix, name), revision, value);
+	}
+
+	private readKeys(): void {
+		const { prefix, revision, runtime } = this;
+		const view = runtime.side.local();
+		if (view === undefined || view.revision === revision) return;
+		this.revision = view.revision;
+		if (revision !== NO_STATE && view.isUnchanged?.(prefix, revision)) return;
+		const gone = new Set(this.alarms.values());
+		for (const { key, modRevision, value } of view.entries(prefix)) {
+			// Boards that were apart may have stored more than one board raises.
+			const alarm = this.alarmOf(textOf(key.subarray(prefix.length)), 2 * ALARMS_MAX);
+			if (alarm === undefined) break;
+			if (alarm.revision === 0 && alarm.word !== "SITE_RAISED") alarm.text = textOf(value);
+			alarm.revision = modRevision;
+			alarm.isUnstored = false;
+			gone.delete(alarm);
+		}
+		for (const alarm of gone) {
+			if (alarm.revision > 0) this.ends.spend(runtime.nowMs, 1, ENDS_AT_ONCE);
+			alarm.revision = 0;
+		}
+	}
+
+	private alarmOf(name: string, countMax = ALARMS_MAX): SiteAlarm | undefined {
+		const { alarms } = this;
+		if (!alarms.has(name) && alarms.size < countMax) alarms.set(name, new SiteAlarm(name));
+		return alarms.get(name);
+	}
+}

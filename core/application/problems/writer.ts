@@ -1,0 +1,50 @@
+/** Writes one key at a time, unless another board has changed it first. */
+import type { Client } from "../../client/client";
+import { TRANSACTION } from "../../command";
+import { TARGET_MOD_REVISION } from "../../program";
+import { CONFLICT, DONE } from "../../reasons";
+import { Chore } from "../chore";
+import { Draft } from "../transaction";
+
+/** Each refused write is a log entry, and in a busy store a chore would try again at once. */
+const REFUSED_MS = 10_000;
+
+export class Writer extends Chore {
+	private key!: Uint8Array;
+	private revision = 0;
+	private value: Uint8Array | null = null;
+
+	protected get subject(): string {
+		return "the record of the alerts";
+	}
+
+	/**
+	 * Does nothing while the writer is busy or waits, so offer the write until the store has it.
+	 * @param revision the modification revision of the key; 0 if it is missing
+	 * @param value null deletes the key, and undefined leaves it
+	 */
+	offer(key: Uint8Array, revision: number, value: Uint8Array | null | undefined): void {
+		if (this.isUnderWay || value === undefined) return;
+		this.key = key;
+		this.revision = revision;
+		this.value = value;
+		if (value === null) this.refusal = DONE;
+		this.attempt(this.runtime.nowMs);
+	}
+
+	begin(client: Client, call: number): number {
+		const { key, revision, value } = this;
+		if (value) return client.compareAndPut(call, revision, key, 0, key.length, value, 0, value.length);
+		const draft = new Draft(this.runtime.host.limits).expect(key, TARGET_MOD_REVISION, revision).remove(key);
+		const program = new Uint8Array(draft.program);
+		return client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0);
+	}
+
+	override end(reason: number): void {
+		super.end(reason === CONFLICT ? DONE : reason, null);
+	}
+
+	protected ended(): void {
+		if (this.refusal !== DONE) this.dueMs += REFUSED_MS;
+	}
+}
