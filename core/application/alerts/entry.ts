@@ -46,38 +46,50 @@ export function isTold(state: State): boolean {
 	return state !== UNTOLD && state !== DOUBTFUL;
 }
 
+/** The posts that have failed in a row. */
+interface Failure {
+	/** The backoff after the last one, and its end. */
+	readonly backoffMs: number;
+	readonly retryMs: number;
+	/** How many of them may have arrived. */
+	readonly unanswered: number;
+}
+
+/** A site may have a hundred entries, and each field takes an XS slot. So some exist only once they are needed. */
 export class Entry {
 	/** The board, and then the subject. */
 	readonly id: string;
-	/** The code and the name, which the copies of a problem on other boards share. */
-	readonly subject: string;
 	/** As it was listed last. */
 	problem: Problem;
 	sight: Sight = "hidden";
 	sightMs = 0;
 	state: State = UNTOLD;
-	/** When the owner has heard of it last. */
-	toldMs = 0;
 	/** What the store says, and in which of its sheets. */
 	recorded: State = UNTOLD;
-	sheet = 0;
-	/** The backoff after its last post, which is 0 unless that has failed, and the end of the backoff. */
-	backoffMs = 0;
-	retryMs = 0;
-	/** How many of the failed posts may have arrived. */
-	unanswered = 0;
+	declare sheet?: number;
+	/** When the owner has heard of it last. */
+	declare toldMs?: number;
+	declare failure?: Failure | undefined;
 
 	constructor(id: string) {
 		const first = id.indexOf(" ");
 		const second = id.indexOf(" ", first + 1);
 		this.id = id;
-		this.subject = id.slice(first + 1);
 		this.problem = {
 			board: +id.slice(0, first),
 			code: id.slice(first + 1, second),
 			name: id.slice(second + 1),
 			text: "",
 		};
+	}
+
+	/** The code and the name, which the copies of a problem on other boards share. */
+	get subject(): string {
+		return this.id.slice(this.id.indexOf(" ") + 1);
+	}
+
+	get unanswered(): number {
+		return this.failure?.unanswered ?? 0;
 	}
 
 	/** The post that comes next, sooner or later. */
@@ -90,7 +102,10 @@ export class Entry {
 	/** @param remindMs from the begin to the first reminder; Infinity for no reminders */
 	readyMs(kind: Kind, remindMs: number): number {
 		if (kind !== "reminder") return this.sightMs + (kind === "end" ? END_MS : 0);
-		return Math.max(this.sightMs, this.toldMs + (this.state === TOLD || remindMs === Infinity ? remindMs : DAY_MS));
+		return Math.max(
+			this.sightMs,
+			(this.toldMs ?? 0) + (this.state === TOLD || remindMs === Infinity ? remindMs : DAY_MS),
+		);
 	}
 
 	see(sight: Sight, nowMs: number): void {
@@ -117,9 +132,8 @@ export class Entry {
 
 	failed(kind: Kind, mayHaveArrived: boolean, nowMs: number): void {
 		if (kind === "end" || (mayHaveArrived && this.state === UNTOLD)) this.doubt();
-		if (mayHaveArrived) this.unanswered++;
-		this.backoffMs = doubled(this.backoffMs, RETRY_MS_MIN, RETRY_MS_MAX);
-		this.retryMs = nowMs + this.backoffMs;
+		const backoffMs = doubled(this.failure?.backoffMs ?? 0, RETRY_MS_MIN, RETRY_MS_MAX);
+		this.failure = { backoffMs, retryMs: nowMs + backoffMs, unanswered: this.unanswered + Number(mayHaveArrived) };
 	}
 
 	seen(): void {
@@ -128,7 +142,7 @@ export class Entry {
 
 	/** Its line has changed, which counts more than what this board knows. @param isPost true if a post has changed it */
 	adopt(recorded: State, sheet: number, isPost: boolean, nowMs: number): void {
-		if (isPost || this.toldMs === 0) this.toldMs = nowMs;
+		if (isPost || !this.toldMs) this.toldMs = nowMs;
 		if (isPost) this.forgive();
 		this.state = this.recorded = recorded;
 		this.sheet = sheet;
@@ -136,6 +150,6 @@ export class Entry {
 
 	/** Ends the backoff. */
 	forgive(): void {
-		this.backoffMs = this.retryMs = this.unanswered = 0;
+		if (this.failure) this.failure = undefined;
 	}
 }

@@ -2,14 +2,13 @@
  * Compares the problems that stand with those that have been posted, and says which post is due. There is no sender that
  * could die: all boards keep a ledger, and share it through the store (sheet.ts).
  */
-import { relayed } from "../../text/problem-report";
 import type { Problem } from "../../wire/problems";
 import { BEGIN, Budget, END, NEWS, REPETITION } from "./budget";
 import { DOUBTFUL, END_MS, Entry, isTold, type Kind, SEEN, type Sight, type State, UNTOLD } from "./entry";
-import { flat, isDelivered, mayHaveArrived, NO_URL } from "./post";
+import { isDelivered, mayHaveArrived, NO_URL, tidy } from "./post";
 
-/** Beyond so many entries that are over and not in the store, the ledger forgets the oldest. */
-const LEFTOVERS_MAX = 32;
+/** Beyond so many entries, the ledger forgets those that are over and not in the store. */
+const ENTRIES_MAX = 32;
 /** Bounds the work of a turn. */
 const ADDED_MAX = 16;
 /** A server that has left so many tries unanswered is probably only slow, so further ones can wait. */
@@ -24,11 +23,19 @@ export class Ledger {
 	remindMs = Infinity;
 	/** When another board has posted last. */
 	othersMs = 0;
-	private readonly byId = new Map<string, Entry>();
+	/** Those of the entries. A `Map` would take three XS slots for each. */
+	private ids: string[] = [];
 
 	entryOf(id: string): Entry {
-		if (!this.byId.has(id)) this.byId.set(id, this.entries[this.entries.push(new Entry(id)) - 1]);
-		return this.byId.get(id) as Entry;
+		return this.entries[this.placeOf(id)];
+	}
+
+	/** Adds the entry if it is missing. */
+	private placeOf(id: string): number {
+		const at = this.ids.indexOf(id);
+		if (at >= 0) return at;
+		this.ids.push(id);
+		return this.entries.push(new Entry(id)) - 1;
 	}
 
 	/**
@@ -40,7 +47,8 @@ export class Ledger {
 		for (const entry of this.entries) {
 			const state = lines.get(entry.id) ?? UNTOLD;
 			// Of two lines for one problem, that in the earlier sheet counts.
-			const isHere = entry.sheet === sheet || (state !== UNTOLD && (entry.recorded === UNTOLD || sheet < entry.sheet));
+			const isHere =
+				entry.sheet === sheet || (state !== UNTOLD && (entry.recorded === UNTOLD || sheet < (entry.sheet ?? 0)));
 			if (!isHere || (state === entry.recorded && sheet === entry.sheet)) continue;
 			const isPost = !isFirst && state !== entry.state && state !== DOUBTFUL && state !== SEEN;
 			if (isPost) this.budget.spend(entry.subject, state !== UNTOLD && this.isNews(entry), 1, nowMs);
@@ -55,31 +63,28 @@ export class Ledger {
 	 * @returns false if it has left new problems to the next call
 	 */
 	see(list: readonly Problem[], sightOf: (entry: Entry) => Sight, nowMs: number): boolean {
-		const listed = new Set<string>();
-		const countMax = this.entries.length + ADDED_MAX;
+		const { entries } = this;
+		const listed = new Uint8Array(entries.length + ADDED_MAX);
 		for (const problem of list) {
 			const start = `${problem.board} ${problem.code} `;
-			let entry = this.byId.get(start + problem.name);
+			let at = this.ids.indexOf(start + problem.name);
+			if (at < 0 && entries.length === listed.length) return false;
 			// All boards must find the same id, whether the problem is their own or not.
-			if (this.entries.length < countMax) entry ??= this.entryOf(start + flat(relayed({ ...problem, text: "" }).name));
-			if (entry) entry.problem = problem;
-			if (entry) listed.add(entry.id);
+			if (at < 0) at = this.placeOf(start + tidy(problem.name));
+			entries[at].problem = problem;
+			listed[at] = 1;
 		}
-		const isWhole = this.entries.length < countMax;
-		for (const entry of this.entries)
-			if (listed.has(entry.id)) entry.see("stands", nowMs);
-			else if (isWhole) entry.see(sightOf(entry), nowMs);
+		for (let at = 0; at < entries.length; at++) entries[at].see(listed[at] ? "stands" : sightOf(entries[at]), nowMs);
 		this.forgetLeftovers();
-		return isWhole;
+		return true;
 	}
 
 	private forgetLeftovers(): void {
-		const over = this.entries.filter(
-			(one) => one.sight !== "stands" && one.recorded === UNTOLD && one !== this.current,
-		);
-		let excess = over.length - LEFTOVERS_MAX;
-		for (const { id, state } of over) if (excess-- > 0 || state === UNTOLD) this.byId.delete(id);
-		if (this.byId.size < this.entries.length) this.entries = [...this.byId.values()];
+		const isLeftover = (one: Entry) => one.sight !== "stands" && one.recorded === UNTOLD && one !== this.current;
+		if (!this.entries.some(isLeftover)) return;
+		let excess = this.entries.length - ENTRIES_MAX;
+		this.entries = this.entries.filter((one) => !isLeftover(one) || (excess-- <= 0 && one.state !== UNTOLD));
+		this.ids = this.entries.map(({ id }) => id);
 	}
 
 	/** True if no problem has stood lately, and none may still stand out of sight. */
@@ -93,13 +98,12 @@ export class Ledger {
 	}
 
 	/** @returns the subjects of which the owner has heard, or may have */
-	private heardSubjects(): Set<string> {
-		return new Set(this.entries.filter((one) => isTold(one.state) || one.unanswered > 0).map((one) => one.subject));
+	private heardSubjects(): string[] {
+		return this.entries.filter((one) => isTold(one.state) || one.failure?.unanswered).map((one) => one.subject);
 	}
 
 	private isNews({ subject }: Entry): boolean {
-		const isHeard = this.entries.some((one) => one.subject === subject && (isTold(one.state) || one.unanswered > 0));
-		return !isHeard && !this.budget.hasDrawn(subject);
+		return !this.heardSubjects().includes(subject) && !this.budget.hasDrawn(subject);
 	}
 
 	/**
@@ -109,15 +113,15 @@ export class Ledger {
 	due(nowMs: number, turns: { turnMs(entry: Entry, readyMs: number): number }): Entry | undefined {
 		const { budget, entries } = this;
 		let best: Entry | undefined;
-		let heard: Set<string> | undefined;
+		let heard: string[] | undefined;
 		for (let at = 0, bestRank = Infinity; at < entries.length && bestRank > NEWS; at++) {
 			const entry = entries[at];
 			const kind = entry.next;
 			const readyMs = kind === undefined ? Infinity : entry.readyMs(kind, this.remindMs);
-			if (nowMs < readyMs || nowMs < entry.retryMs) continue;
+			if (nowMs < readyMs || nowMs < (entry.failure?.retryMs ?? 0)) continue;
 			heard ??= this.heardSubjects();
 			let rank = kind === "end" ? END : kind === "reminder" || entry.unanswered >= UNANSWERED_MAX ? REPETITION : BEGIN;
-			const mayBeNews = rank === BEGIN && !heard.has(entry.subject);
+			const mayBeNews = rank === BEGIN && !heard.includes(entry.subject);
 			const isDueAsNews = mayBeNews && nowMs >= turns.turnMs(entry, Math.max(readyMs, budget.freeMs(NEWS)));
 			if (isDueAsNews && !budget.hasDrawn(entry.subject)) rank = NEWS;
 			if (rank >= bestRank || nowMs < turns.turnMs(entry, Math.max(readyMs, budget.freeMs(rank)))) continue;

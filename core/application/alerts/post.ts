@@ -1,4 +1,5 @@
 /** A post: its body, the port that sends it, and its outcome. */
+import { relayed } from "../../text/problem-report";
 
 /** The body of a post, which is sent as JSON. */
 export interface Post {
@@ -62,4 +63,9 @@ export function outcomeText(outcome: number): string {
 export function flat(text: string): string {
 	// biome-ignore lint/suspicious/noControlCharactersInRegex: it looks for them
 	return text.replace(/[\0-\x1f\x7f-\x9f\u2028\u2029]/g, " ");
+}
+
+/** @returns a name as all boards know it, in one line */
+export function tidy(name: string): string {
+	return flat(relayed({ name, text: "" }).name);
 }

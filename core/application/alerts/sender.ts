@@ -131,7 +131,7 @@ class Sender implements Activity, Reminders {
 		const { entries } = this.ledger;
 		let text = this.problemsUrl.isUnreadable || this.aliveUrl.isUnreadable ? UNREADABLE : "";
 		for (let at = 0; at < entries.length && text === ""; at++)
-			if (entries[at].backoffMs >= FAILING_MS && entries[at].next) text = outcomeText(this.lastFailure);
+			if ((entries[at].failure?.backoffMs ?? 0) >= FAILING_MS && entries[at].next) text = outcomeText(this.lastFailure);
 		return text === "" ? undefined : { code: "ALARM", name: OWN_ALARM, text };
 	}
 

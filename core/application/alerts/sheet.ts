@@ -17,41 +17,45 @@ import { POSTED } from "./records";
 
 const SHEETS = 6;
 
+/** A key as the board has read it last. */
 interface Sheet {
-	readonly key: Uint8Array;
-	/** The modification revision, and the bytes and lines of the value, when the board has read it. */
-	revision: number;
-	bytes: number;
-	lines: number;
+	readonly revision: number;
+	readonly bytes: number;
+	readonly lines: number;
 }
+
+const UNREAD: Sheet = Object.freeze({ revision: 0, bytes: 0, lines: 0 });
 
 export class Sheets {
 	/** True if a line has found no room in any sheet. */
 	areFull = false;
 	private readonly ledger: Ledger;
-	private readonly sheets: Sheet[] = [];
+	private readonly sheets = new Array<Sheet>(SHEETS).fill(UNREAD);
+	private readonly first = bytesOf(POSTED);
+	private readonly later = bytesOf(`${POSTED}/0`);
 	/** Of the store, when the board had read all sheets. */
 	private revision = NO_STATE;
 
 	constructor(ledger: Ledger) {
 		this.ledger = ledger;
-		for (let at = 0; at < SHEETS; at++)
-			this.sheets.push({ key: bytesOf(at === 0 ? POSTED : `${POSTED}/${at}`), revision: NO_STATE, bytes: 0, lines: 0 });
+	}
+
+	/** @returns the key of a sheet, which is valid until the next call */
+	private keyOf(at: number): Uint8Array {
+		this.later[this.later.length - 1] = 0x30 + at;
+		return at === 0 ? this.first : this.later;
 	}
 
 	/** Gives the ledger one sheet that has changed, which bounds the turn. @returns false if there was none */
 	read(view: View, nowMs: number): boolean {
 		for (let at = 0; at < SHEETS && view.revision !== this.revision; at++) {
-			const sheet = this.sheets[at];
-			const before = sheet.revision;
-			sheet.revision = view.find(sheet.key)?.modRevision ?? 0;
-			if (sheet.revision === Math.max(before, 0)) continue;
-			const value = view.get(sheet.key)?.value ?? new Uint8Array(0);
+			const revision = view.find(this.keyOf(at))?.modRevision ?? 0;
+			if (revision === this.sheets[at].revision) continue;
+			const value = view.get(this.keyOf(at))?.value ?? new Uint8Array(0);
 			const lines = new Map<string, State>();
 			for (const line of textOf(value).match(/^[+?*#=]\d+ \w+ .*$/gm) ?? []) lines.set(line.slice(1), line[0] as State);
-			sheet.bytes = value.length;
-			sheet.lines = lines.size;
-			this.ledger.read(at, lines, before === NO_STATE, nowMs);
+			this.sheets[at] = { revision, bytes: value.length, lines: lines.size };
+			this.ledger.read(at, lines, this.revision === NO_STATE, nowMs);
 			return true;
 		}
 		this.revision = view.revision;
@@ -65,7 +69,7 @@ export class Sheets {
 		let surplus = 0;
 		for (let at = 0; at < SHEETS; at++) surplus += this.sheets[at].lines;
 		for (let at = 0; at < entries.length; at++) {
-			const { recorded, sheet, sight, sightMs, state } = entries[at];
+			const { recorded, sheet = 0, sight, sightMs, state } = entries[at];
 			if (recorded !== UNTOLD) surplus--;
 			if (state === recorded) continue;
 			if (recorded !== UNTOLD) return this.offer(writer, sheet);
@@ -100,6 +104,6 @@ export class Sheets {
 	private offer(writer: Writer, at: number, added?: Entry): void {
 		const kept = this.entriesOf(at).concat(added ?? []);
 		const text = kept.flatMap(({ id, state }) => (state === UNTOLD ? [] : state + id)).join("\n");
-		writer.offer(this.sheets[at].key, this.sheets[at].revision, text === "" && at > 0 ? null : bytesOf(text));
+		writer.offer(this.keyOf(at).slice(), this.sheets[at].revision, text === "" && at > 0 ? null : bytesOf(text));
 	}
 }

@@ -3,7 +3,7 @@ import { relayed } from "../../text/problem-report";
 import { type Problem, THE_SITE } from "../../wire/problems";
 import { checkOptions } from "../data";
 import type { Kind } from "./entry";
-import { flat, type Post } from "./post";
+import { flat, type Post, tidy } from "./post";
 
 /** The options of `sendAlerts`. With `site` or `boards`, messages have everyday words instead of codes. */
 export interface AlertOptions {
@@ -45,11 +45,6 @@ export function checkAlertOptions(options: AlertOptions): void {
 	if (!(remindMinutes >= 1 && remindMinutes <= 1440)) throw new RangeError("remindMinutes must be from 1 to 1440");
 	if (Object.entries(boards).some(([id, name]) => !(Number(id) > 0) || typeof name !== "string"))
 		throw new TypeError('the option boards needs a name for each id, such as { 1: "Left pump" }');
-}
-
-/** @returns a name of the program's in one line of bounded length */
-function tidy(name: string): string {
-	return flat(relayed({ name, text: "" }).name);
 }
 
 export class Wording {

@@ -4,7 +4,14 @@ import { NOBODY } from "../../configuration";
 import { PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
 import { BAD_REQUEST, DONE } from "../../reasons";
 import { decodeReport } from "../../text/problem-report";
-import { type Finding, MEMBER_HEAD_BYTES, MEMBER_SILENT, MEMBER_UNSURE, type Problem } from "../../wire/problems";
+import {
+	type Finding,
+	MEMBER_HEAD_BYTES,
+	MEMBER_KNOWN,
+	MEMBER_SILENT,
+	MEMBER_UNSURE,
+	type Problem,
+} from "../../wire/problems";
 import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { noteSpareMisses } from "./node";
@@ -69,6 +76,8 @@ export class ProblemList implements Reader {
 	private own: readonly Finding[] | undefined = undefined;
 	private answer = new Uint8Array(0);
 	private parts: readonly Part[] = NONE;
+	/** The names in this board's own part. */
+	private sharedNames: readonly string[] = NONE;
 	/** When a leader has answered last; at first, when the list began. */
 	private answeredMs: number;
 	/** Undefined until a leader has answered, or the time for that is over. */
@@ -105,9 +114,9 @@ export class ProblemList implements Reader {
 		return this.isDisowned || node?.member?.raft.configuration.slotOf(id) === NOBODY;
 	}
 
-	/** @returns true if the other boards get a problem. A long report loses its end */
-	isShared({ board, name }: Problem): boolean {
-		return this.parts.some((part) => part.board === board && part.problems.some((one) => one.name === name));
+	/** @returns true if the other boards get a problem of this one. A long report loses its end */
+	isShared({ name }: Problem): boolean {
+		return this.sharedNames.includes(name);
 	}
 
 	look(own: readonly Finding[]): readonly Finding[] {
@@ -155,9 +164,10 @@ export class ProblemList implements Reader {
 		for (let at = 0; at + MEMBER_HEAD_BYTES <= answer.length; ) {
 			const bytes = answer.slice(at, at + MEMBER_HEAD_BYTES + 256 * answer[at + 2] + answer[at + 3]);
 			const known = this.parts.find(({ board }) => board === bytes[0]);
-			if (known && compare(known.bytes, 0, known.bytes.length, bytes, 0, bytes.length) === 0) parts.push(known);
+			if (bytes[0] === this.runtime.host.id) this.sharedNames = problemsIn(bytes).map(({ name }) => name);
+			else if (known && compare(known.bytes, 0, known.bytes.length, bytes, 0, bytes.length) === 0) parts.push(known);
 			// A healthy board takes no RAM.
-			else if (bytes[1] !== 0 || bytes.length > MEMBER_HEAD_BYTES)
+			else if (bytes[1] !== MEMBER_KNOWN || bytes.length > MEMBER_HEAD_BYTES)
 				parts.push({ board: bytes[0], bytes, problems: problemsIn(bytes, known?.problems) });
 			at += bytes.length;
 		}
