@@ -1,6 +1,7 @@
 /** During a rolling update, boards of a release and of today's code share a job, a budget, a queue and a counter. */
 import assert from "node:assert/strict";
 import { LEADER } from "../../core/raft/data/role";
+import type * as Alerts from "../../host/exports/alerts";
 import type { Item } from "../../host/exports/application-recipes";
 import type { Kit } from "./behaviour/site";
 import { IS_WHOLE, inHistory } from "./builds";
@@ -9,6 +10,7 @@ import { LAST_RELEASE, type Release, releaseOf, releasesSince } from "./released
 
 const IDS = [1, 2, 3, 4, 5];
 const WITHOUT_TIME = releaseOf("0.3.0");
+const WITH_ALERTS = releaseOf("0.5.0");
 const TOTAL = 32;
 const TASKS = ["add", "finish", "fuse", "pump", "push"];
 
@@ -220,6 +222,41 @@ async function askTime(): Promise<void> {
 	assert.deepEqual(terms(), before);
 	assert.equal(boards.board(follower).lines.filter((line) => line.includes("from cluster level 4")).length, 1);
 }
+
+/** Each build posts in turn, and ends what the other one has begun. */
+async function shareAlarms(): Promise<void> {
+	const raised = new Map<string, number>();
+	const names = ["a", "b", "küche"];
+	const main = async (kit: Kit, id: number) => {
+		(kit as Kit & typeof Alerts).sendAlerts(kit.cluster, { remindMinutes: 1 });
+		for (; ; await kit.delay(1000))
+			for (const name of names)
+				kit.alarm(kit.cluster, name, raised.get(name) === id ? "on" : undefined, { site: name !== "a" });
+	};
+	const program = new URL("../stored/owner.program.js", import.meta.url);
+	// With one seed, a board would draw the nonce of its twin's session.
+	const boards = await MixedBoards.start(WITH_ALERTS, 3, main, { program }, { seed: 2 });
+	const posts: string[] = [];
+	for (const { chip } of [1, 2, 3].flatMap((id) => [boards.board(id, false), boards.board(id, true)]))
+		chip.server.answer = ({ message, state }) => {
+			if (state !== "alive") posts.push(message);
+			return 200;
+		};
+	await boards.advance(5000);
+	boards.swap(3);
+	for (const [at, id] of [3, 2, 3].entries()) {
+		raised.set(names[at], id);
+		await boards.advance(15_000);
+		boards.swap(1);
+		await boards.advance(10_000);
+		raised.clear();
+		await boards.advance(45_000);
+		assert.deepEqual(posts.splice(0), [`${names[at]}: on (board ${id})`, `Over: ${names[at]} (board ${id})`]);
+	}
+}
+
+describe(`boards of ${WITH_ALERTS.version} and of today's code`, () =>
+	inHistory([WITH_ALERTS], () => it("post each other's alarms once", shareAlarms)));
 
 for (const release of IS_WHOLE ? releasesSince("0.4.0") : [LAST_RELEASE])
 	describe(`boards of ${release.version} and of today's code`, () =>

@@ -19,16 +19,17 @@ export class MixedBoards {
 	rule = () => {};
 	readonly #builds: readonly [old: Boards, today: Boards];
 
-	/** All boards begin with the release. */
+	/** All boards begin with the release. @param todays only for today's build */
 	static async start(
 		release: Release,
 		boards: number,
 		main: (kit: Kit, id: number) => unknown,
 		options: Partial<BoardsOptions> = {},
+		todays: Partial<BoardsOptions> = {},
 	): Promise<MixedBoards> {
-		const start = (build?: Release) =>
-			startBoards(build, (imports, id) => main(kitOf(imports), id), { boards, ...options });
-		const [old, today] = [await start(release), await start()];
+		const start = (build?: Release, own = {}) =>
+			startBoards(build, (imports, id) => main(kitOf(imports), id), { boards, ...options, ...own });
+		const [old, today] = [await start(release), await start(undefined, todays)];
 		if (options.spareChannel) {
 			const antennas = [...old.network.antennas, ...today.network.antennas];
 			for (const { network } of [old, today]) network.antennas.splice(0, Infinity, ...antennas);

@@ -1,52 +1,19 @@
 /** `sendAlerts` on simulated boards. BALSA_ALERT_SEEDS=100 gives the test with random faults more seeds. */
 import assert from "node:assert/strict";
-import { NO_STATUS, type Post } from "../../../core/application/alerts/post";
+import { NO_STATUS } from "../../../core/application/alerts/post";
 import { POSTED, sealUrl, TRIAL, URLS } from "../../../core/application/alerts/records";
 import { clusterKeysOf } from "../../../core/application/member/roster";
 import type { sendAlerts } from "../../../host/exports/alerts";
 import type { Board } from "../../../host/testing/board";
-import type { BoardsOptions } from "../../../host/testing/boards";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { Random } from "../../../sim/random";
-import { type Kit, ProblemSite } from "./problem-site";
+import { MINUTE_MS, start } from "./alert-site";
+import type { Kit } from "./problem-site";
 
 const SEEDS = Number(process.env["BALSA_ALERT_SEEDS"] ?? 3);
 const FIRST_SEED = Number(process.env["BALSA_SEED"] ?? 1);
-const MINUTE_MS = 60_000;
 const SECRET = { id: 1, bytes: new Uint8Array(32).fill(0xab) };
 const URL_OF_TEST = "https://phone.invalid/secret-topic";
-
-/** @param mute the ids of the boards whose program does not call `sendAlerts` */
-async function start(options: Partial<BoardsOptions> = {}, mute: readonly number[] = []) {
-	/** By board: its alarms, which the program raises again after each boot. */
-	const alarms = new Map<number, Record<string, string | undefined>>();
-	/** Each post that has reached the server, and those of them that it has taken. */
-	const tries: (Post & { from: number; url: string; atMs: number })[] = [];
-	const taken: typeof tries = [];
-	const server = { answer: (_: Post, _from: number): number => 200 };
-	const main = (kit: Kit, { id }: Board) => {
-		if (!mute.includes(id)) (kit as Kit & { sendAlerts: typeof sendAlerts }).sendAlerts(kit.cluster);
-		kit.Timer.repeat(() => {
-			for (const [name, text] of Object.entries(alarms.get(id) ?? {})) kit.alarm(kit.cluster, name, text);
-		}, 1000);
-	};
-	const program = new URL("./alerts.program.js", import.meta.url);
-	const site = await ProblemSite.start({ program, ...options }, (one) => (one.main = main));
-	const { boards } = site;
-	for (const { chip, id } of boards.all)
-		chip.server.answer = (post, url) => {
-			const outcome = server.answer(post, id);
-			tries.push({ ...post, from: id, url, atMs: boards.nowMs });
-			// A server that does not answer may have acted.
-			if (outcome === 200 || outcome === NO_STATUS) taken.push(tries[tries.length - 1]);
-			return outcome;
-		};
-	const alarm = (id: number, name: string, text?: string) => alarms.set(id, { ...alarms.get(id), [name]: text });
-	const messages = () => taken.filter(({ state }) => state !== "alive").map(({ message }) => message);
-	const posted = (message: string, withinMs = MINUTE_MS) => boards.until(() => messages().includes(message), withinMs);
-	const put = (key: string, value: string | Uint8Array) => boards.wait(site.leader.cluster.put(key, value));
-	return { alarm, alarms, boards, messages, posted, put, server, site, taken, tries };
-}
 
 describe("sendAlerts", () => {
 	it("posts an alarm and its end once, whatever the text, the elections and a restart do", async () => {
@@ -98,7 +65,7 @@ describe("sendAlerts", () => {
 	});
 
 	it("lets the next board post if one has no sender, and the third if the second fails", async () => {
-		const { alarm, boards, posted, server, site, taken } = await start({}, [1]);
+		const { alarm, boards, posted, server, site, taken } = await start({}, { mute: [1] });
 		server.answer = (_, from) => (from === 2 ? 500 : 200);
 		alarm(1, "pit", "full");
 		await posted("pit: full (board 1)", 70_000);
@@ -135,17 +102,11 @@ describe("sendAlerts", () => {
 	});
 
 	it("posts begins and ends with a full store", async () => {
-		const { alarm, boards, posted } = await start();
+		const { alarm, boards, fill, posted } = await start();
 		alarm(2, "old", "x");
 		await posted("old: x (board 2)");
 		await boards.advance(3000);
-		const fits = (key: string, bytes: number) =>
-			boards.wait(boards.all[0].cluster.put(key, "x".repeat(bytes))).then(
-				() => true,
-				() => false,
-			);
-		let keys = 0;
-		for (const bytes of [250, 30, 0]) while (await fits(`${keys}`, bytes)) keys++;
+		await fill();
 		alarm(2, "new", "y");
 		await posted("new: y (board 2)");
 		alarm(2, "old");

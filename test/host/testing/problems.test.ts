@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import type { Board } from "../../../host/testing/board";
 import { Random } from "../../../sim/random";
+import { AT_LEVEL_6, start } from "./alert-site";
 import { CONTACT, type Kit, ProblemSite } from "./problem-site";
 
 const seed = Number(process.env["BALSA_SEED"] ?? 1);
@@ -256,14 +257,15 @@ describe("the list of problems and the fault contacts", () => {
 		assert.equal(await requestsIn(20_000), 0);
 	});
 
-	it(`keep the contacts closed for ${MINUTES} minutes of loss, elections and rolling restarts`, async function () {
+	it(`keep the contacts closed, and give nothing to post, for ${MINUTES} minutes of loss, elections and rolling restarts`, async function () {
 		this.timeout(60_000 + 1000 * MINUTES);
 		let restarting: Board | undefined;
 		let isWatching = false;
-		const rule = () => !isWatching || s.boards.all.every((board) => board === restarting || board.pin(CONTACT) === 1);
-		const s: ProblemSite = await ProblemSite.start({ seed, radio: "realistic", rule }, (one) => {
-			one.main = ({ cluster }) => cluster.lead("pump");
-		});
+		const rule = (): boolean =>
+			!isWatching || s.boards.all.every((board) => board === restarting || board.pin(CONTACT) === 1);
+		const options = { ...AT_LEVEL_6, seed, key: true, spareChannel: 6, rule };
+		const posting = await start(options, { alerts: { remindMinutes: 1 }, more: ({ cluster }) => cluster.lead("pump") });
+		const s: ProblemSite = posting.site;
 		const { boards } = s;
 		const random = new Random(seed);
 		for (const board of boards.all) board.setLink({ loss: 0.05 });
@@ -282,5 +284,6 @@ describe("the list of problems and the fault contacts", () => {
 			restarting = undefined;
 			await boards.advance(random.between(10_000, 60_000));
 		}
+		assert.deepEqual(posting.messages(), []);
 	});
 });

@@ -1,0 +1,129 @@
+/** Alarms of the site, and the problems of the node, on simulated boards. */
+import assert from "node:assert/strict";
+import { AT_LEVEL_6, MINUTE_MS, start } from "./alert-site";
+
+const KEY = "balsa/alerts/site/pit";
+const startSite = (options = {}) => start({ ...AT_LEVEL_6, ...options }, { ofSite: true });
+
+describe("an alarm of the site", () => {
+	it("begins once, outlasts its board and a power cut, and ends when another board clears it", async () => {
+		const { alarm, alarms, boards, messages, posted, site, taken } = await startSite();
+		for (const id of [2, 3]) alarm(id, "pit", "full");
+		await posted("pit: full", 10_000);
+		await boards.advance(5000);
+		const { length } = taken;
+		alarm(2, "pit", null);
+		alarms.delete(3);
+		for (const board of boards.all) board.powerOn();
+		await boards.advance(2 * MINUTE_MS);
+		assert.equal(taken.length, length);
+		for (const lists of site.lists.values())
+			assert.deepEqual(lists, [[{ code: "ALARM", board: 0, name: "pit", text: "full" }]]);
+		alarm(1, "pit");
+		await site.shows("", boards.all, 25_000);
+		await boards.advance(2 * MINUTE_MS);
+		assert.deepEqual([messages(), boards.all[0].cluster.get(KEY)], [["pit: full", "Over: pit"], undefined]);
+	});
+
+	it("stands while one board raises it, and no earlier word ends it when that board restarts", async () => {
+		const { alarm, alarms, boards, messages, site } = await startSite();
+		alarm(1, "pit");
+		alarm(2, "pit", "full");
+		await boards.advance(MINUTE_MS);
+		site.leader.pause(4000);
+		await boards.advance(20_000);
+		await site.restart(boards.all[1]);
+		await boards.advance(MINUTE_MS);
+		alarms.clear();
+		await boards.advance(20_000);
+		await site.restart(boards.all[1]);
+		await boards.advance(2 * MINUTE_MS);
+		assert.deepEqual(messages(), ["pit: full"]);
+	});
+
+	it("is not ended by a board that has yet to learn the keys", async () => {
+		const { boards, messages, put } = await start(AT_LEVEL_6, {
+			more({ alarm, cluster }) {
+				alarm(cluster, "pit", cluster.get("cause"), { site: true });
+				cluster.watch("once", (_, text) => text && alarm(cluster, "pit", text, { site: true }));
+			},
+		});
+		for (const text of ["full", ""]) await put("once", text);
+		await boards.advance(10_000);
+		for (const board of boards.all) board.powerOn();
+		await boards.advance(2 * MINUTE_MS);
+		assert.deepEqual(messages(), ["pit: full"]);
+	});
+
+	it("is posted without a majority, and stored afterwards", async () => {
+		const { alarm, boards, posted, site } = await startSite();
+		boards.split(boards.all[2]);
+		alarm(3, "pit", "full");
+		await posted("pit: full", 25_000);
+		alarm(3, "pit", null);
+		await boards.advance(5000);
+		boards.heal();
+		await site.shows("ALARM pit at 0");
+		await boards.until(() => boards.all[0].cluster.get(KEY) === "full");
+	});
+
+	it("begins, outlasts a restart and ends in a full store, which is a problem too", async () => {
+		const { alarm, alarms, boards, fill, messages, posted, site } = await startSite();
+		await fill();
+		alarm(1, "pit", "full");
+		await posted("pit: full", 10_000);
+		await boards.advance(5000);
+		alarms.clear();
+		await site.restart(boards.all[0]);
+		await boards.advance(2 * MINUTE_MS);
+		await site.shows(/^ALARM pit at 0, NO_SPACE/, boards.all, 0);
+		assert.doesNotMatch(messages().join(), /Over/);
+		alarm(1, "pit");
+		await site.shows(/^NO_SPACE/);
+		await posted("Over: pit");
+	});
+
+	it("bounds its writes while it flaps", async () => {
+		const { alarm, boards } = await start({ ...AT_LEVEL_6, boards: 1 }, { ofSite: true, mute: [1] });
+		const revision = () => boards.all[0].inside(({ side }) => side.applied);
+		const before = revision();
+		for (let flap = 0; flap < 160; flap++) {
+			alarm(1, "pit", flap % 2 === 0 ? "full" : undefined);
+			await boards.advance(flap % 2 === 0 ? 2000 : 20_000);
+		}
+		assert.equal(revision() - before, 2 * (16 + 2) + 1);
+	});
+
+	it("is one of its board beyond the sixteenth", async () => {
+		const { alarm, alarms, boards, site } = await startSite();
+		for (let at = 0; at < 17; at++) alarm(2, `the sensor in the room number ${at}`, "cold");
+		await site.shows(/^(ALARM [^,]* at 0, ){16}ALARM [^,]*16 at 2$/, [boards.all[1]]);
+		await site.shows(/^(ALARM [^,]* at 0(, )?){16}/);
+		for (const name of Object.keys(alarms.get(2) ?? {})) alarm(2, name);
+		await site.shows("", boards.all, MINUTE_MS);
+	});
+});
+
+describe("the problems of a node", () => {
+	it("have a worn flash, from level 6 on", async () => {
+		for (const options of [{}, AT_LEVEL_6]) {
+			const { boards, messages } = await start(options);
+			Object.defineProperty(boards.all[1].member?.journal.medium, "isWorn", { value: true });
+			await boards.advance(20_000);
+			assert.deepEqual(messages(), options === AT_LEVEL_6 ? ["FLASH_WORN: replace the board (board 2)"] : []);
+		}
+	});
+
+	it("have a broken spare path, but not that to a dead board", async () => {
+		const { boards, site } = await start({ ...AT_LEVEL_6, key: true, spareChannel: 6 });
+		const [first, second, third] = boards.all;
+		third.cutPower();
+		await boards.advance(MINUTE_MS);
+		await site.shows("NO_ANSWER at 3", [first, second], 0);
+		third.chip.hearFrame = () => {};
+		third.powerOn();
+		await site.shows("NO_SPARE_PATH at 1, NO_SPARE_PATH at 2, NO_SPARE_PATH at 3", boards.all, MINUTE_MS);
+		Reflect.deleteProperty(third.chip, "hearFrame");
+		await site.shows("");
+	});
+});
