@@ -36,7 +36,7 @@ export const FIRST_SITE_CODE = 13;
 export interface Problem {
 	/** The kind of problem, such as `ALARM` or `JOB_FAILS`. docs/debugging.md lists the codes. */
 	readonly code: string;
-	/** The id of the member that has the problem; 0 for an alarm of the site. */
+	/** The id of the member that has the problem; 0 for an alarm of the site, and for a full store. */
 	readonly board: number;
 	/** The name of the alarm, job, queue or budget; "" if the problem concerns the whole board. */
 	readonly name: string;
@@ -46,7 +46,7 @@ export interface Problem {
 	readonly isLastKnown?: boolean;
 }
 
-/** The `board` of an alarm of the site. */
+/** The `board` of a problem that concerns all boards. */
 export const THE_SITE = 0;
 
 /** A problem in its member's own report. */

@@ -48,7 +48,7 @@ export class Memo {
 		}
 	}
 
-	/** Call it when a post begins or ends, and when a sheet has changed. */
+	/** Call it when a post begins or ends, and when a sheet has changed or an entry has gone. */
 	save(nowMs: number): void {
 		const { budget, current, entries } = this.ledger;
 		const isOpen = (one: Entry) => one.recorded === UNTOLD && (one.state !== UNTOLD || one === current || one.failure);

@@ -7,7 +7,7 @@ export interface Post {
 	readonly message: string;
 	/** A problem has `begun` or `ended`. `alive` is a sign of life, and `trial` comes from `balsa alerts`. */
 	readonly state: "begun" | "ended" | "alive" | "trial";
-	/** The member that has the problem, or that sends the sign of life or the trial; 0 for an alarm of the site. */
+	/** The member that has the problem, or that sends the sign of life or the trial; 0 for a problem of the whole site. */
 	readonly board: number;
 	/** As in the list of problems. */
 	readonly code?: string;

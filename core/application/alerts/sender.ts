@@ -215,7 +215,9 @@ class Sender implements Activity, Reminders {
 			// A board that has other problems may be silent, or its report may be cut off. It knows best what has ended.
 			return levelOf(host) >= PROBLEMS_LEVEL && !troubled.has(board) ? "gone" : "hidden";
 		};
+		const { length } = this.ledger.entries;
 		this.seen = this.ledger.see(list, sightOf, nowMs) ? problems : null;
+		if (this.ledger.entries.length < length) this.memo.save(nowMs);
 	}
 
 	/** @returns when this board sends a post that the boards before it have not sent */

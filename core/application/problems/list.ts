@@ -11,6 +11,7 @@ import {
 	MEMBER_SILENT,
 	MEMBER_UNSURE,
 	type Problem,
+	THE_SITE,
 } from "../../wire/problems";
 import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
@@ -110,8 +111,9 @@ export class ProblemList implements Reader {
 
 	/** True if the board knows that it is no member any more. */
 	get isRemoved(): boolean {
-		const { id, node } = this.runtime.host;
-		return this.isDisowned || node?.member?.raft.configuration.slotOf(id) === NOBODY;
+		const member = this.runtime.host.node?.member;
+		const slot = member?.raft.configuration.slotOfIncarnation(member.journal.id, member.journal.incarnation);
+		return this.isDisowned || slot === NOBODY;
 	}
 
 	/** @returns true if the other boards get a problem of this one. A long report loses its end */
@@ -121,6 +123,7 @@ export class ProblemList implements Reader {
 
 	look(own: readonly Finding[]): readonly Finding[] {
 		const { runtime } = this;
+		if (this.isRemoved) return own;
 		if (levelOf(runtime.host) >= SITE_LEVEL) noteSpareMisses(runtime);
 		else if (!this.site) return own;
 		let isSure = this.hasMajority === true && runtime.nowMs < this.answeredMs + RECENT_MS;
@@ -179,16 +182,17 @@ export class ProblemList implements Reader {
 	private make(own: readonly Finding[]): void {
 		const { host } = this.runtime;
 		this.own = own;
-		const [alarms, others, misses, heard]: Problem[][] = [[], [], [], []];
+		const [alarms, others, full, misses, heard]: Problem[][] = [[], [], [], [], []];
 		for (const problem of this.reported(own)) {
 			if (problem.code === "ALARM") alarms.push(problem);
+			else if (problem.code === "NO_SPACE") full[0] = problemOf(THE_SITE, problem as Finding);
 			else if (problem.code === "NO_SPARE_PATH") misses.push(problem);
 			else if (!isOfSite(problem)) others.push(problem);
 			else if (problem.board !== host.id) heard.push(problem);
 		}
 		const site = levelOf(host) >= SITE_LEVEL ? this.siteAlarms : undefined;
 		site?.hear(heard);
-		const list = (this.site?.problems() ?? []).concat(alarms, others, brokenPaths(misses));
+		const list = (this.site?.problems() ?? []).concat(alarms, others, full, brokenPaths(misses));
 		// An empty list says that all is well, which only a leader and the store can confirm.
 		if (list.length === 0 && (!this.hasMajority || site?.isKnown === false)) this.problems = undefined;
 		else if (!this.problems || !isSame(list, this.problems)) this.problems = Object.freeze(list);

@@ -17,7 +17,7 @@ import { textOf } from "../data";
 import { committedOf } from "../member/copy";
 import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
-import { NO_STATE } from "../view";
+import { NO_STATE, type View } from "../view";
 import { Allowance } from "./allowance";
 import { Writer } from "./writer";
 
@@ -89,8 +89,8 @@ export class SiteAlarms {
 
 	/** Takes a call of `alarm`. @returns false if there is no room for the alarm */
 	say(name: string, text: string | null | undefined): boolean {
-		const { host, isReady, nowMs } = this.runtime;
-		if (this.revision === NO_STATE) this.readKeys();
+		const { host, isReady, nowMs, side } = this.runtime;
+		if (this.revision === NO_STATE) this.readKeys(side.local());
 		const alarm = typeof text === "string" ? this.alarmOf(name) : this.alarms.get(name);
 		if (alarm === undefined) return false;
 		alarm.wordMs = nowMs;
@@ -127,7 +127,7 @@ export class SiteAlarms {
 	 * @returns the board's findings, with those about these alarms
 	 */
 	look(own: readonly Finding[], isSure: boolean): readonly Finding[] {
-		this.readKeys();
+		this.readKeys(this.runtime.view(this.prefix));
 		return this.alarms.size === 0 ? own : this.lookAtEach(own, isSure);
 	}
 
@@ -183,10 +183,9 @@ export class SiteAlarms {
 		this.writer.offer(keyOf(this.prefix, name), revision, value);
 	}
 
-	private readKeys(): void {
+	private readKeys(view: View | undefined): void {
 		const { prefix, revision, runtime } = this;
-		const view = runtime.side.local();
-		if (view === undefined || view.revision === revision) return;
+		if (view === undefined || view.revision === NO_STATE || view.revision === revision) return;
 		this.revision = view.revision;
 		if (revision !== NO_STATE && view.isUnchanged?.(prefix, revision)) return;
 		const gone = new Set(this.alarms.values());

@@ -74,6 +74,19 @@ describe("the messages to the owner", () => {
 		await posted("Over: NO_MAJORITY (board 1)");
 	});
 
+	it("do not tell, at a later restart, of an outage that could not be posted", async () => {
+		const { boards, messages } = await start();
+		boards.setInternet(false);
+		boards.split(boards.all[0]);
+		await boards.advance(40_000);
+		boards.heal();
+		await boards.advance(20_000);
+		boards.setInternet(true);
+		boards.all[0].powerOn();
+		await boards.advance(MINUTE_MS);
+		assert.deepEqual(messages(), []);
+	});
+
 	for (const isLeader of [false, true])
 		it(`do not come from a removed ${isLeader ? "leader" : "follower"}, whose contact opens`, async () => {
 			const { boards, site, tries } = await start();

@@ -87,7 +87,7 @@ function Reminders({ keys, reminds }: { keys: KeysReply; reminds: boolean | unde
 
 /** The headline has room for only a few. */
 function SiteAlarms({ boards = [] }: { boards: readonly BoardHealth[] | undefined }) {
-	const alarms = problemsAmong(boards).filter(({ isOfSite }) => isOfSite);
+	const alarms = problemsAmong(boards).filter(({ isOfSite, subject }) => isOfSite && subject);
 	if (alarms.length <= ALSO_MAX) return null;
 	return (
 		<Card title="Alarms">
@@ -212,6 +212,9 @@ function Overview() {
 								.map((row) => (
 									<Control key={row.key} row={row} keys={keys} boards={boards} />
 								))}
+							{ON_BOARD && problemsAmong(boards ?? []).some(({ name }) => name === "PROGRAM_LEFT_OUT") && (
+								<li class="hint">If a change has stopped the program, undo it. The boards then try again.</li>
+							)}
 							{!keys.mayWrite && <li class="hint">This link cannot change anything.</li>}
 						</ul>
 					</Card>
