@@ -26,6 +26,10 @@ interface Sheet {
 
 const UNREAD: Sheet = Object.freeze({ revision: 0, bytes: 0, lines: 0 });
 
+function linesOf(entries: readonly Entry[]): Uint8Array {
+	return bytesOf(entries.flatMap(({ id, state }) => (state === UNTOLD ? [] : state + id)).join("\n"));
+}
+
 export class Sheets {
 	/** True if a line has found no room in any sheet. */
 	areFull = false;
@@ -91,7 +95,7 @@ export class Sheets {
 	}
 
 	private add(writer: Writer, added: Entry, bytesMax: number): void {
-		const room = bytesMax - bytesOf(`\n${added.state}${added.id}`).length;
+		const room = bytesMax - linesOf([added]).length - 1;
 		const at = this.sheets.findIndex(({ bytes }) => bytes <= room);
 		this.areFull = at < 0;
 		if (at >= 0) this.offer(writer, at, added);
@@ -102,8 +106,7 @@ export class Sheets {
 	}
 
 	private offer(writer: Writer, at: number, added?: Entry): void {
-		const kept = this.entriesOf(at).concat(added ?? []);
-		const text = kept.flatMap(({ id, state }) => (state === UNTOLD ? [] : state + id)).join("\n");
-		writer.offer(this.keyOf(at).slice(), this.sheets[at].revision, text === "" && at > 0 ? null : bytesOf(text));
+		const value = linesOf(this.entriesOf(at).concat(added ?? []));
+		writer.offer(this.keyOf(at).slice(), this.sheets[at].revision, value.length === 0 && at > 0 ? null : value);
 	}
 }
