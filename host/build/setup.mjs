@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { takeLock } from "./setup/lock.mjs";
 import { setUpModules } from "./setup/modules.mjs";
 import { EXTRAS, setUpPackages } from "./setup/packages.mjs";
-import { setUpPrograms } from "./setup/programs.mjs";
+import { setUpNtfy, setUpPrograms } from "./setup/programs.mjs";
 import { EXIT_ACTION_NEEDED, SetupFailure, say } from "./setup/run.mjs";
 import { setUpSources } from "./setup/vendor.mjs";
 
@@ -54,7 +54,7 @@ function setUp(mode) {
 	setUpModules(ROOT, isForTests);
 	if (mode === "--modules") return;
 	setUpSources(join(ROOT, "build"));
-	if (isForTests && mode !== "--quick") setUpPrograms(join(ROOT, "build"));
+	if (isForTests && mode !== "--quick") for (const setUp of [setUpPrograms, setUpNtfy]) setUp(join(ROOT, "build"));
 }
 
 const [argument, folder] = process.argv.slice(2);

@@ -119,6 +119,30 @@ export function setUpPrograms(build, folders = FOLDERS) {
 	}
 }
 
+/** The server of ntfy comes from conda-forge, and only where micromamba is installed. */
+export function setUpNtfy(build) {
+	const folder = join(build, "ntfy");
+	if (existsSync(join(folder, "bin", "ntfy"))) return;
+	if (ask("micromamba", "--version") === undefined) return say("the test with ntfy is skipped: it needs micromamba");
+	try {
+		run("fetching ntfy", [
+			"micromamba",
+			"create",
+			"-y",
+			"-q",
+			"-p",
+			folder,
+			"--override-channels",
+			"-c",
+			"conda-forge",
+			"ntfy",
+		]);
+	} catch (error) {
+		if (!(error instanceof SetupFailure)) throw error;
+		say(`${error.message}. The test with ntfy is skipped`);
+	}
+}
+
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
 	const name = process.argv[2];
 	const folders = name in ON_DEMAND ? { [name]: ON_DEMAND[name] } : FOLDERS;

@@ -38,7 +38,7 @@ export async function fill(cluster: Cluster, prefix: string): Promise<number> {
 	return keys;
 }
 
-function allocated(): number {
+export function allocated(): number {
 	return 16 * counter(SLOTS_ALLOCATED) + counter(CHUNK_BYTES_ALLOCATED);
 }
 

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { Plugin } from "esbuild";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
 import { SECRET_BYTES } from "../../../core/journal/secret";
+import { HIGHEST_LEVEL } from "../../../core/level";
 import { buildBoard } from "../../../host/build/emulated/build";
 import { defaultCreation } from "../../../host/build/moddable/manifest";
 import { KEYED_MEMORY, SLOT_BYTES } from "../../../host/build/toolchain/memory";
@@ -31,10 +32,11 @@ export function namesOf(balsa: string, program: string): Plugin {
 }
 
 /** Six of the seven members are learners, so that one board has a majority. A node takes its memory for seven either way. */
-export function imageOf(profile: string): Uint8Array {
+export function imageOf(profile: string, level = 1): Uint8Array {
 	const { limits, partitionBytes } = profileNamed(profile);
 	const members = new Configuration(limits.members);
 	for (let id = 1; id <= limits.members; id++) members.add(id, 1, id === 1 ? ROLE_VOTER : ROLE_LEARNER, id, 7070);
+	members.level = level;
 	const secrets = [{ id: 1, bytes: new Uint8Array(SECRET_BYTES) }];
 	return formattedImage(IDENTITY, members, limits, partitionBytes, 0, secrets);
 }
@@ -44,6 +46,19 @@ const balsaOf = (profile: string): string => `firmware/application/profile-${pro
 function poolsOf(profile: string, target?: string) {
 	const { chunk, heap, stack } = defaultCreation(profile, target);
 	return { slots: heap.initial, chunkBytes: chunk.initial, stackSlots: stack };
+}
+
+/** @returns what a board that posts allocates while all is well, and its longest turn for some numbers of problems */
+export async function measureProblems(): Promise<Record<string, number>[]> {
+	const { path } = await buildBoard({
+		entry: join(import.meta.dirname, "problems.firmware.ts"),
+		name: "esp32-problems",
+		memory: { ...KEYED_MEMORY, ...poolsOf("A", "esp32/esp32c6"), isLarge: true },
+		plugins: [standIns(), namesOf(balsaOf("A"), PUMPS[0]), NO_UPDATES],
+	});
+	const output = await runOnBoard(path, imageOf("A", HIGHEST_LEVEL), undefined, true);
+	if (!output.includes('"problems":80')) throw new Error(`the problems did not get through:\n${output}`);
+	return (output.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line));
 }
 
 /** @returns the instructions of `list` for each key: with values as strings, and as bytes */

@@ -24,6 +24,14 @@ describe("a pasted URL", () => {
 			assert.match((await cluster.balsa(...words, "--cert-file", "lone.pem")).error, /--cert-file.* --key-file/);
 	});
 
+	it("gets a warning if signs of life would use up the messages of ntfy", async () => {
+		// Without its key the cluster stores nothing, and its member has no program that could post.
+		const said = async (option: string) =>
+			(await cluster.balsa("alerts", option, "https://ntfy.invalid/a", "--timeout", "100")).error;
+		assert.match(await said("--alive-url"), /^warning: .* 250 messages a day/m);
+		assert.doesNotMatch(await said("--url"), /warning/);
+	});
+
 	it("is stored for the alerts without the spaces and marks around it", async () => {
 		const file = join(cluster.folder, "cluster.key");
 		writeSecretFile(file, SECRET);

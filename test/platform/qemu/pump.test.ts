@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { RISCV } from "../../../host/build/toolchain/processors";
-import { measureList, measurePump, PUMPS } from "../../../scripts/measure/esp32/pump";
+import { measureList, measureProblems, measurePump, PUMPS } from "../../../scripts/measure/esp32/pump";
 import { describeRiscv, describeXs } from "../../xs-tools";
 
 describeXs("the pump on XS, with seven members, a key and a full store", () => {
@@ -10,6 +10,14 @@ describeXs("the pump on XS, with seven members, a key and a full store", () => {
 			assert.deepEqual([pools.bytes, quiet.allocatedBytes], [165_888, 0]);
 			assert.ok(pools.freeBytes >= 24 * 1024 && pools.freeBytesOnC6 >= 64_000, JSON.stringify(pools));
 		});
+});
+
+describeXs("the alerts beside the pump", () => {
+	it("allocate nothing while all is well, and take at most ten million instructions a turn with 80 problems", async () => {
+		const [quiet, ...crowded] = await measureProblems();
+		assert.deepEqual(quiet, { allocatedBytes: 0 });
+		for (const { instructions } of crowded) assert.ok(instructions <= 10_000_000, JSON.stringify(crowded));
+	});
 });
 
 describeRiscv("a list beside the pump on RV32IMC", () => {

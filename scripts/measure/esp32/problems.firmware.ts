@@ -1,0 +1,67 @@
+/** Counts the instructions of the longest turn while five boards have many alarms, beside examples/pump. */
+import { beginAlerts } from "../../../core/application/alerts/sender";
+import { Cluster } from "../../../core/application/cluster";
+import { alarm, problems } from "../../../core/application/problems/recipes";
+import type { Relay } from "../../../core/replica/calls/problem-relay";
+import { encodeReport } from "../../../core/text/problem-report";
+import { RELAYED_BYTES_MAX } from "../../../core/wire/problems";
+import { microseconds, print, stopWatchdog } from "../../../platform/qemu/board";
+import { run } from "./budget.firmware";
+import { allocated, besidePump } from "./pump.firmware";
+
+const BOARDS = 5;
+const ROUNDS = 10;
+
+/** Raises the alarms of this board, and stands in for the other members. Each round changes all texts. */
+function raise(cluster: Cluster, count: number, round: number): void {
+	const text = count > 10 ? `${round} °C` : `is at ${round} degrees`;
+	const alarms = Array.from({ length: count }, (_, at) => ({ code: "ALARM" as const, name: `room ${at}`, text }));
+	for (const { name } of alarms) alarm(cluster, name, text);
+	const { raft, requests } = Cluster.runtimeOf(cluster, "").host.node!.member!;
+	const { relay } = requests as { relay?: Relay };
+	const bytes = encodeReport(alarms, RELAYED_BYTES_MAX);
+	for (let slot = 1; slot < raft.configuration.count; slot++) {
+		raft.progress.contactMs[slot] = raft.nowMs + 2000;
+		if (relay && slot < BOARDS) relay.reports[slot] = { id: slot + 1, bytes, atMs: raft.nowMs };
+	}
+}
+
+/** @returns the bytes that a healthy site allocates in ten seconds */
+function countQuiet(cluster: Cluster): number {
+	const options = { site: true };
+	let bytes = 0;
+	for (let second = 0; second < 30; second++) {
+		stopWatchdog();
+		raise(cluster, 0, 0);
+		const before = allocated();
+		alarm(cluster, "pit", undefined, options);
+		alarm(cluster, "door", undefined);
+		run(1000);
+		if (second >= 20) bytes += allocated() - before;
+	}
+	return bytes;
+}
+
+async function measure(cluster: Cluster): Promise<void> {
+	const figures = { problems: 0, posts: 0, instructions: 0 };
+	beginAlerts(cluster, { postBegin: () => ++figures.posts > 0, postOutcome: () => 200 });
+	problems(cluster, ({ length }) => (figures.problems = length));
+	print(JSON.stringify({ allocatedBytes: countQuiet(cluster) }));
+	for (const count of [5, 10, 16]) {
+		figures.instructions = 0;
+		for (let round = 0; round < ROUNDS; round++) {
+			raise(cluster, count, round);
+			for (let step = 0; step < 100; step++) {
+				stopWatchdog();
+				const before = microseconds();
+				run(1);
+				figures.instructions = Math.max(figures.instructions, 1000 * (microseconds() - before));
+			}
+		}
+		print(JSON.stringify(figures));
+	}
+}
+
+export default function main(): void {
+	besidePump(measure);
+}
