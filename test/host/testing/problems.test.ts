@@ -263,7 +263,7 @@ describe("the list of problems and the fault contacts", () => {
 		let isWatching = false;
 		const rule = (): boolean =>
 			!isWatching || s.boards.all.every((board) => board === restarting || board.pin(CONTACT) === 1);
-		const options = { ...AT_LEVEL_6, seed, key: true, spareChannel: 6, rule };
+		const options = { ...AT_LEVEL_6, seed, radio: "realistic" as const, rule };
 		const posting = await start(options, { alerts: { remindMinutes: 1 }, more: ({ cluster }) => cluster.lead("pump") });
 		const s: ProblemSite = posting.site;
 		const { boards } = s;
