@@ -1,6 +1,8 @@
 /** What a member's program may know of its cluster, beside the store. */
+import { NOBODY } from "../../configuration";
 import type { Keys } from "../../secure/keys";
 import type { Host } from "../host";
+import { committedOf } from "./copy";
 
 /** @returns undefined if the cluster has no key, and while the node does not run */
 export function clusterKeysOf(host: Host): Keys | undefined {
@@ -10,6 +12,17 @@ export function clusterKeysOf(host: Host): Keys | undefined {
 /** @returns 0 while the node does not run */
 export function levelOf(host: Host): number {
 	return host.node?.member?.raft.configuration.level ?? 0;
+}
+
+/** @returns true if the node runs, and is not in the latest configuration that it knows */
+export function isOutside(host: Host): boolean {
+	const member = host.node?.member;
+	return member?.raft.configuration.slotOfIncarnation(member.journal.id, member.journal.incarnation) === NOBODY;
+}
+
+/** @returns false for a node that cannot show any keys, such as a witness */
+export function hasStore(host: Host): boolean {
+	return committedOf(host) !== null || host.node?.member?.work.isMidway === true;
 }
 
 export function memberIdsOf(host: Host): number[] {

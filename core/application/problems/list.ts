@@ -1,6 +1,5 @@
 /** The one list of the site's problems, which a board makes from its own findings and the leader's answers. */
 import { compare } from "../../bytes";
-import { NOBODY } from "../../configuration";
 import { PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
 import { BAD_REQUEST, DONE } from "../../reasons";
 import { decodeReport } from "../../text/problem-report";
@@ -13,9 +12,9 @@ import {
 	type Problem,
 	THE_SITE,
 } from "../../wire/problems";
-import { levelOf } from "../member/roster";
+import { noteSpareMisses } from "../member/node-faults";
+import { isOutside, levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
-import { noteSpareMisses } from "./node";
 import { NONE } from "./own";
 import { isSame, type Reader, Reporter } from "./reporter";
 import { isOfSite, SiteAlarms } from "./site-alarms";
@@ -109,11 +108,9 @@ export class ProblemList implements Reader {
 		return this.site;
 	}
 
-	/** True if the board knows that it is no member any more. */
+	/** True if the board knows that it is no longer a member. */
 	get isRemoved(): boolean {
-		const member = this.runtime.host.node?.member;
-		const slot = member?.raft.configuration.slotOfIncarnation(member.journal.id, member.journal.incarnation);
-		return this.isDisowned || slot === NOBODY;
+		return this.isDisowned || isOutside(this.runtime.host);
 	}
 
 	/** @returns true if the other boards get a problem of this one. A long report loses its end */

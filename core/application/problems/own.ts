@@ -4,10 +4,10 @@ import { FIRST_SITE_CODE, type Finding, PROBLEM_CODES, RECENT_FAILURE_MS } from 
 import { PROGRAM_ENDED, PROGRAM_ERROR } from "../../wire/records";
 import type { Campaign } from "../campaign";
 import type { LoneCampaign } from "../lone-campaign";
+import { noteNodeFaults } from "../member/node-faults";
 import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { loneProblem, noteFailure } from "./jobs";
-import { noteNodeFaults } from "./node";
 import type { Note } from "./notebook";
 
 /** What the supervisor knows, as `ProgramState` of core/replica/node-ports.ts. */

@@ -14,8 +14,7 @@ import { SITE_LEVEL } from "../../level";
 import { relayed } from "../../text/problem-report";
 import { type Finding, type Problem, THE_SITE } from "../../wire/problems";
 import { textOf } from "../data";
-import { committedOf } from "../member/copy";
-import { levelOf } from "../member/roster";
+import { hasStore, levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { NO_STATE, type View } from "../view";
 import { Allowance } from "./allowance";
@@ -78,8 +77,7 @@ export class SiteAlarms {
 
 	/** False while the store may have an alarm that the board has not read. A witness goes by the reports alone. */
 	get isKnown(): boolean {
-		const { host } = this.runtime;
-		return this.revision !== NO_STATE || (committedOf(host) === null && !host.node?.member?.work.isMidway);
+		return this.revision !== NO_STATE || !hasStore(this.runtime.host);
 	}
 
 	/** True if the cluster's level is too low, so that they count as alarms of this board. */

@@ -1,6 +1,5 @@
 /** Gives the overview the answers of `balsa view` from the state of any living board (core/application/page/protocol.ts). */
 import type { State } from "../../../../core/application/page/protocol";
-import { THE_SITE } from "../../../../core/wire/problems";
 import type { BoardProblem, BoardsReply, KeysReply } from "../../../entities/model";
 import { LINK, NO_ANSWER, type Outcome, request } from "./request";
 
@@ -9,6 +8,8 @@ const STATE_MS = 4000;
 const CHANGE_MS = 10_000;
 /** The statuses that a board gives, the most telling first. */
 const STATUSES = [200, 403, 409, 503];
+/** As in core/wire/problems.ts. */
+const THE_SITE = 0;
 
 interface Answer extends Outcome {
 	readonly origin: string;

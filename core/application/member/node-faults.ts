@@ -1,8 +1,8 @@
 /** The problems of a member's node. `balsa status` finds the same ones in the members' statuses, also with older firmware. */
 import { DONE, reasonName } from "../../reasons";
 import type { Finding } from "../../wire/problems";
+import { keepNote, type Note, notesOf, placeOfNote } from "../problems/notebook";
 import { LOOK_MS, type Runtime } from "../runtime";
-import { keepNote, type Note, notesOf, placeOfNote } from "./notebook";
 
 /** A node mends most faults by itself in much less time. */
 const LASTING_MS = 60_000;
