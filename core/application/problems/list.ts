@@ -15,6 +15,7 @@ import {
 import { noteSpareMisses } from "../member/node-faults";
 import { isOutside, levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
+import { noteLasting } from "./lasting";
 import { NONE } from "./own";
 import { isSame, type Reader, Reporter } from "./reporter";
 import { isOfSite, SiteAlarms } from "./site-alarms";
@@ -121,7 +122,7 @@ export class ProblemList implements Reader {
 	look(own: readonly Finding[]): readonly Finding[] {
 		const { runtime } = this;
 		if (this.isRemoved) return own;
-		if (levelOf(runtime.host) >= SITE_LEVEL) noteSpareMisses(runtime);
+		if (levelOf(runtime.host) >= SITE_LEVEL) noteSpareMisses(runtime, noteLasting);
 		else if (!this.site) return own;
 		let isSure = this.hasMajority === true && runtime.nowMs < this.answeredMs + RECENT_MS;
 		for (let at = 0; at < this.parts.length; at++) if (this.parts[at].bytes[1] === MEMBER_UNSURE) isSure = false;

@@ -8,6 +8,7 @@ import { noteNodeFaults } from "../member/node-faults";
 import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { loneProblem, noteFailure } from "./jobs";
+import { noteLasting } from "./lasting";
 import type { Note } from "./notebook";
 
 /** What the supervisor knows, as `ProgramState` of core/replica/node-ports.ts. */
@@ -46,7 +47,7 @@ function isOfEachLevel({ code }: Finding): boolean {
 export function ownProblems(runtime: Runtime, failure: ProgramFailure | undefined): readonly Finding[] {
 	const { activities, nowMs } = runtime;
 	const hasSiteLevel = levelOf(runtime.host) >= SITE_LEVEL;
-	if (hasSiteLevel) noteNodeFaults(runtime);
+	if (hasSiteLevel) noteNodeFaults(runtime, noteLasting);
 	let found = plus(NONE, failure && programProblem(failure, nowMs));
 	for (let at = 0; at < activities.length; at++) {
 		// Fields tell the jobs from other activities, because `instanceof` takes XS 2,000 instructions.
