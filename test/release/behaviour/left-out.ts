@@ -12,6 +12,10 @@ interface Group {
 
 const CORRECTED: readonly Group[] = [
 	{
+		why: "A long name or a seventeenth alarm crashed the board. Today's test of that title checks the rest.",
+		tests: [["0.5.0", "bound the alarms, and write nothing for one that flaps"]],
+	},
+	{
 		why: "Restore and recover added a fixed step, so two clusters of one backup gave out the same revisions and tokens.",
 		tests: [
 			["0.1.0", "members, under a new id and with higher revisions"],
