@@ -1,7 +1,6 @@
 /**
- * One board's part in `Cluster.lead`. The boards that compete for a job form a queue of waiters. Each waiter is a key
- * that is attached to its board's lease, and the keys are ordered by create revision (core/client/keys.ts). A
- * board holds the job while both of these are true:
+ * One board's part in `Cluster.lead`: it starts and stops the job. The boards that compete for a job form a queue
+ * (job/place.ts). A board holds the job while both of these are true:
  *
  * 1. By the board's own clock, its lease is still alive (lease.ts).
  * 2. The board's view of the store has the board's key, and no older key of the queue.
@@ -10,55 +9,24 @@
  * disappears in only two ways: its lease ends, in which case its board has already stopped by rule 1; or its board
  * deletes it after `onStop`.
  *
- * A subclass may also run the job without these conditions, and then without a token (lone-campaign.ts).
+ * A subclass with its own `turn` may also run the job without these conditions, and then without a token
+ * (lone-campaign.ts).
  */
-import { compare } from "../bytes";
-import type { Call } from "../client/call";
-import type { Client } from "../client/client";
-import { EXCLUDING, isWaiter, SHARING, WAITER_BYTES } from "../client/keys";
-import { keyOf, sortable } from "../client/recipes/names";
-import { DELETE } from "../command";
+import { WAITER_BYTES } from "../client/keys";
 import type { Limits } from "../limits";
-import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../reasons";
 import { CALLBACK_START, CALLBACK_STOP } from "../text/thrown";
-import { Chore, doubled } from "./chore";
-import { checkRange, textOf } from "./data";
+import type { Finding } from "../wire/problems";
+import { doubled } from "./chore";
+import { checkRange } from "./data";
 import { CLOSED, ClusterError, guarded } from "./errors";
-import { EXACT_SECONDS_MIN, LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "./lease";
-import { type Output, type OutputOptions, Outputs } from "./output";
+import { type Output, type OutputOptions, Outputs } from "./job/output";
+import type { Place } from "./job/place";
+import { EXACT_SECONDS_MIN, LEASE_SECONDS, SECONDS_MAX, SECONDS_MIN } from "./lease";
 import type { Activity, Runtime } from "./runtime";
-import type { Entry, View } from "./view";
 
 /** After a failed `onStart`, the board stays out of the queue for a backoff that doubles with each further failure. */
 const PAUSE_MS_MIN = 1000;
 const PAUSE_MS_MAX = 60_000;
-
-/*
- * What the board does:
- *
- *   COMPETING ──▶ HOLDING ──▶ STOPPING ──▶ COMPETING      the board has lost its lease or its key
- *       │            │           │
- *       │            └──────▶ RESIGNING                   `close`, or `onStart` has failed
- *       │                        │
- *       └───────────────────▶ LEAVING ───▶ COMPETING      after a backoff, unless the campaign is closed
- */
-const COMPETING = 0;
-const HOLDING = 1;
-/** The board waits for the promise of `onStop`, and keeps its place in the queue. */
-const STOPPING = 2;
-/** The board waits for the promise of `onStop`, and will then leave the queue. */
-const RESIGNING = 3;
-/** The board takes its key out of the queue. */
-const LEAVING = 4;
-
-/*
- * Where the board stands in the queue. Any older waiter of the other kind is in its way, and no older waiter can appear
- * later. So the board follows one kind at a time. A view of both kinds would also have every key of the program that
- * sorts between them, such as NAME/sample/1, and a client would have to download those.
- */
-const BEHIND_OTHER_KIND = 0;
-const BEHIND_OWN_KIND = 1;
-const FIRST = 2;
 
 /** The options of `Cluster.lead`. */
 export interface LeadOptions {
@@ -161,128 +129,57 @@ export interface Failure {
 	readonly atMs: number;
 }
 
-export class Campaign extends Chore implements Activity, Job {
+export class Campaign<Own extends Place = Place> implements Activity, Job {
 	token = 0;
-	/** This board's key in the queue. Until the board has a lease, it is the name of the job. */
-	key: Uint8Array;
 	/** When the job began to run on this board; 0 while it does not run. */
 	startedMs = 0;
 	/** Only a job that has failed pays for the field. */
 	declare failure?: Failure | undefined;
-	readonly name: Uint8Array;
+	readonly place: Own;
 	readonly options: Partial<LeadOptions>;
-	protected readonly lease: Lease;
-	private state = COMPETING;
-	private place = BEHIND_OTHER_KIND;
-	/** Shows the waiters of the kind that `place` names. */
-	private view: View;
-	/** The id of the lease to which `key` is attached. */
-	private keyLease = 0;
-	/** The create revision of `key`, which is its queue position and the token. 0 while the key must still be written. */
-	protected position = 0;
-	/** `View.changes` at the last `look`; 0 if the board must look again. */
-	private lookedAt = 0;
-	protected isClosed = false;
-	/** Until when the board may run the job, as of the last turn; 0 if it may not. */
+	protected readonly runtime: Runtime;
+	/** Until when the board may run the job, as of the last turn. */
 	private untilMs = 0;
 	/** Until when the board waits for the promise of `onStop`; 0 while it does not. */
 	private stopsByMs = 0;
 	/** The backoff after the last failure; 0 if the job has started well since. */
 	private pauseMs = 0;
 	/** Only a job with outputs pays for the field. */
-	declare private outputs?: Outputs;
+	declare protected outputs?: Outputs;
 
-	/** @param followSeconds as for `Lease.hold` */
-	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: Partial<LeadOptions>, followSeconds = 0) {
-		super(runtime);
-		this.name = name;
-		this.key = name;
+	constructor(runtime: Runtime, place: Own, options: Partial<LeadOptions>) {
+		this.runtime = runtime;
+		this.place = place;
 		this.options = options;
-		this.view = runtime.view(this.waitersPrefix);
-		// Two campaigns with one name and one lease would have the same key.
-		const isRival = (one: Activity, lease: Lease) =>
-			one instanceof Campaign &&
-			one.lease === lease &&
-			compare(one.name, 0, one.name.length, name, 0, name.length) === 0;
-		const isTaken = (lease: Lease) => runtime.activities.some((one) => isRival(one, lease));
-		this.lease = Lease.hold(runtime, seconds, options.exact, isTaken, followSeconds);
+	}
+
+	get name(): Uint8Array {
+		return this.place.name;
+	}
+
+	get key(): Uint8Array {
+		return this.place.key;
 	}
 
 	get isOver(): boolean {
-		return this.isClosed && !this.isStopping && !this.hasKey;
+		return this.place.isClosed && !this.isStopping && !this.place.hasKey;
 	}
 
 	/** False once the program has called `close`. */
 	get isOpen(): boolean {
-		return !this.isClosed;
+		return !this.place.isClosed;
 	}
 
 	get isStopping(): boolean {
-		return this.state === STOPPING || this.state === RESIGNING;
+		return this.stopsByMs !== 0;
 	}
 
-	protected get subject(): string {
-		return "lead";
+	private get isRunning(): boolean {
+		return this.startedMs > 0;
 	}
 
-	protected override get details(): string {
-		return `${this.subject}("${textOf(this.name)}")`;
-	}
-
-	/** The value of the key. */
-	protected get label(): string {
-		return this.options.label ?? this.runtime.side.label;
-	}
-
-	/** True if the key must be written again, because its label has changed. */
-	protected get isOutdated(): boolean {
-		return false;
-	}
-
-	/** The letter in the key that says whether this waiter excludes the others or shares with them. */
-	protected get kind(): string {
-		return EXCLUDING;
-	}
-
-	/** The total amount that older waiters may use while this board holds the job. */
-	protected get room(): number {
-		return 0;
-	}
-
-	/** @returns the amount that another waiter uses */
-	protected amountOf(_waiter: Entry): number {
-		return 1;
-	}
-
-	/** True if the job may start although this board does not hold it by its lease and its place in the queue. */
-	protected get needsNoToken(): boolean {
-		return false;
-	}
-
-	/**
-	 * Is asked once in each turn.
-	 * @param isFirst true if the board's lease is alive, and no older waiter is in its way
-	 * @param _hasToken true if the board holds the job by these conditions, or may start it now
-	 * @returns until when the job may run; 0 if it must stop
-	 */
-	protected allowedUntilMs(_nowMs: number, isFirst: boolean, _hasToken: boolean): number {
-		return isFirst ? this.lease.untilMs : 0;
-	}
-
-	/** @returns false while the board stops, leaves the queue, or backs off after a failure */
-	protected isWilling(nowMs: number): boolean {
-		return this.state === HOLDING || (this.state === COMPETING && (this.pauseMs === 0 || nowMs >= this.dueMs));
-	}
-
-	/** Begins the keys that the view shows. The id of a lease is short enough to begin with two zeros. */
-	private get waitersPrefix(): Uint8Array {
-		const otherKind = this.kind === SHARING ? EXCLUDING : SHARING;
-		return keyOf(this.name, `/${this.place === BEHIND_OTHER_KIND ? otherKind : this.kind}00`);
-	}
-
-	/** True if this board may have a key in the queue whose lease is not about to end. */
-	private get hasKey(): boolean {
-		return this.keyLease !== 0 && this.keyLease === this.lease.id && !this.lease.isEnding;
+	problem(): Finding | undefined {
+		return this.place.problem();
 	}
 
 	output(pin: number, options = {}): Output {
@@ -290,7 +187,7 @@ export class Campaign extends Chore implements Activity, Job {
 		if (!this.isOpen && !this.outputs?.find(pin)) throw new ClusterError(CLOSED, "output");
 		if (!this.outputs) {
 			this.outputs = new Outputs(this.runtime);
-			if (this.state === HOLDING) this.outputs.untilMs = this.untilMs;
+			if (this.isRunning) this.outputs.untilMs = this.untilMs;
 		}
 		const user = activities.find((one) => one !== this && one.usesPin?.(pin));
 		if (user instanceof Campaign)
@@ -307,38 +204,53 @@ export class Campaign extends Chore implements Activity, Job {
 	}
 
 	close(): void {
-		if (!this.isClosed) this.lease.release();
-		this.isClosed = true;
-		this.view.close?.();
+		this.place.close();
 		this.resign();
 	}
 
 	turn(nowMs: number): number {
-		const { lease } = this;
-		if (this.keyLease !== lease.id) this.forgetPlace();
-		this.look();
-		// After an outage the lease may have survived, and the key not.
-		const isCurrent = this.position > 0 && this.view.reach(lease.revision);
-		this.view.listen?.(this.lookedAt !== 0 && this.place !== FIRST);
-		const isFirst = this.place === FIRST && nowMs < lease.untilMs;
-		this.untilMs = this.allowedUntilMs(nowMs, isFirst, isFirst && (isCurrent || this.token > 0));
-		if (nowMs >= this.untilMs || this.outputs?.extend(this.untilMs) === false) this.lose();
+		this.place.look();
+		return this.run(nowMs, this.place.firstUntilMs, false);
+	}
+
+	/**
+	 * Carries out the decision of a turn: starts, continues or stops the job.
+	 * @param untilMs until when the job may run
+	 * @param needsNoToken true if the job may start although this board does not hold it
+	 * @returns as `Activity.turn`
+	 */
+	protected run(nowMs: number, untilMs: number, needsNoToken: boolean): number {
+		const { place } = this;
+		this.untilMs = untilMs;
+		if (nowMs >= untilMs || this.outputs?.extend(untilMs) === false) this.lose();
 		if (nowMs < this.stopsByMs) return this.stopsByMs;
 		if (this.stopsByMs !== 0) this.endStop();
-		if (this.state === LEAVING) return this.withdraw(nowMs);
-		const token = isFirst && (isCurrent || this.token > 0) ? this.position : 0;
-		const mayStart = token > 0 || (this.needsNoToken && this.isWilling(nowMs));
-		if (this.state === HOLDING) this.setToken(token);
-		else if (this.state === COMPETING && nowMs < this.untilMs && mayStart) this.start(token, nowMs);
-		const mustPut = nowMs < lease.untilMs && this.state <= HOLDING && (this.position === 0 || this.isOutdated);
-		const dueMs = this.state === HOLDING ? Math.min(this.untilMs, this.outputs?.restedMs ?? Infinity) : Infinity;
-		return Math.min(mustPut ? this.attempt(nowMs) : Infinity, dueMs);
+		if (place.isLeaving) return place.withdraw(nowMs, this.pauseMs, needsNoToken);
+		const token = this.tokenAt(nowMs);
+		if (this.isRunning) this.setToken(token);
+		else if (nowMs < untilMs && (token > 0 || (needsNoToken && this.isWilling(nowMs)))) {
+			this.start(token, nowMs);
+			this.announce(token);
+		}
+		const dueMs = this.isRunning ? Math.min(untilMs, this.outputs?.restedMs ?? Infinity) : Infinity;
+		return Math.min(place.write(nowMs), dueMs);
+	}
+
+	/** @returns the token if the board holds the job, or may start it now; otherwise 0 */
+	protected tokenAt(nowMs: number): number {
+		const { place } = this;
+		return nowMs < place.firstUntilMs && (this.token > 0 || place.isCurrent) ? place.position : 0;
+	}
+
+	/** @returns false while the board stops, leaves the queue, or backs off after a failure */
+	protected isWilling(nowMs: number): boolean {
+		return this.isRunning || (this.place.isWaiting && (this.pauseMs === 0 || nowMs >= this.place.returnsMs));
 	}
 
 	/** The lease counts the job while it has a token, and while it stops. */
 	private setToken(token: number): void {
-		if (this.token === 0 && token > 0) this.lease.beginJob();
-		if (this.token > 0 && token === 0) this.lease.endJob();
+		if (this.token === 0 && token > 0) this.place.lease.beginJob();
+		if (this.token > 0 && token === 0) this.place.lease.endJob();
 		this.token = token;
 	}
 
@@ -357,72 +269,17 @@ export class Campaign extends Chore implements Activity, Job {
 
 	private lose(): void {
 		this.outputs?.cut();
-		if (this.state === HOLDING) this.stop(STOPPING);
+		if (this.isRunning) this.stop();
 	}
 
 	private resign(): void {
-		this.dueMs = 0;
-		if (this.state === HOLDING) this.stop(RESIGNING);
-		else this.state = this.isStopping ? RESIGNING : LEAVING;
+		this.place.leave();
+		if (this.isRunning) this.stop();
 		this.runtime.host.wake();
 	}
 
-	/**
-	 * Deletes the key, unless the end of the lease will do that. Unless the campaign is closed, it then joins the queue
-	 * again after its backoff.
-	 */
-	private withdraw(nowMs: number): number {
-		// A job that needs no majority must not wait for one here.
-		const skipsKey = this.needsNoToken && !this.isClosed && !this.lease.isAlive;
-		if (this.hasKey && !skipsKey) return this.lease.isWanted ? this.attempt(nowMs) : Infinity;
-		if (this.isClosed || this.isUnderWay) return Infinity;
-		this.forgetPlace();
-		this.state = COMPETING;
-		this.dueMs = nowMs + this.pauseMs;
-		return this.dueMs;
-	}
-
-	private forgetPlace(): void {
-		this.position = 0;
-		this.follow(BEHIND_OTHER_KIND);
-	}
-
-	private follow(place: typeof BEHIND_OTHER_KIND | typeof BEHIND_OWN_KIND): void {
-		const isSameView = place === this.place;
-		this.place = place;
-		this.lookedAt = 0;
-		if (isSameView || this.isClosed) return;
-		this.view.close?.();
-		this.view = this.runtime.view(this.waitersPrefix);
-	}
-
-	/** Moves up in the queue as far as the view allows, and checks that this board's key is still there. */
-	private look(): void {
-		const { position, view } = this;
-		if (position === 0 || !view.reach(position) || view.changes === this.lookedAt) return;
-		this.lookedAt = view.changes;
-		if (this.place === BEHIND_OTHER_KIND) {
-			if (this.usedAhead() > 0) return;
-			this.follow(BEHIND_OWN_KIND);
-			return this.look();
-		}
-		const own = view.find(this.key);
-		if (own?.createRevision !== position || own.lease !== this.keyLease) return this.forgetPlace();
-		if (this.place !== FIRST && this.usedAhead() <= this.room) this.place = FIRST;
-	}
-
-	/** @returns the total amount of the older waiters in the view */
-	private usedAhead(): number {
-		const { key, position, view } = this;
-		let used = 0;
-		for (const other of view.entries(this.waitersPrefix))
-			if (other.createRevision < position && other.key.length === key.length && isWaiter(other, view))
-				used += this.amountOf(other);
-		return used;
-	}
-
 	private start(token: number, nowMs: number): void {
-		this.state = HOLDING;
+		this.place.hold();
 		this.startedMs = Math.max(1, nowMs);
 		this.setToken(token);
 		if (this.outputs) {
@@ -430,24 +287,22 @@ export class Campaign extends Chore implements Activity, Job {
 			this.outputs.begin(this.untilMs, token > 0);
 			this.runtime.host.wake();
 		}
-		this.announce(token);
 	}
 
 	/** Calls `onStart`. Its outcome counts unless the job has stopped, or has got another token, in the meantime. */
 	protected announce(token: number): void {
 		const onEnd = (hasSucceeded: boolean, error?: unknown) => {
-			if (this.state !== HOLDING || (this.token !== token && this.token > 0 && token > 0)) return;
+			if (!this.isRunning || (this.token !== token && this.token > 0 && token > 0)) return;
 			if (hasSucceeded) this.succeed();
 			else this.fail(error);
 		};
 		guarded(this.runtime, CALLBACK_START, "onStart", () => this.options.onStart?.(token), onEnd);
 	}
 
-	private stop(state: typeof STOPPING | typeof RESIGNING): void {
+	private stop(): void {
 		const { options, runtime } = this;
-		const byMs = runtime.nowMs + 1000 * this.lease.seconds;
-		this.state = state;
-		if (this.token === 0) this.lease.beginJob();
+		const byMs = runtime.nowMs + 1000 * this.place.lease.seconds;
+		if (this.token === 0) this.place.lease.beginJob();
 		this.token = this.startedMs = 0;
 		this.stopsByMs = byMs;
 		const onEnd = () => this.stopsByMs === byMs && this.endStop();
@@ -456,34 +311,8 @@ export class Campaign extends Chore implements Activity, Job {
 
 	private endStop(): void {
 		this.outputs?.cut();
-		this.state = this.state === RESIGNING ? LEAVING : COMPETING;
+		this.place.release();
 		this.stopsByMs = 0;
-		this.lease.endJob();
-	}
-
-	begin(client: Client, call: number): number {
-		if (this.state === LEAVING && this.hasKey) return client.delete(call, this.key, 0, this.key.length);
-		if (this.state === LEAVING || this.state === RESIGNING) return KEY_NOT_FOUND;
-		if (this.keyLease !== this.lease.id) this.forgetPlace();
-		this.keyLease = this.lease.id;
-		// Without a lease the key would stay forever.
-		if (this.keyLease === 0) return LEASE_NOT_FOUND;
-		const key = keyOf(this.name, `/${this.kind}${sortable(this.keyLease)}`);
-		const label = keyOf(this.label, "");
-		this.key = key;
-		return client.put(call, key, 0, key.length, label, 0, label.length, this.keyLease);
-	}
-
-	/** An unknown outcome needs no care, because repeating the put keeps the key's create revision. */
-	protected ended(reason: number, call: Call | null): void {
-		if (call === null || (reason !== DONE && reason !== KEY_NOT_FOUND)) return;
-		if (call.command === DELETE) this.keyLease = 0;
-		else if (call.createRevision !== this.position && this.keyLease === this.lease.id) {
-			this.forgetPlace();
-			// A key that is older than its lease was somebody else's. Its create revision would overtake the holder.
-			// A board that still holds the job stops first, and then gets the same answer again.
-			if (call.createRevision > this.lease.grantRevision) this.position = call.createRevision;
-			else if (this.state === COMPETING) this.state = LEAVING;
-		}
+		this.place.lease.endJob();
 	}
 }

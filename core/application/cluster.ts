@@ -26,6 +26,7 @@ import {
 } from "./data";
 import { CLOSED, ClusterError } from "./errors";
 import { Expiry, TTL_SECONDS_MAX } from "./expiry";
+import { Place } from "./job/place";
 import { LastBoot } from "./lease";
 import { LoneCampaign } from "./lone-campaign";
 import { Presence } from "./presence";
@@ -308,7 +309,7 @@ export class Cluster {
 		checkRange(options.allowManyHoldersAfterMs ?? 0, "allowManyHoldersAfterMs", 0, WEEK_MS);
 		valueFrom(options.label ?? "", limits);
 		const Kind = options.allowManyHoldersAfterMs === undefined ? Campaign : LoneCampaign;
-		return this.#runtime.begin(new Kind(this.#runtime, bytes, seconds, options));
+		return this.#runtime.begin(new Kind(this.#runtime, new Place(this.#runtime, bytes, seconds, options), options));
 	}
 
 	/**

@@ -12,6 +12,7 @@
 import { DONE } from "../reasons";
 import { Campaign, type LeadOptions } from "./campaign";
 import { DRIFT } from "./expiry";
+import type { Place } from "./job/place";
 import { LEASE_SECONDS } from "./lease";
 import type { Runtime } from "./runtime";
 
@@ -29,33 +30,28 @@ export class LoneCampaign extends Campaign {
 	/** Since when it has a majority; Infinity while it has none. */
 	private backMs = Infinity;
 
-	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: Partial<LeadOptions>) {
-		super(runtime, name, seconds, options);
+	constructor(runtime: Runtime, place: Place, options: Partial<LeadOptions>) {
+		super(runtime, place, options);
 		this.afterMs = options.allowManyHoldersAfterMs ?? 0;
 		// A program that asks for the job only when it has work must not wait each time.
 		this.majorityMs = Math.min(runtime.nowMs, runtime.calls.link.leaderlessSinceMs ?? Infinity);
 	}
 
-	protected override get needsNoToken(): boolean {
-		return this.isAlone;
-	}
-
 	override turn(nowMs: number): number {
-		return Math.min(super.turn(nowMs), nowMs + TURN_MS);
-	}
-
-	protected override allowedUntilMs(nowMs: number, isFirst: boolean, hasToken: boolean): number {
-		const { afterMs, lease } = this;
+		const { afterMs, place } = this;
+		const { reliedMs } = place.lease;
+		place.look();
+		const hasToken = this.tokenAt(nowMs) > 0;
 		this.followMajority(nowMs, hasToken);
 		// With so short a time, a holder that loses its majority goes on without a gap.
-		const goesOn = this.isAlone || (hasToken && afterMs <= lease.reliedMs);
-		return goesOn ? nowMs + lease.reliedMs : super.allowedUntilMs(nowMs, isFirst, hasToken);
+		const goesOn = this.isAlone || (hasToken && afterMs <= reliedMs);
+		return Math.min(this.run(nowMs, goesOn ? nowMs + reliedMs : place.firstUntilMs, this.isAlone), nowMs + TURN_MS);
 	}
 
 	/** Only an answer proves a majority, because a board may hear the leader without reaching it. */
 	private followMajority(nowMs: number, hasToken: boolean): void {
-		const { lease, runtime } = this;
-		if (lease.isAlive || (lease.refusal !== DONE && runtime.calls.link.hasLeader)) {
+		const { lease } = this.place;
+		if (lease.isAlive || (lease.refusal !== DONE && this.runtime.calls.link.hasLeader)) {
 			this.majorityMs = lease.isAlive ? lease.untilMs - lease.reliedMs : nowMs;
 			this.backMs = Math.min(this.backMs, nowMs);
 			const settlingMs = 1000 * DRIFT * Math.max(lease.seconds, LEASE_SECONDS) + HANDOVER_MS;

@@ -5,7 +5,7 @@ export { alarm, faultContact, problems } from "../problems/recipes";
 export type { LocalTime } from "../time/zone";
 export { ageOf } from "./age";
 export type { Item, ItemChanges } from "./claim";
-export { type FairShare, type FairShareOptions, fairShare } from "./fair-share";
+export { type FairShare, type FairShareOptions, fairShare } from "./fair/share";
 export { type LastKnown, type LastKnownOptions, lastKnown } from "./last-known";
 export { type PulseCounter, pulseCounter } from "./pulse-counter";
 export { Queue, type QueueOptions, type WorkOptions } from "./queue";

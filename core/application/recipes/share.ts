@@ -15,6 +15,7 @@ import { DONE } from "../../reasons";
 import { Campaign, checkCampaign, type Job, LEAD_OPTIONS, type LeadOptions } from "../campaign";
 import { Cluster } from "../cluster";
 import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../data";
+import { Place } from "../job/place";
 import type { Runtime } from "../runtime";
 import type { Entry } from "../view";
 
@@ -38,7 +39,7 @@ export interface Share extends Job {
 
 type Options = Partial<ShareOptions> & Pick<ShareOptions, "total">;
 
-class SharedCampaign extends Campaign implements Share {
+class SharedPlace extends Place {
 	private readonly total: number;
 	private amount: number;
 	/** The amount in the last request; 0 if that request has failed. */
@@ -96,6 +97,12 @@ class SharedCampaign extends Campaign implements Share {
 	}
 }
 
+class SharedCampaign extends Campaign<SharedPlace> implements Share {
+	lower(amount: number): void {
+		this.place.lower(amount);
+	}
+}
+
 /**
  * Asks for a part of a budget that the boards share, such as the current that one fuse allows. The amounts of all
  * boards that are between `onStart` and `onStop` never exceed the total, under the same conditions as for
@@ -133,5 +140,5 @@ export function share(
 	const { amount = 1, total } = options;
 	checkRange(total, "total", 1, Number.MAX_SAFE_INTEGER);
 	checkRange(amount, "amount", 1, total);
-	return runtime.begin(new SharedCampaign(runtime, bytes, seconds, options));
+	return runtime.begin(new SharedCampaign(runtime, new SharedPlace(runtime, bytes, seconds, options), options));
 }

@@ -5,8 +5,8 @@ import type { ClusterOptions } from "../../../core/application/options";
 export type { Job, Leadership, LeadOptions } from "../../../core/application/campaign";
 export type { CallOptions, Data } from "../../../core/application/data";
 export { ClusterError } from "../../../core/application/errors";
+export type { Output, OutputOptions } from "../../../core/application/job/output";
 export type { ClusterOptions, ConsoleCommand } from "../../../core/application/options";
-export type { Output, OutputOptions } from "../../../core/application/output";
 export type { Transaction } from "../../../core/application/transaction";
 
 export default class BoardCluster extends Cluster {

@@ -1,4 +1,4 @@
-/** Each condition of core/application/recipes/fair-campaign.ts has a test here that notices its mutants. */
+/** Each condition of core/application/recipes/fair/campaign.ts has a test here that notices its mutants. */
 import assert from "node:assert/strict";
 import { ownProblems } from "../../../core/application/problems/own";
 import { type FairShare, type FairShareOptions, fairShare, share } from "../../../core/application/recipes/all";

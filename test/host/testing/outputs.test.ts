@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Job } from "../../../core/application/campaign";
 import type { Cluster } from "../../../core/application/cluster";
-import type { Output } from "../../../core/application/output";
+import type { Output } from "../../../core/application/job/output";
 import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
 import type { Timers } from "../../../platform/simulated/timers";

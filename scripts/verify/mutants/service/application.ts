@@ -13,17 +13,14 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board leads although an older key stands in the line",
 		oracle: "S5",
 		why: "the board of that key leads",
-		edits: [{ in: "Campaign.usedAhead", find: "other.createRevision < position", replace: "false" }],
+		edits: [{ in: "Place.usedAhead", find: "other.createRevision < position", replace: "false" }],
 	},
 	{
 		id: "330b",
 		name: "a board leads until it hears that its lease is over",
 		oracle: "S5",
 		why: "a board that is cut off hears nothing",
-		edits: [
-			{ in: "Campaign.turn", find: "this.place === FIRST && nowMs < lease.untilMs", replace: "this.place === FIRST" },
-			{ in: "Campaign.turn", find: "nowMs >= this.untilMs", replace: "this.place !== FIRST" },
-		],
+		edits: [{ in: "Place.firstUntilMs", find: "this.lease.untilMs", replace: "Infinity" }],
 	},
 	{
 		id: "330c",
@@ -50,14 +47,14 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board leads although its key is gone",
 		oracle: "S5",
 		why: "the next board leads too",
-		edits: [{ in: "Campaign.look", find: "return this.forgetPlace();", replace: "return;" }],
+		edits: [{ in: "Place.moveUp", find: "return this.forget();", replace: "return;" }],
 	},
 	{
 		id: "330f",
 		name: "a board starts again from a copy that is older than the answer about its lease",
 		oracle: "S5",
 		why: "its key may have gone during the outage",
-		edits: [{ in: "Campaign.turn", find: "this.view.reach(lease.revision)", replace: "true" }],
+		edits: [{ in: "Place.isCurrent", find: "this.view.reach(this.lease.revision)", replace: "true" }],
 	},
 	{
 		id: "330g",
@@ -106,7 +103,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board overlooks the older waiters of the other kind",
 		oracle: "S5",
 		why: "a job runs beside a share with the same name",
-		edits: [{ in: "Campaign.look", find: "this.usedAhead() > 0", replace: "false" }],
+		edits: [{ in: "Place.moveUp", find: "this.usedAhead() > 0", replace: "false" }],
 	},
 	{
 		id: "331",

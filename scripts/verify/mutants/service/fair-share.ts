@@ -1,4 +1,4 @@
-/** The conditions of core/application/recipes/fair-campaign.ts. */
+/** The conditions of core/application/recipes/fair/campaign.ts. */
 import type { Mutant } from "../mutant";
 
 export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [
@@ -28,7 +28,7 @@ export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [
 		name: "a board raises by a copy that lacks its last write",
 		oracle: "S5",
 		why: "that write may have lowered its claim",
-		edits: [{ in: "FairCampaign.adjust", find: "this.seenRevision >= this.writtenRevision", replace: "true" }],
+		edits: [{ in: "FairCampaign.adjust", find: "this.seenRevision >= this.place.writtenRevision", replace: "true" }],
 	},
 	{
 		id: "350e",
@@ -83,7 +83,7 @@ export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [
 		name: "a board relies on a renewal that its copy has not reached",
 		oracle: "S5",
 		why: "the copy may lack a lower total",
-		edits: [{ in: "FairCampaign.allowedUntilMs", find: "view.reach(lease.revision)", replace: "true" }],
+		edits: [{ in: "FairCampaign.decide", find: "view.reach(lease.revision)", replace: "true" }],
 	},
 	{
 		id: "350l",
@@ -97,6 +97,6 @@ export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [
 		name: "a board revokes its lease while its load is falling",
 		oracle: "S5",
 		why: "its claim ends with the lease",
-		edits: [{ in: "FairCampaign.allowedUntilMs", find: "load.used > this.safeAmount", replace: "false" }],
+		edits: [{ in: "FairCampaign.decide", find: "load.used > this.safeAmount", replace: "false" }],
 	},
 ];

@@ -26,28 +26,22 @@
  * 6. Boards that see the new total with the same waiters lower to fair amounts, which add up to it. A board that has
  *    missed that state could compute another division. It lowers to what the claims of the others leave instead (350l).
  */
-import type { Call } from "../../client/call";
-import type { Client } from "../../client/client";
-import { isSharing, SHARING } from "../../client/keys";
-import { keyOf } from "../../client/recipes/names";
-import { DONE } from "../../reasons";
-import { CALLBACK_START } from "../../text/thrown";
-import type { Finding } from "../../wire/problems";
-import { Campaign } from "../campaign";
-import { checkRange, textOf } from "../data";
-import { guarded } from "../errors";
-import type { Runtime } from "../runtime";
-import type { Entry, View } from "../view";
-import { askText, Division, type SafeAmounts, sumOf } from "./fair-division";
+import { keyOf } from "../../../client/recipes/names";
+import { CALLBACK_START } from "../../../text/thrown";
+import type { Finding } from "../../../wire/problems";
+import { Campaign } from "../../campaign";
+import { checkRange, textOf } from "../../data";
+import { guarded } from "../../errors";
+import type { Runtime } from "../../runtime";
+import type { View } from "../../view";
+import { ClaimPlace } from "./claim";
+import { Division, type SafeAmounts, sumOf } from "./division";
 import { Load } from "./load";
 
 /** The outputs' deadline moves on this often. */
 const TURN_MS = 250;
 /** After running for so long, a board that has failed begins with the shortest backoff again. */
 const PROVEN_MS = 600_000;
-/** A board may write its claim so many times in a row, and then once in WRITE_MS. A late write only delays a raise. */
-const WRITES_AT_ONCE = 10;
-const WRITE_MS = 20_000;
 
 export interface FairTerms {
 	readonly total: number;
@@ -59,14 +53,14 @@ export interface FairTerms {
 	onAmount(amount: number): unknown;
 }
 
-export class FairCampaign extends Campaign {
+export class FairCampaign extends Campaign<ClaimPlace> {
 	/** What is wrong with the total in the store; "" if nothing is. */
 	private trouble = "";
-	private readonly terms: FairTerms;
+	readonly terms: FairTerms;
 	private readonly load: Load;
 	/** An earlier share of this board with the same name, whose load may still use the safe amount. */
 	private earlier: FairCampaign | undefined;
-	private most: number;
+	most: number;
 	private isLeaving = false;
 	/** Until when the board may use more than its safe amount. */
 	private trustedUntilMs = 0;
@@ -82,15 +76,9 @@ export class FairCampaign extends Campaign {
 	/** The board's claim if all claims fit, and otherwise 0. */
 	private granted = 0;
 
-	// The last write of the key. Its revision is Infinity until it has succeeded.
-	private writtenClaim = 0;
-	private writtenMost = 0;
-	private writtenRevision = Infinity;
-	/** When the board has paid for its writes so far. */
-	private paidMs = 0;
-
 	constructor(runtime: Runtime, name: Uint8Array, terms: FairTerms, earlier: FairCampaign | undefined) {
-		super(runtime, name, terms.seconds, {}, terms.followSeconds);
+		super(runtime, new ClaimPlace(runtime, name, terms.seconds, terms), {});
+		this.place.claimant = this;
 		this.terms = terms;
 		this.load = new Load(1000 * terms.followSeconds);
 		this.earlier = earlier;
@@ -106,7 +94,7 @@ export class FairCampaign extends Campaign {
 	}
 
 	override get isStopping(): boolean {
-		return super.isStopping || (this.isLeaving && !this.isClosed);
+		return super.isStopping || (this.isLeaving && !this.place.isClosed);
 	}
 
 	confirm(used: number): void {
@@ -131,26 +119,11 @@ export class FairCampaign extends Campaign {
 	}
 
 	override turn(nowMs: number): number {
-		const dueMs = Math.min(super.turn(nowMs), nowMs + TURN_MS);
-		if (this.isLeaving && !this.isClosed && this.load.used === 0) super.close();
+		this.place.look();
+		const untilMs = this.decide(nowMs);
+		const dueMs = Math.min(this.run(nowMs, untilMs, this.amount > 0 || this.safeAmount > 0), nowMs + TURN_MS);
+		if (this.isLeaving && !this.place.isClosed && this.load.used === 0) super.close();
 		return nowMs < this.trustedUntilMs ? Math.min(dueMs, this.trustedUntilMs) : dueMs;
-	}
-
-	protected override get subject(): string {
-		return "fairShare";
-	}
-
-	protected override get kind(): string {
-		return SHARING;
-	}
-
-	/** Only a waiter of `lead` or of a lock keeps this board from being first. `Division` accounts for all others. */
-	protected override amountOf({ key }: Entry): number {
-		return isSharing(key) ? 0 : Infinity;
-	}
-
-	protected override get needsNoToken(): boolean {
-		return this.amount > 0 || this.safeAmount > 0;
 	}
 
 	/** `onAmount` takes the place of `onStart`. */
@@ -166,17 +139,20 @@ export class FairCampaign extends Campaign {
 		return this.earlier ? 0 : Math.min(this.safeAmount, this.most);
 	}
 
-	private get claim(): number {
+	get claim(): number {
 		return Math.max(this.load.used, this.isLeaving ? 0 : Math.min(this.fair, this.most));
 	}
 
-	protected override allowedUntilMs(nowMs: number, isFirst: boolean): number {
-		const { lease, load } = this;
+	/** @returns until when the outputs may be on */
+	private decide(nowMs: number): number {
+		const { load, place } = this;
+		const { lease } = place;
+		const isFirst = nowMs < place.firstUntilMs;
 		const view = this.runtime.view(this.name);
 		if (!isFirst) this.trustedUntilMs = Math.min(this.trustedUntilMs, nowMs);
 		else if (view.reach(lease.revision)) this.trustedUntilMs = lease.untilMs;
 		if (!isFirst) this.fair = this.granted = this.seenChanges = 0;
-		else if (view.reach(this.position) && view.changes !== this.seenChanges) this.review(view, nowMs);
+		else if (view.reach(this.place.position) && view.changes !== this.seenChanges) this.review(view, nowMs);
 		// A start proves nothing, because a board that never confirms starts well each time.
 		const isProven = load.settle(nowMs) || (this.startedMs > 0 && nowMs >= this.startedMs + PROVEN_MS);
 		if (isProven) this.succeed();
@@ -193,8 +169,8 @@ export class FairCampaign extends Campaign {
 	}
 
 	private keepLease(isNeeded: boolean): void {
-		if (isNeeded && !this.needsLease) this.lease.beginJob();
-		if (!isNeeded && this.needsLease) this.lease.endJob();
+		if (isNeeded && !this.needsLease) this.place.lease.beginJob();
+		if (!isNeeded && this.needsLease) this.place.lease.endJob();
 		this.needsLease = isNeeded;
 	}
 
@@ -203,7 +179,7 @@ export class FairCampaign extends Campaign {
 		const entry = view.get(keyOf(this.name, "/total"));
 		const { modRevision = 0, version = 0 } = entry ?? {};
 		const total = this.totalOf(entry && textOf(entry.value));
-		const division = new Division(view, this.name, this.position, this.terms.safe, total);
+		const division = new Division(view, this.name, this.place.position, this.terms.safe, total);
 		const { own, terms, unclaimed } = division;
 		const isOneStep = terms === this.seenTerms && version === this.seenTotal.version + 1;
 		if (modRevision !== this.seenTotal.modRevision && !isOneStep) this.lowerTo((own?.claim ?? 0) + unclaimed, nowMs);
@@ -232,7 +208,7 @@ export class FairCampaign extends Campaign {
 		if (this.isLeaving || !this.isWilling(nowMs)) return this.amount > 0 ? this.tell(0, nowMs) : undefined;
 		const fair = nowMs < this.trustedUntilMs ? Math.min(this.fair, this.most) : 0;
 		this.lowerTo(fair, nowMs);
-		const granted = this.seenRevision >= this.writtenRevision ? this.granted : 0;
+		const granted = this.seenRevision >= this.place.writtenRevision ? this.granted : 0;
 		const allowed = Math.max(this.floor, Math.min(fair, granted));
 		if (allowed > this.amount && !this.load.isFalling) this.tell(allowed, nowMs);
 	}
@@ -254,7 +230,7 @@ export class FairCampaign extends Campaign {
 	/** The following time is over. A share that is closed needs no confirmation, because its outputs go off anyway. */
 	private drop(): void {
 		if (this.isLeaving) return this.load.cut();
-		const error = new Error(`${this.details} has lowered its amount, but confirm() has not reported it in time`);
+		const error = new Error(`${this.place.details} has lowered its amount, but confirm() has not reported it in time`);
 		this.runtime.host.print(
 			`${error.message}, so the outputs are off. Check the load, the calls of confirm, and followSeconds`,
 		);
@@ -266,30 +242,5 @@ export class FairCampaign extends Campaign {
 		this.load.cut();
 		this.fail(error);
 		if (wasOn) guarded(this.runtime, CALLBACK_START, "onAmount", () => this.terms.onAmount(0));
-	}
-
-	protected override get label(): string {
-		return askText({ claim: this.claim, least: this.terms.least, most: this.most, board: this.runtime.host.id });
-	}
-
-	protected override get isOutdated(): boolean {
-		const isWritten =
-			this.writtenRevision < Infinity && this.writtenClaim === this.claim && this.writtenMost === this.most;
-		return !isWritten && !this.isLeaving && this.paidMs < this.runtime.nowMs + WRITES_AT_ONCE * WRITE_MS;
-	}
-
-	override begin(client: Client, call: number): number {
-		this.writtenClaim = this.claim;
-		this.writtenMost = this.most;
-		this.writtenRevision = Infinity;
-		return super.begin(client, call);
-	}
-
-	protected override ended(reason: number, call: Call | null): void {
-		if (reason === DONE && call !== null) {
-			this.writtenRevision = call.revision;
-			this.paidMs = Math.max(this.paidMs, this.runtime.nowMs) + WRITE_MS;
-		}
-		super.ended(reason, call);
 	}
 }

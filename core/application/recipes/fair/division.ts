@@ -1,8 +1,8 @@
 /** The arithmetic of `fairShare`. Every board computes the same division from the same keys. */
-import { isWaiter, WAITER_BYTES } from "../../client/keys";
-import { keyOf } from "../../client/recipes/names";
-import { textOf } from "../data";
-import type { View } from "../view";
+import { isWaiter, WAITER_BYTES } from "../../../client/keys";
+import { keyOf } from "../../../client/recipes/names";
+import { textOf } from "../../data";
+import type { View } from "../../view";
 
 /** By member id: the amount that the board may always use. */
 export type SafeAmounts = Readonly<Record<number, number>>;

@@ -2,10 +2,10 @@
  * The pins that belong to a job. The program says which level it wants, the job says until when it may rely on its lease,
  * and the platform switches the pin off at that time, whatever the program does meanwhile.
  */
-import { DRIFT_PER_MILLE } from "../configuration";
-import { checkOptions, checkRange, WEEK_MS } from "./data";
-import type { OutputDriver } from "./host";
-import type { Runtime } from "./runtime";
+import { DRIFT_PER_MILLE } from "../../configuration";
+import { checkOptions, checkRange, WEEK_MS } from "../data";
+import type { OutputDriver } from "../host";
+import type { Runtime } from "../runtime";
 
 /** The options of `Job.output`. */
 export interface OutputOptions {

@@ -1,9 +1,9 @@
-/** A budget that is divided fairly, and whose amounts change. fair-campaign.ts argues why the total holds. */
-import { checkCampaign, type Job } from "../campaign";
-import { Cluster } from "../cluster";
-import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../data";
-import { FairCampaign } from "./fair-campaign";
-import { type SafeAmounts, sumOf } from "./fair-division";
+/** A budget that is divided fairly, and whose amounts change. campaign.ts argues why the total holds. */
+import { checkCampaign, type Job } from "../../campaign";
+import { Cluster } from "../../cluster";
+import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../../data";
+import { FairCampaign } from "./campaign";
+import { type SafeAmounts, sumOf } from "./division";
 
 /** IEC 61851-1 gives a car five seconds, and the program needs a moment to confirm. */
 const FOLLOW_SECONDS = 6;

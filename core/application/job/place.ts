@@ -1,0 +1,268 @@
+/**
+ * A board's place in the queue of a job. Each waiter is a key that is attached to its board's lease, and the keys are
+ * ordered by create revision (core/client/keys.ts). A place writes its key, follows the older waiters, and deletes the key
+ * again. Whether the job runs is decided in ../campaign.ts.
+ */
+import { compare } from "../../bytes";
+import type { Call } from "../../client/call";
+import type { Client } from "../../client/client";
+import { EXCLUDING, isWaiter, SHARING } from "../../client/keys";
+import { keyOf, sortable } from "../../client/recipes/names";
+import { DELETE } from "../../command";
+import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../reasons";
+import { Chore } from "../chore";
+import { textOf } from "../data";
+import { Lease } from "../lease";
+import type { Activity, Runtime } from "../runtime";
+import type { Entry, View } from "../view";
+
+/*
+ * The key stays for as long as the job runs or stops:
+ *
+ *   WAITING ── hold ──▶ HELD ── release ──▶ WAITING
+ *      │                 │ leave
+ *      │ leave        RESIGNED
+ *      │                 │ release
+ *      └────────────▶ LEAVING ── withdraw ──▶ WAITING      unless the place is closed
+ */
+const WAITING = 0;
+const HELD = 1;
+const RESIGNED = 2;
+const LEAVING = 3;
+
+/*
+ * Where the board stands in the queue. Any older waiter of the other kind is in its way, and no older waiter can appear
+ * later. So the board follows one kind at a time. A view of both kinds would also have every key of the program that
+ * sorts between them, such as NAME/sample/1, and a client would have to download those.
+ */
+const BEHIND_OTHER_KIND = 0;
+const BEHIND_OWN_KIND = 1;
+const FIRST = 2;
+
+interface PlaceOptions {
+	readonly label?: string;
+	/** This option and the next are as for `Lease.hold`. */
+	readonly exact?: boolean;
+	readonly followSeconds?: number;
+}
+
+/** The place of a waiter that excludes all others. A subclass can describe a waiter that shares. */
+export class Place extends Chore {
+	readonly name: Uint8Array;
+	readonly lease: Lease;
+	/** This board's key in the queue. Until the board has a lease, it is the name of the job. */
+	key: Uint8Array;
+	/** The create revision of `key`, which is its queue position and the token. 0 while the key must still be written. */
+	position = 0;
+	isClosed = false;
+	private readonly options: PlaceOptions;
+	private state = WAITING;
+	private rank = BEHIND_OTHER_KIND;
+	/** Shows the waiters of the kind that `rank` names. */
+	private view: View;
+	/** The id of the lease to which `key` is attached. */
+	private keyLease = 0;
+	/** `View.changes` at the last `moveUp`; 0 if the board must look again. */
+	private lookedAt = 0;
+
+	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: PlaceOptions) {
+		super(runtime);
+		this.name = name;
+		this.key = name;
+		this.options = options;
+		this.view = runtime.view(this.waitersPrefix);
+		// Two places with one name and one lease would have the same key.
+		const isRival = ({ place }: Activity & { place?: Place }, lease: Lease) =>
+			place?.lease === lease && compare(place.name, 0, place.name.length, name, 0, name.length) === 0;
+		const isTaken = (lease: Lease) => runtime.activities.some((one) => isRival(one, lease));
+		this.lease = Lease.hold(runtime, seconds, options.exact, isTaken, options.followSeconds);
+	}
+
+	protected get subject(): string {
+		return "lead";
+	}
+
+	override get details(): string {
+		return `${this.subject}("${textOf(this.name)}")`;
+	}
+
+	/** The value of the key. */
+	protected get label(): string {
+		return this.options.label ?? this.runtime.side.label;
+	}
+
+	/** True if the key must be written again, because its label has changed. */
+	protected get isOutdated(): boolean {
+		return false;
+	}
+
+	/** The letter in the key that says whether this waiter excludes the others or shares with them. */
+	protected get kind(): string {
+		return EXCLUDING;
+	}
+
+	/** The total amount that older waiters may use while this board holds the job. */
+	protected get room(): number {
+		return 0;
+	}
+
+	/** @returns the amount that another waiter uses */
+	protected amountOf(_waiter: Entry): number {
+		return 1;
+	}
+
+	/** Until when the board may rely on being first; 0 while an older waiter is in its way. */
+	get firstUntilMs(): number {
+		return this.rank === FIRST ? this.lease.untilMs : 0;
+	}
+
+	/** True if the view is as new as the last renewal. After an outage the lease may have survived, and the key not. */
+	get isCurrent(): boolean {
+		return this.position > 0 && this.view.reach(this.lease.revision);
+	}
+
+	/** True if this board may have a key in the queue whose lease is not about to end. */
+	get hasKey(): boolean {
+		return this.keyLease !== 0 && this.keyLease === this.lease.id && !this.lease.isEnding;
+	}
+
+	get isWaiting(): boolean {
+		return this.state === WAITING;
+	}
+
+	get isLeaving(): boolean {
+		return this.state === LEAVING;
+	}
+
+	/** When the pause after `withdraw` ends. */
+	get returnsMs(): number {
+		return this.dueMs;
+	}
+
+	/** Keeps the key in the queue until `release`. */
+	hold(): void {
+		this.state = HELD;
+	}
+
+	release(): void {
+		this.state = this.state === RESIGNED ? LEAVING : WAITING;
+	}
+
+	/** Gives the place up as soon as it is not held. */
+	leave(): void {
+		this.dueMs = 0;
+		this.state = this.state === HELD || this.state === RESIGNED ? RESIGNED : LEAVING;
+	}
+
+	/** After this call, a place that leaves does not return. */
+	close(): void {
+		if (!this.isClosed) this.lease.release();
+		this.isClosed = true;
+		this.view.close?.();
+	}
+
+	/** Follows the lease and the queue. Call it at the start of each turn. */
+	look(): void {
+		if (this.keyLease !== this.lease.id) this.forget();
+		this.moveUp();
+		// A view over the network moves on only when it is asked to.
+		if (this.position > 0) this.view.reach(this.lease.revision);
+		this.view.listen?.(this.lookedAt !== 0 && this.rank !== FIRST);
+	}
+
+	/**
+	 * Writes the key if it is missing or outdated.
+	 * @returns as `Activity.turn`
+	 */
+	write(nowMs: number): number {
+		const mustPut = nowMs < this.lease.untilMs && this.state <= HELD && (this.position === 0 || this.isOutdated);
+		return mustPut ? this.attempt(nowMs) : Infinity;
+	}
+
+	/**
+	 * Deletes the key, unless the end of the lease will do that. Unless the place is closed, it then joins the queue again
+	 * after a pause.
+	 * @param needsNoMajority true if the pause must begin even if the key cannot be deleted
+	 * @returns as `Activity.turn`
+	 */
+	withdraw(nowMs: number, pauseMs: number, needsNoMajority: boolean): number {
+		const skipsKey = needsNoMajority && !this.isClosed && !this.lease.isAlive;
+		if (this.hasKey && !skipsKey) return this.lease.isWanted ? this.attempt(nowMs) : Infinity;
+		if (this.isClosed || this.isUnderWay) return Infinity;
+		this.forget();
+		this.state = WAITING;
+		this.dueMs = nowMs + pauseMs;
+		return this.dueMs;
+	}
+
+	/** Begins the keys that the view shows. The id of a lease is short enough to begin with two zeros. */
+	private get waitersPrefix(): Uint8Array {
+		const otherKind = this.kind === SHARING ? EXCLUDING : SHARING;
+		return keyOf(this.name, `/${this.rank === BEHIND_OTHER_KIND ? otherKind : this.kind}00`);
+	}
+
+	private forget(): void {
+		this.position = 0;
+		this.follow(BEHIND_OTHER_KIND);
+	}
+
+	private follow(rank: typeof BEHIND_OTHER_KIND | typeof BEHIND_OWN_KIND): void {
+		const isSameView = rank === this.rank;
+		this.rank = rank;
+		this.lookedAt = 0;
+		if (isSameView || this.isClosed) return;
+		this.view.close?.();
+		this.view = this.runtime.view(this.waitersPrefix);
+	}
+
+	/** Moves up in the queue as far as the view allows, and checks that this board's key is still there. */
+	private moveUp(): void {
+		const { position, view } = this;
+		if (position === 0 || !view.reach(position) || view.changes === this.lookedAt) return;
+		this.lookedAt = view.changes;
+		if (this.rank === BEHIND_OTHER_KIND) {
+			if (this.usedAhead() > 0) return;
+			this.follow(BEHIND_OWN_KIND);
+			return this.moveUp();
+		}
+		const own = view.find(this.key);
+		if (own?.createRevision !== position || own.lease !== this.keyLease) return this.forget();
+		if (this.rank !== FIRST && this.usedAhead() <= this.room) this.rank = FIRST;
+	}
+
+	/** @returns the total amount of the older waiters in the view */
+	private usedAhead(): number {
+		const { key, position, view } = this;
+		let used = 0;
+		for (const other of view.entries(this.waitersPrefix))
+			if (other.createRevision < position && other.key.length === key.length && isWaiter(other, view))
+				used += this.amountOf(other);
+		return used;
+	}
+
+	begin(client: Client, call: number): number {
+		if (this.state === LEAVING && this.hasKey) return client.delete(call, this.key, 0, this.key.length);
+		if (this.state === LEAVING || this.state === RESIGNED) return KEY_NOT_FOUND;
+		if (this.keyLease !== this.lease.id) this.forget();
+		this.keyLease = this.lease.id;
+		// Without a lease the key would stay forever.
+		if (this.keyLease === 0) return LEASE_NOT_FOUND;
+		const key = keyOf(this.name, `/${this.kind}${sortable(this.keyLease)}`);
+		const label = keyOf(this.label, "");
+		this.key = key;
+		return client.put(call, key, 0, key.length, label, 0, label.length, this.keyLease);
+	}
+
+	/** An unknown outcome needs no care, because repeating the put keeps the key's create revision. */
+	protected ended(reason: number, call: Call | null): void {
+		if (call === null || (reason !== DONE && reason !== KEY_NOT_FOUND)) return;
+		if (call.command === DELETE) this.keyLease = 0;
+		else if (call.createRevision !== this.position && this.keyLease === this.lease.id) {
+			this.forget();
+			// A key that is older than its lease was somebody else's. Its create revision would overtake the holder.
+			// A board that still holds the job stops first, and then gets the same answer again.
+			if (call.createRevision > this.lease.grantRevision) this.position = call.createRevision;
+			else if (this.state === WAITING) this.state = LEAVING;
+		}
+	}
+}
