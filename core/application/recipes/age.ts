@@ -12,14 +12,16 @@ import { DONE, KEY_NOT_FOUND } from "../../reasons";
 import { Chore } from "../chore";
 import { Cluster } from "../cluster";
 import { type Data, keyFrom } from "../data";
-import type { Activity } from "../runtime";
+import type { Activity, Runtime } from "../runtime";
 import { RevisionTimes } from "./revision-times";
 
 const PROBE_MS = 1000;
 
-class Ages extends Chore implements Activity {
+export class Ages extends Chore implements Activity {
 	isOver = false;
 	readonly times = new RevisionTimes();
+	/** When the board began to track ages. */
+	readonly sinceMs = this.runtime.nowMs;
 	/** A linearizable read of any key returns the leader's revision. */
 	private readonly probe = Uint8Array.of(1);
 
@@ -29,6 +31,11 @@ class Ages extends Chore implements Activity {
 
 	protected get subject(): string {
 		return "ageOf";
+	}
+
+	/** @returns the earliest time at which a revision may reach an age; -Infinity if its age is unknown */
+	reachesMs(revision: number, ageMs: number): number {
+		return this.times.writtenAfterMs(revision) + Math.floor((ageMs * (1000 - DRIFT_PER_MILLE)) / 1000);
 	}
 
 	close(): void {
@@ -50,6 +57,12 @@ class Ages extends Chore implements Activity {
 	}
 }
 
+/** Begins to track ages, unless the board does so already. */
+export function agesOf(runtime: Runtime): Ages {
+	const isTracking = (one: Activity): one is Ages => one instanceof Ages && !one.isOver;
+	return runtime.activities.find(isTracking) ?? runtime.begin(new Ages(runtime));
+}
+
 /**
  * Tells how long ago the value that `Cluster.get` returns was written. The result is never too low. It is too high by at
  * most 10 % plus 2 s if this board reached the leader at the time of the write.
@@ -67,7 +80,7 @@ export function ageOf(cluster: Cluster, key: Data): number {
 	const runtime = Cluster.runtimeOf(cluster, "ageOf");
 	if (!runtime.side.isMember) throw new TypeError("ageOf needs a copy of the store, which only a member has");
 	const bytes = keyFrom(key, runtime.host.limits);
-	const { times } = runtime.activities.find((one) => one instanceof Ages) ?? runtime.begin(new Ages(runtime));
+	const { times } = agesOf(runtime);
 	const afterMs = times.writtenAfterMs(runtime.side.local()?.find(bytes)?.modRevision ?? 0);
 	// The board's clock may run slow, and it rounds to milliseconds.
 	return Math.ceil(((runtime.nowMs + 1 - afterMs) * 1000) / (1000 - DRIFT_PER_MILLE));

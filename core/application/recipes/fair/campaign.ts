@@ -6,7 +6,8 @@
  *   fuse/r000000000033 = 10 of 6-16, board 3     waits, because the claims are 36 of 32
  *   fuse/total = 32
  *
- * The loads never exceed the total, under these conditions. Each names its mutants (scripts/verify/mutants):
+ * Loads that obey never exceed the total by more than their tolerances, under these conditions. Each names its mutants
+ * (scripts/verify/mutants):
  *
  * 1. A load is within its board's claim or its safe amount. A claim falls only after the program has confirmed the lower
  *    amount (350), a confirmation does not count while the load may still be rising (350b), and the outputs go off if it
@@ -25,18 +26,35 @@
  *    the new total or falls back by 3.
  * 6. Boards that see the new total with the same waiters lower to fair amounts, which add up to it. A board that has
  *    missed that state could compute another division. It lowers to what the claims of the others leave instead (350l).
+ *
+ * With several limits, 1 to 6 hold for each of them:
+ *
+ * 7. One key has a load's claim on all its limits, so it never holds some and waits for others. A raise needs room on each
+ *    (351), and a safe amount counts only if each has it (351b). A claim on unknown limits counts on all (351c).
+ * 8. A fair amount depends on all totals. So for 6, a board that finds several changed lowers for each state in between
+ *    (351d).
+ *
+ * Loads and meters may fail:
+ *
+ * 9. A reading confirms an amount only within the tolerance (352). The end of a rest counts as a raise for 1 (352b).
+ * 10. A load that reads higher for the following time loses its outputs (352c), also if it pauses in between (352d) or the
+ *    program hangs meanwhile (352e). It then stays away for ten times as long or more (352f). Without a tolerance, a
+ *    confirmation may be a mere upper bound, so it counts only if it clearly overloads a limit (352g).
+ * 11. A board relies on a total only while it is fresh, and then falls back as in 3 (352h).
  */
-import { keyOf } from "../../../client/recipes/names";
 import { CALLBACK_START } from "../../../text/thrown";
 import type { Finding } from "../../../wire/problems";
 import { Campaign } from "../../campaign";
 import { checkRange, textOf } from "../../data";
 import { guarded } from "../../errors";
+import { keepNote } from "../../problems/notebook";
 import type { Runtime } from "../../runtime";
-import type { View } from "../../view";
+import { Allowance } from "./allowance";
 import { ClaimPlace } from "./claim";
-import { Division, type SafeAmounts, sumOf } from "./division";
+import type { Limit } from "./division";
+import { Excess } from "./excess";
 import { Load } from "./load";
+import { Totals } from "./totals";
 
 /** The outputs' deadline moves on this often. */
 const TURN_MS = 250;
@@ -47,17 +65,22 @@ export interface FairTerms {
 	readonly total: number;
 	readonly least: number;
 	readonly most: number;
-	readonly safe: SafeAmounts;
+	readonly limits: readonly Limit[];
+	/** The limits of this load. */
+	readonly uses: readonly Limit[];
+	readonly tolerance: number | undefined;
 	readonly seconds: number;
 	readonly followSeconds: number;
 	onAmount(amount: number): unknown;
 }
 
 export class FairCampaign extends Campaign<ClaimPlace> {
-	/** What is wrong with the total in the store; "" if nothing is. */
-	private trouble = "";
 	readonly terms: FairTerms;
 	private readonly load: Load;
+	private readonly totals: Totals;
+	private readonly allowance = new Allowance();
+	/** Only a load that has drawn too much pays for the field. */
+	declare private excess?: Excess;
 	/** An earlier share of this board with the same name, whose load may still use the safe amount. */
 	private earlier: FairCampaign | undefined;
 	most: number;
@@ -67,20 +90,12 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	/** True while this share keeps the lease from being revoked. */
 	private needsLease = false;
 
-	// What the board has seen at its last look into its copy.
-	private seenChanges = 0;
-	private seenRevision = 0;
-	private seenTerms = "";
-	private seenTotal = { modRevision: 0, version: 0 };
-	private fair = 0;
-	/** The board's claim if all claims fit, and otherwise 0. */
-	private granted = 0;
-
 	constructor(runtime: Runtime, name: Uint8Array, terms: FairTerms, earlier: FairCampaign | undefined) {
 		super(runtime, new ClaimPlace(runtime, name, terms.seconds, terms), {});
 		this.place.claimant = this;
 		this.terms = terms;
-		this.load = new Load(1000 * terms.followSeconds);
+		this.load = new Load(1000 * terms.followSeconds, terms.tolerance ?? 0);
+		this.totals = new Totals(runtime, name, terms);
 		this.earlier = earlier;
 		this.most = terms.most;
 	}
@@ -100,21 +115,24 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	confirm(used: number): void {
 		if (typeof used !== "number") throw new TypeError("confirm needs the amount that the load uses, as a number");
 		this.load.confirm(used, this.runtime.nowMs);
-		if (this.load.isFalling) this.runtime.host.wake();
+		if (this.noteExcess(this.runtime.nowMs) || this.load.isFalling) this.runtime.host.wake();
 	}
 
 	ask(most: number): void {
 		checkRange(most, "most", this.terms.least, this.terms.total);
+		if (most !== this.most) this.runtime.host.wake();
 		this.most = most;
-		this.runtime.host.wake();
 	}
 
 	override problem(): Finding | undefined {
-		return this.trouble === "" ? super.problem() : { code: "SHARE_TOTAL", name: textOf(this.name), text: this.trouble };
+		const found = this.totals.problem(this.allowance.freshUntilMs);
+		// A lower cluster level leaves STALE_TOTAL out, so that problem must not hide a refusal.
+		return found?.code === "SHARE_TOTAL" ? found : (super.problem() ?? found);
 	}
 
 	override close(): void {
 		this.isLeaving = true;
+		if (this.excess) this.excess.untilMs = 0;
 		this.runtime.host.wake();
 	}
 
@@ -130,7 +148,10 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	protected override announce(): void {}
 
 	private get safeAmount(): number {
-		return this.terms.safe[this.runtime.host.id] ?? 0;
+		const { uses } = this.terms;
+		let amount = Infinity;
+		for (let at = 0; at < uses.length; at++) amount = Math.min(amount, uses[at].safe[this.runtime.host.id] ?? 0);
+		return amount;
 	}
 
 	/** What the board may use without a majority. */
@@ -140,27 +161,43 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	}
 
 	get claim(): number {
-		return Math.max(this.load.used, this.isLeaving ? 0 : Math.min(this.fair, this.most));
+		return Math.max(this.load.used, this.isLeaving ? 0 : Math.min(this.allowance.fair, this.most));
 	}
 
 	/** @returns until when the outputs may be on */
 	private decide(nowMs: number): number {
 		const { load, place } = this;
-		const { lease } = place;
-		const isFirst = nowMs < place.firstUntilMs;
-		const view = this.runtime.view(this.name);
-		if (!isFirst) this.trustedUntilMs = Math.min(this.trustedUntilMs, nowMs);
-		else if (view.reach(lease.revision)) this.trustedUntilMs = lease.untilMs;
-		if (!isFirst) this.fair = this.granted = this.seenChanges = 0;
-		else if (view.reach(this.place.position) && view.changes !== this.seenChanges) this.review(view, nowMs);
+		this.follow(nowMs);
+		if (this.outputs && this.startedMs > 0 && nowMs >= this.outputs.restedMs) load.rise(nowMs);
 		// A start proves nothing, because a board that never confirms starts well each time.
 		const isProven = load.settle(nowMs) || (this.startedMs > 0 && nowMs >= this.startedMs + PROVEN_MS);
 		if (isProven) this.succeed();
+		if (this.excess && nowMs >= this.excess.overflowsMs) this.bar(this.excess, nowMs);
 		if (nowMs >= load.confirmByMs) this.drop();
 		this.adjust(nowMs);
+		this.noteExcess(nowMs);
 		this.keepLease(load.used > this.safeAmount);
 		if (load.used === 0) return 0;
-		return Math.min(load.confirmByMs, this.reliedUntilMs(nowMs + lease.reliedMs) + load.followMs);
+		const followedMs = this.reliedUntilMs(nowMs + place.lease.reliedMs) + load.followMs;
+		return Math.min(load.confirmByMs, followedMs, this.excess?.overflowsMs ?? Infinity);
+	}
+
+	/** Follows the lease and the store. */
+	private follow(nowMs: number): void {
+		const { allowance, place } = this;
+		const { lease } = place;
+		// Trust never ends in the past, because the following time counts from its end.
+		const endedMs = Math.min(this.trustedUntilMs, nowMs);
+		if (nowMs >= place.firstUntilMs) {
+			this.trustedUntilMs = endedMs;
+			return allowance.forget();
+		}
+		const view = this.runtime.view(this.name);
+		const hasNews = view.reach(place.position) && view.changes !== allowance.changes;
+		const bound = hasNews ? allowance.review(view, place, this.terms.limits, this.totals) : Infinity;
+		const renewedUntilMs = view.reach(lease.revision) ? lease.untilMs : this.trustedUntilMs;
+		this.trustedUntilMs = Math.max(endedMs, Math.min(renewedUntilMs, allowance.freshUntilMs));
+		if (hasNews) this.lowerTo(bound, nowMs);
 	}
 
 	/** @returns the given time, or an earlier one if the present amount depends on the lease */
@@ -174,41 +211,12 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		this.needsLease = isNeeded;
 	}
 
-	/** Computes the division again, after the store has changed. */
-	private review(view: View, nowMs: number): void {
-		const entry = view.get(keyOf(this.name, "/total"));
-		const { modRevision = 0, version = 0 } = entry ?? {};
-		const total = this.totalOf(entry && textOf(entry.value));
-		const division = new Division(view, this.name, this.place.position, this.terms.safe, total);
-		const { own, terms, unclaimed } = division;
-		const isOneStep = terms === this.seenTerms && version === this.seenTotal.version + 1;
-		if (modRevision !== this.seenTotal.modRevision && !isOneStep) this.lowerTo((own?.claim ?? 0) + unclaimed, nowMs);
-		this.seenChanges = view.changes;
-		this.seenRevision = view.revision;
-		this.seenTerms = terms;
-		this.seenTotal = { modRevision, version };
-		this.fair = division.fair;
-		this.granted = unclaimed >= 0 ? (own?.claim ?? 0) : 0;
-	}
-
-	/** @param text the value of the key, which can only lower the total */
-	private totalOf(text: string | undefined): number {
-		const { safe, total } = this.terms;
-		const [stated, least] = [text === undefined ? total : Math.floor(Number(text.trim() || Number.NaN)), sumOf(safe)];
-		const isBad = Number.isNaN(stated) || (stated < least && least > 0);
-		const reason = Number.isNaN(stated) ? "is no number" : "is below the sum of the safe amounts";
-		const trouble = isBad ? `the key ${textOf(this.name)}/total ${reason}, so it counts as ${least}` : "";
-		if (isBad && trouble !== this.trouble) this.runtime.host.print(trouble);
-		this.trouble = trouble;
-		return Math.max(least, Math.min(stated || 0, total));
-	}
-
 	/** Lowers the amount at once, and raises it as far as that is safe. */
 	private adjust(nowMs: number): void {
 		if (this.isLeaving || !this.isWilling(nowMs)) return this.amount > 0 ? this.tell(0, nowMs) : undefined;
-		const fair = nowMs < this.trustedUntilMs ? Math.min(this.fair, this.most) : 0;
+		const fair = nowMs < this.trustedUntilMs ? Math.min(this.allowance.fair, this.most) : 0;
 		this.lowerTo(fair, nowMs);
-		const granted = this.seenRevision >= this.place.writtenRevision ? this.granted : 0;
+		const granted = this.allowance.revision >= this.place.writtenRevision ? this.allowance.granted : 0;
 		const allowed = Math.max(this.floor, Math.min(fair, granted));
 		if (allowed > this.amount && !this.load.isFalling) this.tell(allowed, nowMs);
 	}
@@ -234,6 +242,32 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		this.runtime.host.print(
 			`${error.message}, so the outputs are off. Check the load, the calls of confirm, and followSeconds`,
 		);
+		this.stopAtOnce(error);
+	}
+
+	/** @returns true if the load draws too much */
+	private noteExcess(nowMs: number): boolean {
+		const { allowance, load } = this;
+		const hasMeter = this.terms.tolerance !== undefined;
+		const isTooHigh = hasMeter
+			? load.readsTooHigh
+			: load.used > 0 && allowance.isClearlyExceeded(load.measured, load.used);
+		if (isTooHigh) this.excess ??= new Excess(textOf(this.name), load.followMs);
+		this.excess?.note(isTooHigh, nowMs);
+		return isTooHigh;
+	}
+
+	/** The load has drawn too much for too long. */
+	private bar(excess: Excess, nowMs: number): void {
+		const { load, place, runtime } = this;
+		if (this.isLeaving) return load.cut();
+		const text = `measured ${Math.round(10 * load.reading) / 10}, allowed ${load.used}`;
+		const returnsMs = excess.overflow(text, load.used > 0, nowMs);
+		keepNote(runtime, excess);
+		if (load.used === 0) return;
+		place.barredUntilMs = returnsMs;
+		const error = new Error(`the load of ${place.details} draws too much (${text})`);
+		runtime.host.print(`${error.message}, so the outputs are off. Check the load, its meter, and the option tolerance`);
 		this.stopAtOnce(error);
 	}
 

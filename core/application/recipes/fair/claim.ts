@@ -1,22 +1,56 @@
-/** The place of a fair share in its queue. Its key states the board's claim, and is written again when that changes. */
+/**
+ * The keys of fair shares in their queue. Each states a board's claim and range, and is written again when they change:
+ *
+ *   10 of 6-16, board 2               on all limits
+ *   10 of 6-16, board 2, on L1 L2
+ *
+ * A board that cannot read a value takes it for the whole budget. So does `share` with both forms, and release 0.5.0 with
+ * the second.
+ */
 import type { Call } from "../../../client/call";
 import type { Client } from "../../../client/client";
-import { isSharing, SHARING } from "../../../client/keys";
+import { isSharing, isWaiter, SHARING, WAITER_BYTES } from "../../../client/keys";
+import { keyOf } from "../../../client/recipes/names";
 import { DONE } from "../../../reasons";
+import { textOf } from "../../data";
 import { Place } from "../../job/place";
-import type { Entry } from "../../view";
-import { askText } from "./division";
+import type { Entry, View } from "../../view";
+import type { Claims, Limit, Waiter } from "./division";
 
 /** A board may write its claim so many times in a row, and then once in WRITE_MS. A late write only delays a raise. */
 const WRITES_AT_ONCE = 10;
 const WRITE_MS = 20_000;
+
+/** A claim without names, or with a name that this board does not know, may draw from any limit. */
+function limitsNamed(text: string | undefined, limits: readonly Limit[]): readonly Limit[] {
+	const names = text?.split(" ");
+	const named = limits.filter(({ name }) => names?.includes(name));
+	return named.length === names?.length ? named : limits;
+}
+
+/** @param position of this board's waiter */
+export function readClaims(view: View, name: Uint8Array, position: number, limits: readonly Limit[]): Claims {
+	const waiters: Waiter[] = [];
+	let foreign = 0;
+	for (const entry of view.entries(keyOf(name, `/${SHARING}00`))) {
+		if (entry.key.length !== name.length + WAITER_BYTES || !isWaiter(entry, view)) continue;
+		const text = textOf(entry.value);
+		const match = /^(\d+) of (\d+)-(\d+), board (\d+)(?:, on ([\w -]+))?$/.exec(text);
+		if (match) {
+			const [, claim, least, most, board] = match.map(Number);
+			waiters.push({ claim, least, most, board, uses: limitsNamed(match[5], limits), position: entry.createRevision });
+		} else if (!/^\d+$/.test(text)) foreign = Infinity;
+		else if (entry.createRevision < position) foreign += Number(text);
+	}
+	return { waiters: waiters.sort((one, other) => one.position - other.position), foreign };
+}
 
 /** The share whose key it is. */
 interface Claimant {
 	readonly claim: number;
 	readonly most: number;
 	readonly isOpen: boolean;
-	readonly terms: { readonly least: number };
+	readonly terms: { readonly least: number; readonly uses: readonly Limit[] };
 }
 
 export class ClaimPlace extends Place {
@@ -24,6 +58,8 @@ export class ClaimPlace extends Place {
 	declare claimant: Claimant;
 	/** The revision of the last write; Infinity until that has succeeded. */
 	writtenRevision = Infinity;
+	/** After leaving the queue, the board stays away at least until then. */
+	barredUntilMs = 0;
 	private writtenClaim = 0;
 	private writtenMost = 0;
 	/** When the board has paid for its writes so far. */
@@ -44,13 +80,19 @@ export class ClaimPlace extends Place {
 
 	protected override get label(): string {
 		const { claim, most, terms } = this.claimant;
-		return askText({ claim, least: terms.least, most, board: this.runtime.host.id });
+		const names = terms.uses.map(({ name }) => name).join(" ");
+		return `${claim} of ${terms.least}-${most}, board ${this.runtime.host.id}${names && `, on ${names}`}`;
 	}
 
 	protected override get isOutdated(): boolean {
 		const { claim, isOpen, most } = this.claimant;
 		const isWritten = this.writtenRevision < Infinity && this.writtenClaim === claim && this.writtenMost === most;
 		return !isWritten && isOpen && this.paidMs < this.runtime.nowMs + WRITES_AT_ONCE * WRITE_MS;
+	}
+
+	override withdraw(nowMs: number, pauseMs: number, needsNoMajority: boolean): number {
+		if (nowMs >= this.barredUntilMs || this.isClosed) return super.withdraw(nowMs, pauseMs, needsNoMajority);
+		return this.hasKey ? this.attempt(nowMs) : this.barredUntilMs;
 	}
 
 	override begin(client: Client, call: number): number {

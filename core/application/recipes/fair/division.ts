@@ -1,101 +1,136 @@
-/** The arithmetic of `fairShare`. Every board computes the same division from the same keys. */
-import { isWaiter, WAITER_BYTES } from "../../../client/keys";
-import { keyOf } from "../../../client/recipes/names";
-import { textOf } from "../../data";
-import type { View } from "../../view";
+/** The arithmetic of `fairShare`. It is pure, so every board computes the same division from the same keys. */
 
 /** By member id: the amount that the board may always use. */
 export type SafeAmounts = Readonly<Record<number, number>>;
 
-/** The value of a waiter's key, such as "10 of 6-16, board 2". */
-export interface Ask {
+/** One thing that can be overloaded, such as a phase. */
+export interface Limit {
+	/** "" for the only limit of a budget without the option `limits`. */
+	readonly name: string;
+	/** The most that its keys can allow. */
+	readonly total: number;
+	readonly safe: SafeAmounts;
+	/** Infinity if its key may be old or missing. */
+	readonly maxAgeMs: number;
+}
+
+export interface Waiter {
+	readonly position: number;
 	/** The board uses no more than this. */
 	readonly claim: number;
 	readonly least: number;
 	readonly most: number;
 	readonly board: number;
+	/** The limits that its load draws from. */
+	readonly uses: readonly Limit[];
 }
 
-interface Waiter extends Ask {
-	readonly position: number;
-}
-
-/** The value is no number, so a waiter of `share` takes it for the whole budget, and never starts behind it. */
-export function askText({ board, claim, least, most }: Ask): string {
-	return `${claim} of ${least}-${most}, board ${board}`;
+/** The queue at one revision, as one of its waiters sees it. */
+export interface Claims {
+	/** The waiters of `fairShare`, the oldest first. */
+	readonly waiters: readonly Waiter[];
+	/** What other kinds of waiters may use of each limit. Infinity if one of them cannot be read. */
+	readonly foreign: number;
 }
 
 export function sumOf(safe: SafeAmounts): number {
 	return Object.values(safe).reduce((sum, amount) => sum + amount, 0);
 }
 
-/** The queue at one revision, as one of its waiters sees it. */
+function within({ least, most }: Waiter, level: number): number {
+	return Math.max(least, Math.min(level, most));
+}
+
+/** @returns the highest whole number in a range that fits, or the lowest if none does */
+function highest(from: number, to: number, fits: (level: number) => boolean): number {
+	let [level, tooHigh] = [from, to + 1];
+	while (level + 1 < tooHigh) {
+		const middle = Math.floor((level + tooHigh) / 2);
+		if (fits(middle)) level = middle;
+		else tooHigh = middle;
+	}
+	return level;
+}
+
 export class Division {
-	/** The waiters of `fairShare`, the oldest first. */
-	private readonly waiters: Waiter[] = [];
-	/** What other kinds of waiters may use. */
-	private foreign = 0;
-	private readonly safe: SafeAmounts;
-	private readonly total: number;
-	readonly own: Waiter | undefined;
+	private readonly claims: Claims;
+	private readonly limits: readonly Limit[];
+	private readonly totals: readonly number[];
 
-	/** @param position of this board's waiter */
-	constructor(view: View, name: Uint8Array, position: number, safe: SafeAmounts, total: number) {
-		for (const entry of view.entries(keyOf(name, "/r00"))) {
-			if (entry.key.length !== name.length + WAITER_BYTES || !isWaiter(entry, view)) continue;
-			const text = textOf(entry.value);
-			const [, claim, least, most, board] = /^(\d+) of (\d+)-(\d+), board (\d+)$/.exec(text)?.map(Number) ?? [];
-			if (board !== undefined) this.waiters.push({ claim, least, most, board, position: entry.createRevision });
-			else if (!/^\d+$/.test(text)) this.foreign = Infinity;
-			else if (entry.createRevision < position) this.foreign += Number(text);
+	/** @param totals the present total of each limit */
+	constructor(claims: Claims, limits: readonly Limit[], totals: readonly number[]) {
+		this.claims = claims;
+		this.limits = limits;
+		this.totals = totals;
+	}
+
+	/** @returns what all claims leave of the fullest of these limits. It is negative while a claim has yet to fall */
+	unclaimed(uses: readonly Limit[]): number {
+		return Math.min(...uses.map((limit) => this.left(limit, this.claims.waiters, ({ claim }) => claim)));
+	}
+
+	/** @returns what the others' claims leave of a limit, without room for safe amounts or for unreadable waiters */
+	roomOf(own: Waiter, limit: Limit): number {
+		const { foreign, waiters } = this.claims;
+		const others = waiters.filter((waiter) => waiter !== own && waiter.uses.includes(limit));
+		return others.reduce((room, { claim }) => room - claim, this.totalOf(limit) - (foreign < Infinity ? foreign : 0));
+	}
+
+	totalOf(limit: Limit): number {
+		return this.totals[this.limits.indexOf(limit)];
+	}
+
+	/**
+	 * Max-min fairness by progressive filling: all amounts rise to one level, each within its own range. When a limit is
+	 * full, its loads stay where they are, and the others rise further.
+	 * @returns the fair amount of a waiter; 0 if it must wait
+	 */
+	fairOf(own: Waiter): number {
+		const { admitted } = this;
+		if (!admitted.includes(own)) return 0;
+		const stopped: (number | undefined)[] = admitted.map(() => undefined);
+		const fits = (limit: Limit, level: number) =>
+			this.left(limit, admitted, (waiter, at) => stopped[at] ?? within(waiter, level)) >= 0;
+		// Each round fills at least one limit.
+		for (let open = this.limits, level = 0; ; ) {
+			level = highest(level, own.most, (tried) => open.every((limit) => fits(limit, tried)));
+			open = open.filter((limit) => fits(limit, level + 1));
+			const mustStop = ({ uses }: Waiter) => uses.some((limit) => !open.includes(limit));
+			if (level === own.most || mustStop(own)) return within(own, level);
+			for (let at = 0; at < admitted.length; at++)
+				if (mustStop(admitted[at])) stopped[at] ??= within(admitted[at], level);
 		}
-		this.waiters.sort((one, other) => one.position - other.position);
-		this.own = this.waiters.find((waiter) => waiter.position === position);
-		this.safe = safe;
-		this.total = total;
 	}
 
-	/** All that the fair amounts depend on, apart from the total. */
-	get terms(): string {
-		return [this.foreign, ...this.waiters.map(({ most, position }) => `${position} ${most}`)].join();
-	}
-
-	/** The total less all claims. It is negative while a board has yet to lower its claim. */
-	get unclaimed(): number {
-		return this.left(this.waiters, ({ claim }) => claim);
-	}
-
-	/** This board's fair amount: all boards rise to one level, each within its own range. 0 if the board must wait. */
-	get fair(): number {
-		const { admitted, own } = this;
-		if (own === undefined || !admitted.includes(own)) return 0;
-		let [level, tooHigh] = [own.least, own.most + 1];
-		while (level + 1 < tooHigh) {
-			const middle = Math.floor((level + tooHigh) / 2);
-			if (this.left(admitted, ({ least, most }) => Math.max(least, Math.min(middle, most))) >= 0) level = middle;
-			else tooHigh = middle;
-		}
-		return level;
-	}
-
-	/** The waiters with a safe amount, and the others in their order, until a least amount does not fit. */
+	/**
+	 * The waiters with a safe amount, and the others in their order. Where a least amount does not fit, younger waiters
+	 * wait too, but only on that limit.
+	 */
 	private get admitted(): Waiter[] {
-		const admitted = this.waiters.filter(({ board }) => this.safe[board] !== undefined);
-		for (const waiter of this.waiters) {
-			if (admitted.includes(waiter)) continue;
-			if (this.left([...admitted, waiter], ({ least }) => least) < 0) break;
-			admitted.push(waiter);
+		const { waiters } = this.claims;
+		const admitted = waiters.filter(({ board, uses }) => uses.every(({ safe }) => safe[board] !== undefined));
+		const blocked: Limit[] = [];
+		for (const waiter of waiters) {
+			if (admitted.includes(waiter) || waiter.uses.some((limit) => blocked.includes(limit))) continue;
+			const full = waiter.uses.filter((limit) => this.left(limit, [...admitted, waiter], ({ least }) => least) < 0);
+			if (full.length === 0) admitted.push(waiter);
+			else blocked.push(...full);
 		}
 		return admitted;
 	}
 
-	/** @returns what is left of the total. Each safe amount counts, whether its board is in the queue or not */
-	private left(waiters: readonly Waiter[], amountOf: (waiter: Waiter) => number): number {
-		const { safe } = this;
-		const isAbsent = (board: string) => !waiters.some((waiter) => waiter.board === Number(board));
-		let left = this.total - this.foreign;
-		for (const [board, amount] of Object.entries(safe)) if (isAbsent(board)) left -= amount;
-		for (const waiter of waiters) left -= Math.max(amountOf(waiter), safe[waiter.board] ?? 0);
+	/** @returns what is left of a limit. Each of its safe amounts counts, whether that board waits for the limit or not */
+	private left(limit: Limit, waiters: readonly Waiter[], amountOf: (waiter: Waiter, at: number) => number): number {
+		const { safe } = limit;
+		const present: number[] = [];
+		let left = this.totalOf(limit) - this.claims.foreign;
+		for (let at = 0; at < waiters.length; at++) {
+			const { board, uses } = waiters[at];
+			if (!uses.includes(limit)) continue;
+			left -= Math.max(amountOf(waiters[at], at), safe[board] ?? 0);
+			present.push(board);
+		}
+		for (const board of Object.keys(safe)) if (!present.includes(Number(board))) left -= safe[Number(board)];
 		return left;
 	}
 }

@@ -16,8 +16,11 @@ export class Load {
 	/** The limit that the program was told last. */
 	amount = 0;
 	readonly followMs: number;
-	/** What the program has confirmed since then, and when. */
-	private measured = Infinity;
+	/** What the program has confirmed last. */
+	reading = 0;
+	private readonly tolerance: number;
+	/** What the program has confirmed since the amount changed, and when. */
+	measured = Infinity;
 	private measuredMs = 0;
 	private settledMs = 0;
 	/** The oldest first. */
@@ -25,7 +28,8 @@ export class Load {
 	/** Until then, the load may still be on its way up, so a low measurement proves nothing. */
 	private risesUntilMs = 0;
 
-	constructor(followMs: number) {
+	constructor(followMs: number, tolerance: number) {
+		this.tolerance = tolerance;
 		this.followMs = followMs;
 	}
 
@@ -38,6 +42,11 @@ export class Load {
 		return this.isFalling ? this.steps[0].from : this.amount;
 	}
 
+	/** True if the last reading is beyond the tolerance, or is no number. */
+	get readsTooHigh(): boolean {
+		return !(this.reading <= this.used + this.tolerance);
+	}
+
 	/** When the next confirmation is due. */
 	get confirmByMs(): number {
 		return this.isFalling ? this.steps[0].byMs : Infinity;
@@ -46,13 +55,18 @@ export class Load {
 	/** @param sinceMs the following time counts from then */
 	change(amount: number, sinceMs: number): void {
 		if (amount < this.amount) this.steps.push({ from: this.amount, to: amount, byMs: sinceMs + this.followMs });
-		else this.risesUntilMs = sinceMs + this.followMs - CONFIRMING_MS;
+		else this.rise(sinceMs);
 		this.amount = amount;
 		this.measured = Infinity;
 	}
 
+	/** The load may begin to rise, because its amount has risen or its contactor closes. */
+	rise(nowMs: number): void {
+		this.risesUntilMs = nowMs + this.followMs - CONFIRMING_MS;
+	}
+
 	confirm(used: number, nowMs: number): void {
-		this.measured = used;
+		this.measured = this.reading = used;
 		this.measuredMs = nowMs;
 	}
 
@@ -66,7 +80,7 @@ export class Load {
 		const isEarly = this.measuredMs < this.risesUntilMs;
 		if (isEarly && nowMs > this.settledMs + BLOCKED_MS) this.measured = Infinity;
 		this.settledMs = nowMs;
-		while (this.isFalling && this.measured <= this.steps[0].to) {
+		while (this.isFalling && this.measured <= this.steps[0].to + this.tolerance) {
 			if (isEarly && nowMs < this.confirmByMs - CONFIRMING_MS) break;
 			this.steps.shift();
 		}
@@ -76,6 +90,6 @@ export class Load {
 	/** The outputs go off, which needs no confirmation. */
 	cut(): void {
 		this.steps.length = 0;
-		this.amount = 0;
+		this.amount = this.reading = 0;
 	}
 }

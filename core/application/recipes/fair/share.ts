@@ -3,13 +3,13 @@ import { checkCampaign, type Job } from "../../campaign";
 import { Cluster } from "../../cluster";
 import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../../data";
 import { FairCampaign } from "./campaign";
-import { type SafeAmounts, sumOf } from "./division";
+import { checkLeast, limitsOf, usedOf } from "./limits";
+import { totalKey } from "./totals";
 
 /** IEC 61851-1 gives a car five seconds, and the program needs a moment to confirm. */
 const FOLLOW_SECONDS = 6;
 const FOLLOW_SECONDS_MAX = 60;
 const TOTAL_MAX = 1_000_000_000;
-const MEMBER_ID_MAX = 255;
 
 /** The options of `fairShare`. All amounts are whole numbers. */
 export interface FairShareOptions {
@@ -24,6 +24,23 @@ export interface FairShareOptions {
 	 * times. Give the same list on every board.
 	 */
 	readonly safe?: Readonly<Record<number, number>>;
+	/**
+	 * By how much a measurement may be above the amount, such as 0.8. With this option, give `confirm` each measurement. A
+	 * load that reads higher for `followSeconds` loses its outputs. Subtract the tolerances of all loads from the total.
+	 */
+	readonly tolerance?: number;
+	/**
+	 * If the key of the total is missing or older than this, the load gets only its safe amount. Choose several times the
+	 * interval of the meter, and at least 5,000. By default `Infinity`.
+	 */
+	readonly maxAgeMs?: number;
+	/**
+	 * Up to eight limits by name, such as three phases. Each may have a lower `total`, and its own `safe` and `maxAgeMs`.
+	 * The key `NAME/total/LIMIT` can lower it. Give the same limits on every board.
+	 */
+	readonly limits?: Readonly<Record<string, Partial<Pick<FairShareOptions, "total" | "safe" | "maxAgeMs">>>>;
+	/** The names of the limits that this load draws from. It gets one amount on all of them. By default all limits. */
+	readonly uses?: readonly string[];
 	/**
 	 * The time in which the program must confirm a lower amount: 1 to 60, by default 6. Choose a second more than the load
 	 * needs to follow.
@@ -53,23 +70,11 @@ export interface FairShare extends Pick<Job, "output"> {
 	close(): void;
 }
 
-function checkSafe(safe: SafeAmounts, id: number, least: number, total: number): void {
-	const isId = (board: string) => /^[1-9]\d*$/.test(board) && Number(board) <= MEMBER_ID_MAX;
-	if (typeof safe !== "object" || Array.isArray(safe) || !Object.keys(safe).every(isId))
-		throw new TypeError("the option safe gives amounts by member id, as in { 1: 6, 2: 6 }");
-	for (const [board, amount] of Object.entries(safe)) checkRange(amount, `safe[${board}]`, 1, total);
-	const sum = sumOf(safe);
-	if (sum > total) throw new RangeError(`the safe amounts add up to ${sum}, which is more than the total of ${total}`);
-	if (safe[id] < least) throw new RangeError(`the safe amount of board ${id} is below its least amount of ${least}`);
-	// A blank board has no id yet.
-	if (id !== 0 && safe[id] === undefined && sum + least > total)
-		throw new RangeError(`the safe amounts leave board ${id} only ${total - sum}, which is below its least amount`);
-}
-
 /**
  * Asks for a fair part of a budget, such as the current of a fuse that several chargers share. The total is divided
  * equally, and what one board does not need goes to the others. An amount rises only after the other boards have lowered
- * theirs. So the loads behind the share's outputs never exceed the total, also if the network splits or a program hangs.
+ * theirs. So loads that obey never exceed the total, also if the network splits or a program hangs. With the option
+ * `tolerance`, a load that does not obey loses the share's outputs.
  * @param name identifies the budget
  * @throws `RangeError` for safe amounts that cannot work
  * @example
@@ -89,25 +94,31 @@ function checkSafe(safe: SafeAmounts, id: number, least: number, total: number):
 export function fairShare(cluster: Cluster, name: Data, options: FairShareOptions): FairShare {
 	const runtime = Cluster.runtimeOf(cluster, "fairShare");
 	if (!runtime.side.isMember) throw new TypeError("fairShare needs a copy of the store, which only a member has");
-	const { id, limits } = runtime.host;
-	const bytes = keyFrom(name, limits);
+	const { id, limits: profile } = runtime.host;
+	const bytes = keyFrom(name, profile);
 	const numbers = { total: "number", least: "number", most: "number", followSeconds: "number", seconds: "number" };
-	checkOptions(options, { ...numbers, safe: "any", onAmount: "function" });
-	const seconds = checkCampaign("fairShare", bytes, options, limits);
-	const { total, least = 1, most = total, followSeconds = FOLLOW_SECONDS } = options;
-	const safe = { ...options.safe };
+	const site = { safe: "any", maxAgeMs: "number", limits: "object", uses: "any" };
+	checkOptions(options, { ...numbers, ...site, tolerance: "number", onAmount: "function" });
+	const seconds = checkCampaign("fairShare", bytes, options, profile);
+	const { total, least = 1, most = total, followSeconds = FOLLOW_SECONDS, tolerance } = options;
 	checkRange(total, "total", 1, TOTAL_MAX);
 	checkRange(least, "least", 1, total);
 	checkRange(most, "most", least, total);
 	checkRange(followSeconds, "followSeconds", 1, FOLLOW_SECONDS_MAX);
-	checkSafe(options.safe ?? safe, id, least, total);
+	if (tolerance !== undefined && !(tolerance >= 0 && tolerance <= total))
+		throw new RangeError(`the option tolerance must be a number from 0 to ${total}`);
+	const limits = limitsOf(options);
+	const uses = usedOf(limits, options.uses);
+	for (const limit of limits) keyFrom(totalKey(bytes, limit.name), profile);
+	for (const limit of uses) checkLeast(limit, id, least);
 	if (!options.onAmount) throw new TypeError("fairShare needs the option onAmount, to pass the amount on to the load");
 	const own = runtime.activities
 		.filter((one) => one instanceof FairCampaign)
 		.filter((one) => textOf(one.name) === textOf(bytes));
-	if (safe[id] !== undefined && own.some(({ isOpen }) => isOpen))
+	if (limits.some(({ safe }) => safe[id] !== undefined) && own.some(({ isOpen }) => isOpen))
 		throw new Error("a board has only one safe amount; close its first share of this budget before you ask again");
-	const terms = { total, least, most, safe, seconds, followSeconds, onAmount: options.onAmount.bind(options) };
+	const onAmount = options.onAmount.bind(options);
+	const terms = { total, least, most, limits, uses, tolerance, seconds, followSeconds, onAmount };
 	const earlier = own.find(({ isStopping }) => isStopping);
 	return runtime.begin(new FairCampaign(runtime, bytes, terms, earlier));
 }

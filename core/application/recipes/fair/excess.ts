@@ -1,0 +1,61 @@
+/**
+ * The time for which a load has drawn too much, as a leaky bucket. A short peak is forgiven, but a load cannot escape by
+ * obeying for a moment now and then. An overflow bars the load for a while, and is the problem LOAD_EXCEEDS.
+ */
+import type { Finding } from "../../../wire/problems";
+import { doubled } from "../../chore";
+import type { Note } from "../../problems/notebook";
+
+/** The bucket empties so many times more slowly than it fills. */
+const LEAK = 10;
+const BAR_MS_MIN = 60_000;
+const BAR_MS_MAX = 960_000;
+/** An overflow is forgotten so long after the load was allowed to return. */
+const PROBATION_MS = 600_000;
+
+export class Excess implements Note, Finding {
+	readonly code = "LOAD_EXCEEDS";
+	readonly name: string;
+	text = "";
+	/** When the last overflow is forgotten. */
+	untilMs = 0;
+	/** When the bucket overflows; Infinity while the load obeys. */
+	overflowsMs = Infinity;
+	private readonly capacityMs: number;
+	/** When the bucket is empty, if the load obeys. */
+	private emptyMs = 0;
+	private barMs = 0;
+
+	constructor(name: string, capacityMs: number) {
+		this.name = name;
+		this.capacityMs = capacityMs;
+	}
+
+	/** Notes whether the load draws too much from now on. An overflow that is already due stays. */
+	note(isTooHigh: boolean, nowMs: number): void {
+		const { capacityMs, emptyMs, overflowsMs } = this;
+		if (isTooHigh === overflowsMs < Infinity || nowMs >= overflowsMs) return;
+		this.overflowsMs = isTooHigh ? nowMs + capacityMs - Math.ceil(Math.max(0, emptyMs - nowMs) / LEAK) : Infinity;
+		if (!isTooHigh) this.emptyMs = nowMs + LEAK * (capacityMs - (overflowsMs - nowMs));
+	}
+
+	/**
+	 * Takes note of an overflow, and empties the bucket.
+	 * @param isOn false if the load draws although its outputs are off, so that there is nothing to bar
+	 * @returns when the load may return
+	 */
+	overflow(text: string, isOn: boolean, nowMs: number): number {
+		if (nowMs >= this.untilMs) this.barMs = 0;
+		if (isOn) this.barMs = doubled(this.barMs, BAR_MS_MIN, BAR_MS_MAX);
+		const returnsMs = isOn ? nowMs + Math.max(this.barMs, LEAK * this.capacityMs) : nowMs;
+		this.untilMs = Math.max(this.untilMs, returnsMs + PROBATION_MS);
+		this.text = text;
+		this.overflowsMs = Infinity;
+		this.emptyMs = 0;
+		return returnsMs;
+	}
+
+	problem(): Finding {
+		return this;
+	}
+}

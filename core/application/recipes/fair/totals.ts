@@ -1,0 +1,127 @@
+/** Follows the keys that lower a budget: NAME/total for all its limits, and NAME/total/LIMIT for one. */
+import { keyOf } from "../../../client/recipes/names";
+import type { Finding } from "../../../wire/problems";
+import { textOf } from "../../data";
+import type { Runtime } from "../../runtime";
+import type { View } from "../../view";
+import { type Ages, agesOf } from "../age";
+import { type Limit, sumOf } from "./division";
+
+/** The state of one key. */
+interface Stated {
+	/** NaN if the value is no number. */
+	readonly total: number;
+	readonly modRevision: number;
+	readonly version: number;
+}
+
+const MISSING: Stated = Object.freeze({ total: Infinity, modRevision: 0, version: 0 });
+
+export function totalKey(budget: Uint8Array, limit: string): Uint8Array {
+	return keyOf(budget, limit === "" ? "/total" : `/total/${limit}`);
+}
+
+function read(view: View, key: Uint8Array): Stated {
+	const entry = view.get(key);
+	if (!entry) return MISSING;
+	const total = Math.floor(Number(textOf(entry.value).trim() || Number.NaN));
+	return { total, modRevision: entry.modRevision, version: entry.version };
+}
+
+export class Totals {
+	/** The limits of the budget, and those of this board's load. */
+	private readonly terms: { readonly limits: readonly Limit[]; readonly uses: readonly Limit[] };
+	private readonly runtime: Runtime;
+	private readonly name: Uint8Array;
+	/** The key of each limit at the last look. The last one is NAME/total. */
+	private seen: readonly Stated[] = [];
+	/** What is wrong with a value; "" if nothing is. */
+	private trouble = "";
+	/** Only a load whose totals can be too old pays for the field. */
+	declare private readonly ages?: Ages;
+
+	constructor(runtime: Runtime, name: Uint8Array, terms: Totals["terms"]) {
+		this.runtime = runtime;
+		this.name = name;
+		this.terms = terms;
+		if (terms.uses.some(({ maxAgeMs }) => maxAgeMs < Infinity)) this.ages = agesOf(runtime);
+	}
+
+	/** The total of each limit at the last look. */
+	get present(): number[] {
+		return this.totalsOf(this.seen);
+	}
+
+	/**
+	 * Reads the keys again.
+	 * @returns the totals after each revision that has changed a key since the last look; undefined if some are unknown
+	 */
+	look(view: View): number[][] | undefined {
+		const { limits } = this.terms;
+		const names = [...limits.map(({ name }) => name).filter((name) => name !== ""), ""];
+		const before = names.map((_, at) => this.seen[at] ?? MISSING);
+		const now = names.map((name) => read(view, totalKey(this.name, name)));
+		this.seen = now;
+		this.noteTrouble();
+		const changed = now.filter(({ modRevision }, at) => modRevision !== before[at].modRevision);
+		if (changed.some((key) => key.version !== before[now.indexOf(key)].version + 1)) return undefined;
+		const keysAt = (revision: number) => now.map((key, at) => (key.modRevision <= revision ? key : before[at]));
+		return changed.map(({ modRevision }) => this.totalsOf(keysAt(modRevision)));
+	}
+
+	/** Until when all totals of this board's load are fresh, as of the last look. */
+	get freshUntilMs(): number {
+		const { limits, uses } = this.terms;
+		return Math.min(...uses.map((limit) => this.expiryOf(limit, this.seen[limits.indexOf(limit)].modRevision)));
+	}
+
+	/** @param freshUntilMs saves a look into the store while all is well */
+	problem(freshUntilMs: number): Finding | undefined {
+		if (this.trouble !== "") return { code: "SHARE_TOTAL", name: textOf(this.name), text: this.trouble };
+		return this.ages && this.runtime.nowMs >= freshUntilMs ? this.staleness(this.ages.sinceMs) : undefined;
+	}
+
+	/**
+	 * Asks the store, because a board that is out of the queue does not look.
+	 * @param sinceMs the board knows no ages from before this time, so the meter first gets its time to write
+	 */
+	private staleness(sinceMs: number): Finding | undefined {
+		const { nowMs, side } = this.runtime;
+		for (const limit of this.terms.uses) {
+			const key = totalKey(this.name, limit.name);
+			const revision = side.local()?.find(key)?.modRevision ?? 0;
+			if (nowMs < Math.max(this.expiryOf(limit, revision), sinceMs + limit.maxAgeMs)) continue;
+			return { code: "STALE_TOTAL", name: textOf(this.name), text: `no fresh value in ${textOf(key)}` };
+		}
+		return undefined;
+	}
+
+	private expiryOf({ maxAgeMs }: Limit, revision: number): number {
+		return this.ages && maxAgeMs < Infinity ? this.ages.reachesMs(revision, maxAgeMs) : Infinity;
+	}
+
+	private totalsOf(keys: readonly Stated[]): number[] {
+		const common = keys[keys.length - 1].total;
+		return this.terms.limits.map(({ safe, total }, at) =>
+			Math.max(sumOf(safe), Math.min(total, keys[at].total, common) || 0),
+		);
+	}
+
+	private noteTrouble(): void {
+		const { seen, terms } = this;
+		let trouble = "";
+		for (const limit of terms.uses) {
+			const least = sumOf(limit.safe);
+			trouble ||= this.troubleOf(limit.name, seen[terms.limits.indexOf(limit)], least);
+			trouble ||= this.troubleOf("", seen[seen.length - 1], least);
+		}
+		if (trouble !== "" && trouble !== this.trouble) this.runtime.host.print(trouble);
+		this.trouble = trouble;
+	}
+
+	private troubleOf(limit: string, { total }: Stated, least: number): string {
+		if (Math.max(total, 0) >= least) return "";
+		const reason = Number.isNaN(total) ? "is no number" : "is below the sum of the safe amounts";
+		return `the key ${textOf(totalKey(this.name, limit))} ${reason}, so it counts as ${least}`;
+	}
+}
