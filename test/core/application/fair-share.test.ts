@@ -1,36 +1,10 @@
-/** Each condition of core/application/recipes/fair/campaign.ts has a test here that notices its mutants. */
+/** Conditions 1 to 6 of core/application/recipes/fair/campaign.ts. Each has a test that notices its mutants. */
 import assert from "node:assert/strict";
 import { ownProblems } from "../../../core/application/problems/own";
-import { type FairShare, type FairShareOptions, fairShare, share } from "../../../core/application/recipes/all";
+import { type FairShareOptions, share } from "../../../core/application/recipes/all";
 import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../../core/wire/frame";
-import { withPins } from "./pins";
-import { elected, type Station } from "./plant";
-
-const SAFE = { 1: 6, 2: 6, 3: 6 };
-/** After this time, a load is no longer rising. */
-const RISEN_MS = 6000;
-
-async function site(common: Partial<FairShareOptions> = {}) {
-	const { leader, plant, second, third } = await elected();
-	const cars: { mine: FairShare; confirms: boolean }[] = [];
-	function plug(station: Station, options: Partial<FairShareOptions> = {}) {
-		const isOn = withPins(plant, station);
-		const told: number[] = [];
-		const onAmount = (amount: number) => told.push(amount);
-		const mine = fairShare(station.cluster, "fuse", { total: 32, least: 6, onAmount, ...common, ...options });
-		mine.output(4).write(1);
-		const car = { mine, told, confirms: true, isOn: () => isOn(4) };
-		cars.push(car);
-		return car;
-	}
-	plant.onStep = () => {
-		for (const { confirms, mine } of cars) if (confirms) mine.confirm(mine.amount);
-	};
-	const amounts = () => cars.map(({ mine }) => mine.amount).join();
-	const reach = (expected: string, withinMs = 10_000) => plant.until(() => amounts() === expected, withinMs);
-	const setTotal = (value: string) => plant.wait(leader.cluster.put("fuse/total", value));
-	return { plant, leader, second, third, plug, amounts, reach, setTotal };
-}
+import { RISEN_MS, SAFE, site } from "./fair-site";
+import type { Station } from "./plant";
 
 /** Two cars of 16 A each, of which the first is at a follower. */
 async function twoCars(common: Partial<FairShareOptions> = {}) {

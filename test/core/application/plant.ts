@@ -30,6 +30,7 @@ export interface Datagram {
 }
 
 interface Shape {
+	readonly level?: number;
 	readonly hasKey?: boolean;
 	readonly limits?: Limits;
 	readonly machine?: () => StateMachine;
@@ -158,6 +159,7 @@ export class Plant {
 	constructor(count: number, shape: Shape = {}) {
 		const members = new Configuration(count);
 		for (let id = 1; id <= count; id++) members.add(id, 1, ROLE_VOTER, id, PORT);
+		members.level = shape.level ?? members.level;
 		this.shape = shape;
 		for (let id = 1; id <= count; id++) this.stations.push(new Station(this, id, members));
 	}
