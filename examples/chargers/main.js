@@ -1,17 +1,11 @@
-// Each board is a charger for a car. All hang on one fuse of 32 A, which they divide fairly among the cars.
+// Each board is a charger for a car. All hang on three phases of 32 A, which they divide fairly among the cars.
 import Cluster from "balsa";
 import { fairShare } from "balsa/recipes";
 import Timer from "timer";
 
-const FUSE = Object.freeze({
-	total: 32,
-	least: 6,
-	most: 16,
-	// These three boards go on with 6 A each if the network fails.
-	safe: Object.freeze({ 1: 6, 2: 6, 3: 6 }),
-});
-/** The current at which the clamp's reading is largest. */
+/** The current at which the clamps' reading is largest, and by how much they may read too high. */
 const CLAMP_AMPERES = 40;
+const TOLERANCE = 1;
 
 export default function main() {
 	const { Analog, Digital, PWM } = device.io;
@@ -19,21 +13,33 @@ export default function main() {
 	const clamp = new Analog({ pin: 1 });
 	const pilot = new PWM({ pin: 5, hz: 1000, resolution: 10 });
 	const cluster = new Cluster();
-
-	/** A car may draw 0.6 A for each percent of the pilot's duty cycle. A pilot that stays high offers nothing. */
-	const onAmount = (amperes) => pilot.write(amperes === 0 ? 1023 : Math.floor((1024 * amperes) / 60));
+	const charger = {
+		total: 32 - 3 * TOLERANCE,
+		tolerance: TOLERANCE,
+		// Each charger goes on with 6 A if the network fails, or if the house's meter is silent for a minute.
+		limits: { L1: { safe: { 1: 6, 2: 6, 3: 6 } }, L2: { safe: { 1: 6, 2: 6 } }, L3: { safe: { 1: 6, 2: 6 } } },
+		maxAgeMs: 60_000,
+		uses: cluster.id === 3 ? ["L1"] : ["L1", "L2", "L3"],
+		least: 6,
+		// A car may draw 0.6 A for each percent of the pilot's duty cycle. A pilot that stays high offers nothing.
+		onAmount: (amperes) => pilot.write(amperes === 0 ? 1023 : Math.floor((1024 * amperes) / 60)),
+	};
+	charger.onAmount(0);
 
 	let mine;
 	let hadCar = false;
 	Timer.repeat(() => {
 		const hasCar = plug.read() === 0;
 		if (hasCar && !hadCar) {
-			mine = fairShare(cluster, "fuse", { ...FUSE, onAmount });
+			mine = fairShare(cluster, "fuse", charger);
 			// The contactor opens if the program hangs or the car does not follow, because the pilot would keep its level.
-			mine.output(4).write(1);
+			mine.output(4, { restMs: 30_000 }).write(1);
 		}
 		if (!hasCar && hadCar) mine.close();
 		hadCar = hasCar;
-		mine?.confirm(Math.round((CLAMP_AMPERES * clamp.read()) / 4095));
+		const amperes = (CLAMP_AMPERES * clamp.read()) / 4095;
+		mine?.confirm(amperes);
+		// A car that sleeps keeps only what it needs to wake up.
+		mine?.ask(amperes > 2 ? 16 : 6);
 	}, 100);
 }

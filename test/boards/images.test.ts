@@ -53,6 +53,10 @@ describe("the image for a chip", () => {
 	for (const [name, pins] of Object.entries(PINS))
 		it(`of ${name} switches its output on, and keeps its memory`, () => {
 			const project = writeProject(folder, name);
+			// The command pulls the plug every ten seconds, which is before the contactor's rest ends.
+			const main = join(project, "main.js");
+			if (name === "chargers")
+				writeFileSync(main, readFileSync(main, "utf8").replace("restMs: 30_000", "restMs: 2000"));
 			const { status, stderr, stdout } = memory(project, "--json");
 			assert.equal(status, 0, stderr);
 			const { freeBytes, outputs, shrinksBytesPerHour }: Memory = JSON.parse(stdout);

@@ -118,7 +118,11 @@ describe("the examples on emulated boards", () => {
 
 	it("three chargers share the fuse, and a client board wakes from its sleep as from a reset", async () => {
 		const [chargers, napper] = [join(folder, "chargers.js"), join(folder, "napper.js")];
-		copyFileSync("examples/chargers/main.js", chargers);
+		// These boards run in real time, so the contactors get a shorter rest.
+		writeFileSync(
+			chargers,
+			readFileSync("examples/chargers/main.js", "utf8").replace("restMs: 30_000", "restMs: 2000"),
+		);
 		writeFileSync(napper, NAPPER);
 		// The client shares the time of day with the members, which needs level 4.
 		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ include: IO, config: { clusterLevel: "4" } }));
@@ -128,9 +132,14 @@ describe("the examples on emulated boards", () => {
 			const duty = [...launcher.output.matchAll(new RegExp(` board ${id}: pin 5 is ([\\d.]+)\n`, "g"))].at(-1)?.[1];
 			return high(3).includes(id) ? Math.round(60 * Number(duty)) : 0;
 		};
-		await launcher.until(() => `${[1, 2, 3].map(limitOf)}` === "10,10,10");
+		await launcher.until(() => `${[1, 2, 3].map(limitOf)}` === "6,6,6");
+		for (const id of [1, 2, 3]) await balsa(`node analog ${id} 1 0.35`);
+		for (const [phase, total] of Object.entries({ L1: 29, L2: 14, L3: 29 }))
+			await balsa(`put fuse/total/${phase} ${total}`);
+		await launcher.until(() => `${[1, 2, 3].map(limitOf)}` === "7,7,15");
+		await balsa("node analog 2 1 0");
 		await balsa("node pin 2 0 1");
-		await launcher.until(() => `${[1, 2, 3].map(limitOf)}` === "13,0,13");
+		await launcher.until(() => `${[1, 2, 3].map(limitOf)}` === "8,0,15");
 
 		await launcher.until(/board 99: boot 2\n/);
 		const lines = Array.from(launcher.output.matchAll(/board 99: (.*)/g), ([, text]) => text);
