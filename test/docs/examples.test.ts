@@ -73,11 +73,15 @@ describe("the examples in docstrings", () => {
 		});
 
 	it("run on a board, also those of docs/recipes.md that only a member can run", async () => {
-		const [share, withoutMeter, age, alarms] = blocksOf("docs/recipes.md", /confirm\(|ageOf\(|faultContact\(/);
-		const program = write(`${ON_A_BOARD} ${AROUND_RECIPES} ${share} ${withoutMeter} onAmount(6); ${age} ${alarms}`);
+		const [share, withoutMeter, limits, age, alarms] = blocksOf("docs/recipes.md", /confirm\(|ageOf\(|faultContact\(/);
+		const program = write(
+			`${ON_A_BOARD} ${AROUND_RECIPES} ${share} ${withoutMeter} onAmount(6); ${limits} ${age} ${alarms}`,
+		);
 		const boards = await Boards.start({ program, boards: 1, key: false, strict: true });
 		const missing = () =>
-			["pilot 16", "heater 6", "heating false", "1 problems"].filter((line) => !boards.all[0].lines.includes(line));
+			["pilot 16", "pilot 20", "heater 6", "heating false", "1 problems"].filter(
+				(line) => !boards.all[0].lines.includes(line),
+			);
 		await boards.until(() => missing().length === 0 || boards.nowMs > 30_000);
 		await boards.advance(2000);
 		assert.deepEqual(missing(), []);

@@ -82,7 +82,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board revokes its lease while `onStop` is under way",
 		oracle: "S5",
 		why: "the next board starts beside it",
-		edits: [{ in: "Campaign.setToken", find: "this.lease.beginJob()", replace: "0" }],
+		edits: [{ in: "Campaign.setToken", find: "this.place.lease.beginJob()", replace: "0" }],
 	},
 	{
 		id: "330k",
