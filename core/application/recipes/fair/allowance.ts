@@ -57,8 +57,10 @@ export class Allowance {
 		this.granted = unclaimed >= 0 ? own.claim : 0;
 		this.noteOverload(division, own);
 		if (hasMissed) return own.claim + unclaimed;
-		const passed = steps.filter((step) => step.join() !== present.join());
-		return Math.min(...passed.map((step) => new Division(claims, limits, step).fairOf(own)));
+		let bound = Infinity;
+		for (const step of steps)
+			if (step.join() !== present.join()) bound = Math.min(bound, new Division(claims, limits, step).fairOf(own));
+		return bound;
 	}
 
 	private noteOverload(division: Division, own: Waiter): void {
