@@ -3,6 +3,7 @@ import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import {
 	copyFileSync,
+	cpSync,
 	mkdirSync,
 	mkdtempSync,
 	readdirSync,
@@ -271,6 +272,18 @@ describe("the package", () => {
 		const env = { ...process.env, BALSA_SEED: "1" };
 		for (const name of ["chargers", "door", "sensor", "sump"])
 			await run("node", [`node_modules/balsa/examples/${name}/main.test.mjs`], { cwd: folder, env });
+	});
+
+	it("fails the test of chargers that confirm their amount without measuring", async () => {
+		const cwd = join(folder, "careless");
+		cpSync(join(folder, "node_modules/balsa/examples/chargers"), cwd, { recursive: true });
+		const edit = (name: string, from: string, to: string) =>
+			writeFileSync(join(cwd, name), readFileSync(join(cwd, name), "utf8").replaceAll(from, to));
+		edit("manifest.json", "../../", "../node_modules/balsa/");
+		edit("main.js", "confirm(amperes)", "confirm(mine.amount)");
+		await assert.rejects(run("node", ["--test-name-pattern=divides", "main.test.mjs"], { cwd }), {
+			stdout: /the rule does not hold/,
+		});
 	});
 
 	it("writes projects whose programs have the types of a board, in TypeScript and in JavaScript", async () => {
