@@ -26,7 +26,7 @@ function meter({ all, notes, nowMs }) {
 
 /**
  * The worst car for the fuse rises at once and falls late, so each draws its highest limit of the last four seconds. A car
- * in `notes.fixed` ignores its limit. The clamps read 5 % too much.
+ * in `notes.fixed` ignores its limit. The clamps read 5 % too much, unless `notes.gainOf` says otherwise.
  */
 function model(boards) {
 	const { all, notes } = boards;
@@ -35,7 +35,7 @@ function model(boards) {
 		const past = notes[board.id]?.slice(-FOLLOW_STEPS) ?? [];
 		notes[board.id] = board.pin(CONTACTOR) ? [...past, notes.fixed?.[board.id] ?? limitOf(board)] : [];
 		const amperes = Math.max(0, ...notes[board.id]);
-		board.setAnalog(CLAMP, (1.05 * 2.45 * amperes) / 40);
+		board.setAnalog(CLAMP, ((notes.gainOf?.(board) ?? 1.05) * 2.45 * amperes) / 40);
 		notes.amperes += amperes;
 	}
 	meter(boards);
@@ -91,6 +91,20 @@ it("does not keep starting a fourth car while the total swings", async () => {
 		assert.equal(limitOf(boards.all[3]), 0);
 	}
 	await reach(boards, "6,6,6,6");
+});
+
+it("opens no contactor while the house's load changes, with clamps that are 5 % off", async () => {
+	const boards = await threeCars({ key: false });
+	let seed = 1;
+	const below = (bound) => (seed = (seed * 48_271) % 0x7fffffff) % bound;
+	boards.notes.gainOf = ({ id }) => [105, 95, 95 + below(11)][id - 1] / 100;
+	// CHARGING_MINUTES=1440 gives a whole day.
+	for (let round = 0; round < 3 * (process.env.CHARGING_MINUTES ?? 5); round++) {
+		boards.notes.left = { L1: 18 + below(12), L2: 12 + below(18) };
+		// A contactor that has opened meanwhile is still resting.
+		await boards.advance(20_000);
+		assert.equal(boards.high(CONTACTOR).length, 3);
+	}
 });
 
 /** Switches the router off for an hour, in which no limit may fall below this one. */

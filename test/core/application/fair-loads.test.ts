@@ -5,9 +5,6 @@ import type { FairShareOptions } from "../../../core/application/recipes/all";
 import { RISEN_MS, SAFE, site } from "./fair-site";
 import type { Station } from "./plant";
 
-/** 1440 gives a whole day. */
-const MINUTES = Number(process.env["BALSA_METER_MINUTES"] ?? 3);
-
 const codesOf = ({ runtime }: Station) => ownProblems(runtime, undefined).map(({ code }) => code);
 
 /** Three cars of 10 A each, of which the first is at the Raft leader. */
@@ -112,25 +109,23 @@ describe("fairShare with a meter that errs", () => {
 		await reach("16,16", 1500);
 	});
 
-	it("opens no contactor of slow cars whose meters are 5 % off, while the total and their needs change", async () => {
-		const { cars, plant, setTotal } = await threeCars({ tolerance: 0.8 });
-		const { random } = plant;
-		for (const [at, car] of cars.entries()) {
-			let [amperes, fallsMs] = [10, 0];
-			car.reads = () => {
-				assert.ok(car.isOn(), `car ${at} is off at ${plant.nowMs} ms`);
-				if (car.mine.amount >= amperes || plant.nowMs >= fallsMs)
-					[amperes, fallsMs] = [car.mine.amount, plant.nowMs + 4000];
-				return (amperes * [105, 95, random.between(95, 105)][at]) / 100;
-			};
+	it("does not blame a slow load whose meter has confirmed too early by reading low", async () => {
+		const { plant, plug, second } = await site({ tolerance: 0.8, most: 16 });
+		const car = plug(second);
+		await plant.advance(2 * RISEN_MS);
+		for (const from of [16, 15, 14]) {
+			car.mine.ask(from - 1);
+			for (const [reading, forMs] of [
+				[0.96 * from, 100],
+				[1.04 * from, 4000],
+				[from - 1, 3000],
+			]) {
+				car.reads = () => reading;
+				await plant.advance(forMs);
+			}
 		}
-		for (let round = 0; round < 4 * MINUTES; round++) {
-			if (random.chance(700)) await setTotal(String(random.between(18, 32)));
-			else cars[random.below(3)].mine.ask(random.between(6, 16));
-			await plant.advance(15_000);
-		}
-		assert.ok(cars.every(({ told }) => told.length > MINUTES));
-	}).timeout(20_000 * MINUTES);
+		assert.deepEqual(car.told, [16, 15, 14, 13]);
+	});
 });
 
 describe("fairShare with a meter that dies", () => {

@@ -250,7 +250,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		const { allowance, load } = this;
 		const hasMeter = this.terms.tolerance !== undefined;
 		const isTooHigh = hasMeter
-			? load.readsTooHigh
+			? load.readsTooHigh(nowMs)
 			: load.used > 0 && allowance.isClearlyExceeded(load.measured, load.used);
 		if (isTooHigh) this.excess ??= new Excess(textOf(this.name), load.followMs);
 		this.excess?.note(isTooHigh, nowMs);

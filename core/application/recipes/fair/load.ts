@@ -27,6 +27,8 @@ export class Load {
 	private readonly steps: Step[] = [];
 	/** Until then, the load may still be on its way up, so a low measurement proves nothing. */
 	private risesUntilMs = 0;
+	/** When the following time of the last confirmed lowering ends. */
+	private fallsUntilMs = 0;
 
 	constructor(followMs: number, tolerance: number) {
 		this.tolerance = tolerance;
@@ -42,9 +44,13 @@ export class Load {
 		return this.isFalling ? this.steps[0].from : this.amount;
 	}
 
-	/** True if the last reading is beyond the tolerance, or is no number. */
-	get readsTooHigh(): boolean {
-		return !(this.reading <= this.used + this.tolerance);
+	/**
+	 * A meter that errs both ways may confirm a lowering while the load is still two tolerances above its amount, and then
+	 * read a third one more. That is no fault of the load while its following time lasts.
+	 * @returns true if the last reading is beyond the tolerance, or is no number
+	 */
+	readsTooHigh(nowMs: number): boolean {
+		return !(this.reading <= this.used + (nowMs < this.fallsUntilMs ? 3 : 1) * this.tolerance);
 	}
 
 	/** When the next confirmation is due. */
@@ -82,6 +88,7 @@ export class Load {
 		this.settledMs = nowMs;
 		while (this.isFalling && this.measured <= this.steps[0].to + this.tolerance) {
 			if (isEarly && nowMs < this.confirmByMs - CONFIRMING_MS) break;
+			this.fallsUntilMs = this.confirmByMs;
 			this.steps.shift();
 		}
 		return this.steps.length < length;

@@ -148,7 +148,7 @@ export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [
 		name: "a reading counts only during a lowering",
 		oracle: "S5",
 		why: "a load that ignores its amount stays on after its return",
-		edits: [{ in: "FairCampaign.noteExcess", find: "load.readsTooHigh", replace: "false" }],
+		edits: [{ in: "FairCampaign.noteExcess", find: "load.readsTooHigh(nowMs)", replace: "false" }],
 	},
 	{
 		id: "352d",
