@@ -35,10 +35,19 @@ export const AIMS = {
 		const restMs = dice.between(1000, 9000);
 		return { pump: { seconds: 5, restMs }, sump: { afterMs: dice.below(8000), restMs }, hasReadings: true };
 	}),
-	fuse: aim((dice) => ({ chargers: drawChargers(dice, 3, []) })),
+	fuse: aim((dice) => {
+		const causes = dice.pick([], ["stubborn car", "dead meter"]);
+		return { causes: [...causes], chargers: drawChargers(dice, 3, causes) };
+	}),
 	"mixed-fuse": aim((dice) => {
 		const ids = dice.shuffle([1, 2, 3]).slice(dice.between(1, 2));
-		const chargers = { ...drawChargers(dice, 3, []), safe: {}, meter: undefined, fixed: ids };
+		const chargers = {
+			...drawChargers(dice, 3, [], [1, 2, 3]),
+			phases: ["L1"],
+			safe: {},
+			meter: undefined,
+			fixed: ids,
+		};
 		return { level: 4, old: { commit: BEFORE_FAIR_SHARES.commit, ids }, chargers, faults: ["hang", "ordinary"] };
 	}),
 };

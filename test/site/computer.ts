@@ -10,6 +10,7 @@ import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
 import { libraryOf } from "../../host/testing/library";
 import { fill } from "../release/behaviour/site";
+import { Broken } from "./judge";
 
 /** A learner has caught up after so many tries, one a second. */
 const TRIES = 60;
@@ -27,7 +28,7 @@ export async function changeMembers(
 ): Promise<void> {
 	const page = new MembersPage(slotsFor(PROFILE_A.members));
 	const bytes = new Uint8Array(PROFILE_A.commandBytes);
-	for (let tries = 1; ; tries++, await boards.advance(1000))
+	for (let tries = 1, { boots } = via; ; tries++, await boards.advance(1000))
 		try {
 			await ask(boards, via, members, (call) => page.read(call.answer, call.answerOffset, call.answerLength));
 			if (!edit(page.configuration)) return;
@@ -39,7 +40,12 @@ export async function changeMembers(
 				() => {},
 			);
 		} catch (error) {
-			if ((error as Error).name !== "ClusterError" || tries === TRIES) throw error;
+			if (
+				!((error as Error).name === "ClusterError" || via.boots > boots) ||
+				error instanceof Broken ||
+				tries === TRIES
+			)
+				throw error;
 		}
 }
 

@@ -1,5 +1,6 @@
 /** The faults of a site: those of `tryFaults`, and others that last longer or hit harder. */
 import { ROLE_LEARNER, ROLE_NONE, ROLE_VOTER } from "../../core/configuration";
+import { LOG_SECTOR } from "../../core/journal/medium/layout";
 import { DEFAULT_PORT, parseAddress } from "../../firmware/board/identity";
 import type { Board, Link } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
@@ -163,6 +164,10 @@ async function setRole(
 				ROLE_NONE,
 			);
 		else configuration.roles[slot] = role;
+		// After a renumbering, another member may still be listed with this board's address.
+		for (const other of boards.all)
+			if (other.chip.address)
+				configuration.addresses[configuration.slotOf(other.id)] = parseAddress(other.chip.address);
 		if (role === ROLE_NONE) configuration.ids[slot] = 0;
 		return true;
 	});
@@ -203,19 +208,23 @@ const removal: SiteFault = async (stage, dice, world) => {
 	await setRole(stage, via, board, ROLE_NONE);
 };
 
-/** The next sector that the journal writes fails for good. */
+/** The next sector of the log that the board erases keeps some of its bits for good. */
 const wear: SiteFault = async (stage, dice, world) => {
-	const [{ chip, id }, via] = await victims(stage, dice, world);
+	const [{ chip, id }] = await victims(stage, dice, world);
 	const { flash } = chip;
-	const write = () => stage.boards.wait(via.cluster.delete("nothing").catch(() => {}));
-	const before = flash.bytes.slice();
-	await write();
-	await stage.pass(1000);
-	const offset = before.reduce((last, byte, at) => (byte === flash.bytes[at] ? last : at), 0);
-	flash.stuck.add(Math.floor(offset / flash.sectorSize));
-	flash.onSilentFault = () => world.health.worn.add(id);
-	stage.record(`board ${id}: a sector of its flash fails`);
-	await write();
+	const { health } = world;
+	flash.onOperation = (isErase, offset) => {
+		if (!isErase || offset < LOG_SECTOR * flash.sectorSize || health.worn.has(id)) return;
+		flash.bytes[offset] = 0;
+		flash.stuck.add(offset / flash.sectorSize);
+		health.worn.add(id);
+		stage.record(`board ${id}: a sector of its flash fails`);
+	};
+	for (let writes = 0; writes < 200 && !health.worn.has(id); writes++) {
+		world.noteWork();
+		health.working[0]?.cluster.put("filler", "x".repeat(200));
+		await stage.pass(STEP_MS);
+	}
 };
 
 export const FAULTS: Readonly<Record<FaultName, SiteFault>> = {

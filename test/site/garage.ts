@@ -1,4 +1,4 @@
-/** Cars that follow their limit slowly or not at all, and a house with a meter, behind one fuse. */
+/** Cars that follow their limit slowly or not at all, and a house with a meter, behind one or three phases. */
 import type { Dice, Plan } from "./plan";
 
 export const FUSE_AMPERES = 32;
@@ -25,6 +25,10 @@ class Car {
 		return this.amperes && this.amperes + this.plan.errorAmperes;
 	}
 
+	get isDefiant(): boolean {
+		return this.plan.habit === "always draws 16 A" && this.amperes > this.#pilot;
+	}
+
 	get isWaiting(): boolean {
 		return this.wanted > 0 && this.amperes === 0;
 	}
@@ -46,36 +50,33 @@ class Car {
 	}
 }
 
-export class Garage {
-	readonly plan: GaragePlan;
+class Phase {
+	readonly name: string;
 	readonly cars: readonly Car[];
+	/** By id of a board. */
+	readonly safe: Record<number, number>;
 	readonly safeAmperes: number;
+	/** What the tolerances, and clamps that read too low, may add to the total. */
+	readonly marginAmperes: number;
 	/** What the house leaves of the fuse. */
 	room = FUSE_AMPERES;
-	isMeterDead = false;
 	/** Each total that the meter has begun to write, and until when the boards may follow it. */
 	#totals = [{ amperes: FUSE_AMPERES, untilMs: Infinity }];
 
-	constructor(plan: GaragePlan) {
-		this.plan = plan;
-		this.cars = plan.cars.map((car) => new Car(car));
-		this.safeAmperes = Object.values(plan.safe).reduce((sum, amperes) => sum + amperes, 0);
+	constructor(name: string, all: readonly Car[], { safe, tolerance }: GaragePlan) {
+		this.name = name;
+		this.cars = all.filter(({ plan }) => plan.uses.includes(name));
+		this.safe = Object.fromEntries(this.cars.flatMap(({ plan: { id } }) => (safe[id] ? [[id, safe[id]]] : [])));
+		this.safeAmperes = this.sum(({ plan }) => safe[plan.id] ?? 0);
+		this.marginAmperes = this.sum(({ plan }) => (tolerance ? tolerance - Math.min(plan.errorAmperes, 0) : 0));
 	}
 
 	get amperes(): number {
-		return this.cars.reduce((sum, { amperes }) => sum + amperes, 0);
+		return this.sum(({ amperes }) => amperes);
 	}
 
-	/** True if each car can get its least amount, and nothing gives a reason to hold one back. */
-	get hasRoomForAll(): boolean {
-		const { cars, fixed, meter, safe } = this.plan;
-		const needed = this.cars.reduce((sum, { plan, wanted }, at) => sum + (safe[at + 1] ?? (wanted && plan.least)), 0);
-		return (
-			needed <= this.room &&
-			!meter &&
-			fixed.length === 0 &&
-			cars.every(({ habit, errorAmperes }) => habit === "obeys" && errorAmperes <= 0)
-		);
+	sum(amperesOf: (car: Car) => number): number {
+		return this.cars.reduce((sum, car) => sum + amperesOf(car), 0);
 	}
 
 	/** The highest total that a board may still follow. */
@@ -95,13 +96,37 @@ export class Garage {
 			this.#totals = this.#totals.filter(({ untilMs }) => untilMs >= nowMs);
 		};
 	}
+}
+
+export class Garage {
+	readonly plan: GaragePlan;
+	readonly cars: readonly Car[];
+	readonly phases: readonly Phase[];
+	isMeterDead = false;
+
+	constructor(plan: GaragePlan) {
+		this.plan = plan;
+		this.cars = plan.cars.map((car) => new Car(car));
+		this.phases = plan.phases.map((name) => new Phase(name, this.cars, plan));
+	}
+
+	/** True if each car can get its least amount, and nothing gives a reason to hold one back. */
+	get hasRoomForAll(): boolean {
+		const { cars, fixed, meter, safe, tolerance = 0 } = this.plan;
+		const fits = (phase: Phase) =>
+			phase.sum(({ plan, wanted }) => safe[plan.id] ?? (wanted && plan.least)) <= phase.room;
+		const behave = cars.every(({ habit, errorAmperes }) => habit === "obeys" && errorAmperes <= tolerance);
+		return behave && !meter && fixed.length === 0 && this.phases.every(fits);
+	}
 
 	/** Lets something happen. @returns its description */
 	change(dice: Dice): string {
 		const { meter } = this.plan;
 		if (meter?.dies && dice.chance(200))
 			return (this.isMeterDead = !this.isMeterDead) ? "the meter dies" : "the meter is repaired";
-		if (meter && dice.chance(500)) return `the house leaves ${(this.room = dice.between(0, FUSE_AMPERES))} A`;
+		const phase = dice.pick(...this.phases);
+		if (meter && dice.chance(500))
+			return `the house leaves ${(phase.room = dice.between(0, FUSE_AMPERES))} A on ${phase.name}`;
 		const at = dice.below(this.cars.length);
 		const car = this.cars[at];
 		car.wanted = dice.chance(250) ? 0 : dice.between(car.plan.least, FUSE_AMPERES);

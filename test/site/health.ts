@@ -8,6 +8,11 @@ const HANG_MS = 450;
 type Place = "timer" | "onStart" | "onStop";
 type Delays = { delay(milliseconds: number): void };
 
+/** It has no stack, because the boards pass that on, and a run must not depend on the folder of the sources. */
+export function plantedError(): Error {
+	return Object.assign(new Error("on purpose"), { stack: "" });
+}
+
 export class Health {
 	/** The members that have power and a good link to a majority, and that no fault makes sick. */
 	reachable: readonly Board[] = [];
@@ -39,11 +44,15 @@ export class Health {
 
 	crash(id: number, place: Place = "timer"): never {
 		if (place === "timer") this.crashed.add(id);
-		throw new Error("on purpose");
+		throw plantedError();
 	}
 
 	noteStart(id: number): void {
 		this.crashed.delete(id);
+	}
+
+	works(id: number): boolean {
+		return this.working.some((board) => board.id === id);
 	}
 
 	/** True if only other boards have been sick since that time. */

@@ -28,6 +28,7 @@ export class Judge {
 	readonly promise: SitePromise;
 	readonly #number: number;
 	readonly #world: World;
+	readonly #latched = new Set<string>();
 	readonly #spans = new Map<string, { firstMs: number; lastMs: number }>();
 	readonly #values = new Map<string, { readonly value: unknown; readonly sinceMs: number }>();
 
@@ -60,6 +61,13 @@ export class Judge {
 		this.pendingMs = this.#world.nowMs;
 		this.longestMs.set(what, Math.max(lastedMs, this.longestMs.get(what) ?? 0));
 		if (lastedMs > milliseconds) this.fail(`${what} for more than ${seconds(milliseconds)}`);
+	}
+
+	/** @returns true from a step with `set` until one with `reset` */
+	latch(name: string, set: boolean, reset: boolean): boolean {
+		if (reset) this.#latched.delete(name);
+		else if (set) this.#latched.add(name);
+		return this.#latched.has(name);
 	}
 
 	/** @returns for how long the value before this one had lasted; undefined if the value is the same, or the first */

@@ -26,7 +26,7 @@ export const MUTANTS: readonly { readonly name: string; readonly seed: number; r
 	{
 		name: "the contact ignores the list",
 		seed: 22,
-		edit: { in: "Contact.turn", find: "this.reporter.list?.length !== 0", replace: "false" },
+		edit: { in: "Contact.turn", find: "this.list.problems?.length !== 0", replace: "false" },
 	},
 	{
 		name: "each change from the page comes too late",

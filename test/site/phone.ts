@@ -14,6 +14,9 @@ export class Phone {
 	/** How many messages about problems the server has taken, and when it took the last one. */
 	messages = 0;
 	messageMs = 0;
+	/** What they may have cost of the site's rate. A post that the other boards do not learn of counts for each board. */
+	spent = 0;
+	isRecorded = true;
 	/** The boards that have said "All is well" in this step. */
 	readonly content = new Set<number>();
 	/** While true, the server does what the plan says with half of the posts. */
@@ -47,7 +50,8 @@ export class Phone {
 		if (post.state === "alive") this.content.add(post.board);
 		else {
 			this.messages++;
-			if (habit === "drops" && post.state === "begun") this.hasDropped = true;
+			this.spent += this.isRecorded && habit !== "delays" ? 1 : this.#plan.boards;
+			if (habit === "drops" && post.state === "begun" && !post.reminder) this.hasDropped = true;
 			else this.#read(post);
 		}
 		return habit === "delays" ? NO_STATUS : 200;
@@ -58,7 +62,8 @@ export class Phone {
 		this.words.set(subjectOf(post), boards);
 		// The last release needs an owner who keeps an account for each board.
 		if (this.#plan.causes.includes("alarm that moves")) boards.clear();
+		boards.delete(post.board);
 		if (post.state === "begun") boards.add(post.board);
-		else boards.delete(post.board);
+		else if (post.message.includes("still stands") && this.#plan.causes.includes("alarm that moves")) boards.add(0);
 	}
 }

@@ -17,6 +17,8 @@ export const CAUSES = [
 	"endless rest",
 ] as const;
 export type Cause = (typeof CAUSES)[number];
+/** The program of a site with one of these gives the option for it. */
+const OF_OPTIONS: readonly Cause[] = ["dropped post", "stubborn car", "dead meter"];
 export type Plan = ReturnType<typeof drawPlan>;
 
 const PASSING_FAULTS = [
@@ -72,20 +74,26 @@ function drawAlarms(dice: Dice, causes: readonly Cause[]) {
 		areOfHolder: dice.chance(250) && causes.includes("alarm that moves"),
 		/** The only board with a smoke detector. */
 		smokeBoard: dice.between(1, 3),
+		/** Makes the rooms' alarms those of the site. After a restart, a board needs this time to be sure of a cold room. */
+		site: causes.includes("alarm that moves") ? dice.maybe(500, { warmUpMs: dice.pick(0, 90_000) }) : undefined,
 	};
 }
 
-export function drawChargers(dice: Dice, boards: number, causes: readonly Cause[]) {
+/** @param old the boards that know only one limit */
+export function drawChargers(dice: Dice, boards: number, causes: readonly Cause[], old: readonly number[] = []) {
+	const phases: readonly string[] = dice.pick(["L1"], ["L1", "L2", "L3"]);
 	const safe = dice.pick<Record<number, number>>({}, {}, { 1: 6, 2: 6, 3: 6 }, { 2: 10 });
 	const drawCar = (id: number) => {
 		const habit = dice.chance(750) ? "obeys" : dice.pick("never lowers", "always draws 16 A");
 		const errorAmperes = dice.maybe(200, dice.pick(-0.4, 0.2, 0.6)) ?? 0;
 		return {
+			id,
+			uses: old.includes(id) ? phases : dice.pick(phases, [dice.pick(...phases)]),
 			least: safe[id] ? 6 : dice.between(6, 12),
 			fallMs: dice.below(5000),
 			risesAtOnce: dice.chance(500),
 			habit: habit === "always draws 16 A" && !causes.includes("stubborn car") ? "obeys" : habit,
-			// Nobody can know of a car that neither obeys nor is truly measured.
+			// A car that does not obey must be truly measured.
 			errorAmperes: habit === "obeys" ? errorAmperes : 0,
 		};
 	};
@@ -96,7 +104,9 @@ export function drawChargers(dice: Dice, boards: number, causes: readonly Cause[
 	};
 	return {
 		safe,
-		meter: dice.maybe(500, meter),
+		phases,
+		tolerance: causes.includes("stubborn car") ? dice.pick(0, 0.75) : undefined,
+		meter: old.length > 0 && phases.length > 1 ? undefined : dice.maybe(500, meter),
 		/** These boards ask `share` for a fixed amount. */
 		fixed: [] as number[],
 		cars: Array.from({ length: boards }, (_, at) => drawCar(at + 1)),
@@ -135,7 +145,10 @@ export function drawPlan(seed: number, allowed: readonly Cause[]) {
 	const dice = (part: string) => new Dice(seed, part);
 	const isLong = dice("length").chance(15);
 	const site = drawSite(dice("site"), isLong);
-	const causes = site.old || site.level < HIGHEST_LEVEL ? [] : allowed;
+	const causes =
+		site.old || site.level < HIGHEST_LEVEL
+			? []
+			: allowed.filter((cause) => !OF_OPTIONS.includes(cause) || dice(cause).chance(800));
 	const program = drawProgram(dice("program"), isLong);
 	const server = dice("server").chance(850) ? "works" : dice("posts").pick("refuses", "delays", "drops");
 	return {
@@ -147,7 +160,7 @@ export function drawPlan(seed: number, allowed: readonly Cause[]) {
 		// A site without a key simulates faster.
 		hasKey: program.hasPage || site.spareChannel !== undefined || dice("key").chance(200),
 		alarms: dice("alarms").maybe(700, drawAlarms(dice("rooms"), causes)),
-		chargers: dice("chargers").maybe(400, drawChargers(dice("cars"), site.boards, causes)),
+		chargers: dice("chargers").maybe(400, drawChargers(dice("cars"), site.boards, causes, site.old?.ids)),
 		server: server === "drops" && !causes.includes("dropped post") ? "works" : server,
 		/** If true, the program throws while the owner's setting is 0. */
 		dividesBySetting: dice("setting").chance(300) && causes.includes("fatal setting"),

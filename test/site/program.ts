@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import type Timer from "timer";
 import type { Cluster } from "../../core/application/cluster";
 import type * as Recipes from "../../core/application/recipes/all";
-import { FUSE_AMPERES } from "./garage";
+import { FUSE_AMPERES, type Garage } from "./garage";
+import { plantedError } from "./health";
 import { HEATERS_AMPERES, heaterAmperes, PINS, SETTING, type World } from "./world";
 
 export type Kit = typeof Recipes & {
@@ -48,10 +49,17 @@ const pumpWithAlarms: Feature = (kit, world, id) => {
 	const { alarms, pump } = world.plan;
 	const drive = pumping(kit, world, "pump", pump.restMs, { seconds: pump.seconds, ...callbacks(kit, world, id) });
 	const sensors = world.sensors.filter(({ board = id }) => board === id);
+	const warmMs = world.nowMs && world.nowMs + (alarms?.site?.warmUpMs ?? 0);
 	return () => {
 		const judgesRooms = drive().token > 0 || !alarms?.areOfHolder;
-		for (const { board, isBad, name } of sensors)
-			kit.alarm(kit.cluster, name, isBad && (board || judgesRooms) ? "look at it" : undefined);
+		for (const sensor of sensors) {
+			const text = sensor.isBad ? "look at it" : undefined;
+			const isOfSite = alarms?.site && !sensor.board;
+			const knows = sensor.board || (judgesRooms && (!sensor.isBad || world.nowMs >= warmMs));
+			if (isOfSite) kit.alarm(kit.cluster, sensor.name, knows ? text : null, { site: true });
+			else kit.alarm(kit.cluster, sensor.name, knows ? text : undefined);
+			if (knows && text && world.health.works(id)) sensor.raisedMs = world.nowMs;
+		}
 	};
 };
 
@@ -76,6 +84,17 @@ const heater: Feature = (kit, world, id) => {
 	return hasHeaters ? sharing(kit, world, "heater", { ...options, ...callbacks(kit, world, id) }) : undefined;
 };
 
+/** @returns the options of `fairShare` that the last release lacks */
+function newOptions({ plan }: World, { cars, phases, plan: { meter, tolerance } }: Garage, id: number): object {
+	if (plan.old?.ids.includes(id)) return {};
+	const limits = Object.fromEntries(phases.map(({ name, safe }) => [name, { safe }]));
+	return {
+		...(phases.length > 1 && { limits, uses: cars[id - 1].plan.uses }),
+		...(tolerance !== undefined && { tolerance }),
+		...(meter && plan.causes.includes("dead meter") && { maxAgeMs: 3 * METER_MS }),
+	};
+}
+
 const charger: Feature = (kit, world, id) => {
 	if (!world.garage) return undefined;
 	const { fixed, safe } = world.garage.plan;
@@ -87,12 +106,13 @@ const charger: Feature = (kit, world, id) => {
 	}
 	let mine: Recipes.FairShare | undefined;
 	let most = 0;
+	const further = newOptions(world, world.garage, id);
 	const ask = () => {
 		const onAmount = (amperes: number) => {
-			if (world.hasWhim(10)) throw new Error("on purpose");
+			if (world.hasWhim(10)) throw plantedError();
 			if (mine === asked) car.setPilot(amperes, world.nowMs);
 		};
-		const options = { total: FUSE_AMPERES, least: car.plan.least, most: car.wanted, safe, onAmount };
+		const options = { total: FUSE_AMPERES, least: car.plan.least, most: car.wanted, safe, onAmount, ...further };
 		const asked: Recipes.FairShare = (mine = kit.fairShare(kit.cluster, "charger", options));
 		asked.output(PINS.charger).write(1);
 	};
@@ -109,16 +129,20 @@ const meter: Feature = ({ cluster }, world, id) => {
 	const { garage } = world;
 	if (garage?.plan.meter?.board !== id) return undefined;
 	const options = garage.plan.meter.expires ? { ttlSeconds: 30 } : {};
-	let [dueMs, written] = [0, -1];
+	const dueMs = garage.phases.map(() => 0);
+	const written = garage.phases.map(() => -1);
 	return () => {
-		if (garage.isMeterDead || dueMs === Infinity || (world.nowMs < dueMs && written === garage.room)) return;
-		[dueMs, written] = [Infinity, garage.room];
-		const confirm = garage.announce(written);
-		world.noteWork();
-		void cluster
-			.put("charger/total", String(written), options)
-			.then(() => confirm(world.nowMs), ignore)
-			.then(() => (dueMs = world.nowMs + METER_MS));
+		for (const [at, phase] of garage.phases.entries()) {
+			if (garage.isMeterDead || dueMs[at] === Infinity || (world.nowMs < dueMs[at] && written[at] === phase.room))
+				continue;
+			[dueMs[at], written[at]] = [Infinity, phase.room];
+			const confirm = phase.announce(phase.room);
+			world.noteWork();
+			void cluster
+				.put(garage.phases.length > 1 ? `charger/total/${phase.name}` : "charger/total", String(phase.room), options)
+				.then(() => confirm(world.nowMs), ignore)
+				.then(() => (dueMs[at] = world.nowMs + METER_MS));
+		}
 	};
 };
 
@@ -132,7 +156,7 @@ const doser: Feature = ({ cluster, Queue, Timer }, world, id) => {
 			order.doses++;
 			world.noteWork();
 			await new Promise((resolve) => Timer.set(resolve, DOSE_MS));
-			if (order.jams) throw new Error("on purpose");
+			if (order.jams) throw plantedError();
 			order.isDone = true;
 		},
 		old ? { tries: options.tries } : options,
@@ -180,7 +204,8 @@ const readings: Feature = ({ ageOf, cluster }, world, id) => {
 export function main(kit: Kit, world: World, id: number): void {
 	const { cluster, Timer } = kit;
 	const { health, plan } = world;
-	if (plan.hasAlerts) kit.sendAlerts(cluster);
+	if (plan.hasAlerts)
+		kit.sendAlerts(cluster, plan.causes.includes("dropped post") ? { site: "Farm", remindMinutes: 4 } : {});
 	if (plan.hasPage) kit.servePage(cluster, "site", ENTITIES);
 	if (plan.hasContact) kit.faultContact(cluster, PINS.contact);
 	const ticks = [pumpWithAlarms, sump, heater, charger, meter, doser, readings].map((begin) => begin(kit, world, id));

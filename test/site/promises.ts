@@ -11,6 +11,8 @@ const [SECOND, MINUTE] = [1000, 60_000];
 const THREE_ELECTIONS = 7200;
 /** A site may post so many messages at once, and then one in ten minutes. Ends get only half of them. */
 const BURST = 32;
+/** So many more are kept for problems that were never told, and one more in two hours. */
+const RESERVE = 24;
 export const NO_PUMP = "no pump runs";
 
 const ONE_OUTPUT: SitePromise = {
@@ -32,22 +34,23 @@ const ONE_OUTPUT: SitePromise = {
 
 const WITHIN_TOTAL: SitePromise = {
 	sentence:
-		"If each car obeys or is truly measured, the real loads stay within the total. A lower total holds 11 s after its write, or after a minute if the meter cannot write. A car that ignores its limit adds to that for 15 s at most.",
+		"If each car obeys or is truly measured, the real loads stay within each total and their tolerances. A lower total holds 11 s after its write, and with maxAgeMs after a minute if the meter cannot write. With a tolerance, a car that ignores its limit adds to that for 15 s at most.",
 	isInstant: true,
 	check({ garage, nowMs, plan }, { all }, judge) {
 		const heaters = plan.hasHeaters ? all.filter((board) => board.pin(PINS.heater) === 0) : [];
 		const heating = heaters.reduce((sum, { id }) => sum + heaterAmperes(plan.seed, id), 0);
 		// A pin that is active low reads 0 until a program has opened it.
 		if (heating > HEATERS_AMPERES && nowMs > SECOND) judge.fail(`the heaters draw ${heating} A`);
-		if (!garage) return;
-		const { amperes, cars, room, safeAmperes } = garage;
-		if (amperes > garage.writtenTotal(nowMs)) {
-			const stubborn = cars.some((car) => car.amperes > 0 && car.plan.habit === "always draws 16 A");
-			if (stubborn) judge.allow(15 * SECOND, "the cars exceed the total");
-			else judge.fail(`the cars draw ${cars.map((car) => car.amperes)} A of ${garage.writtenTotal(nowMs)}`);
+		for (const phase of garage?.phases ?? []) {
+			const amperes = phase.amperes - phase.marginAmperes;
+			if (plan.causes.includes("dead meter") && amperes > Math.max(phase.room, phase.safeAmperes))
+				judge.allow(MINUTE, `the cars exceed the ${phase.room} A that the house leaves on ${phase.name}`);
+			if (amperes <= phase.writtenTotal(nowMs)) continue;
+			const culprits = phase.cars.filter(({ isDefiant }) => isDefiant);
+			for (const car of culprits) judge.allow(15 * SECOND, `car ${car.plan.id} overloads a phase`);
+			if (culprits.length === 0)
+				judge.fail(`the cars draw ${phase.amperes} of ${phase.writtenTotal(nowMs)} A on ${phase.name}`);
 		}
-		if (plan.causes.includes("dead meter") && amperes > Math.max(room, safeAmperes))
-			judge.allow(MINUTE, `the cars exceed the ${room} A that the house leaves`);
 	},
 };
 
@@ -58,7 +61,7 @@ function isOwnerWarned({ browser, phone, plan }: World, boards: Boards): boolean
 		return true;
 	if (plan.hasPage) return browser.problems?.some(isOfWork) ?? false;
 	if (plan.hasContact) return plan.level < PROBLEMS_LEVEL || boards.high(PINS.contact).length === 0;
-	return !plan.hasAlerts || phone.messages >= BURST;
+	return !plan.hasAlerts || phone.spent >= BURST;
 }
 
 const WORK_GETS_DONE: SitePromise = {
@@ -84,30 +87,46 @@ const WORK_GETS_DONE: SitePromise = {
 		const undone = orders.findIndex(({ isAccepted, isDone }) => isAccepted && !isDone);
 		if (undone >= 0 && !isOwnerWarned(world, boards))
 			judge.allow(2 * MINUTE + world.phone.backoffMs, `dose ${undone} waits`);
-		if (garage?.hasRoomForAll)
+		if (garage?.hasRoomForAll && !(plan.old && garage.phases.length > 1))
 			for (const { id } of health.working)
 				if (garage.cars[id - 1].isWaiting) judge.allow(3 * MINUTE, `car ${id} waits`);
 	},
 };
 
 /** @returns by subject, whether a problem stands. What the boards cannot know is left out */
-function truthOf({ health, plan, sensors }: World, { network }: Boards): Map<string, boolean> {
+function truthOf({ health, nowMs, plan, sensors }: World, { network }: Boards, judge: Judge): Map<string, boolean> {
 	const truth = new Map<string, boolean>();
-	for (const { board, isBad, subject } of sensors) {
-		const isRead = board
-			? health.working.some(({ id }) => id === board)
-			: health.isCalm && !(plan.alarms?.areOfHolder && plan.freeKeys !== undefined);
-		if (isBad ? isRead : health.isWhole) truth.set(subject, isBad);
+	const hasRoom = plan.freeKeys === undefined;
+	for (const { board, isBad, raisedMs = -Infinity, subject } of sensors) {
+		const isRaised = isBad && nowMs < raisedMs + SECOND / 2 && health.isCalm;
+		const isStored =
+			isRaised &&
+			!board &&
+			plan.alarms?.site &&
+			hasRoom &&
+			sensors.length <= 16 &&
+			judge.lasted(`${subject} is raised`) > 20 * SECOND;
+		// Once it is stored, an alarm of the site stands until its cause is gone.
+		if (judge.latch(subject, Boolean(isStored), !isBad) || isRaised) truth.set(subject, true);
+		else if (!isBad && health.isWhole && (hasRoom || !plan.alarms?.areOfHolder)) truth.set(subject, false);
 	}
+	if (plan.dividesBySetting)
+		for (const { id } of health.reachable) if (health.crashed.has(id)) truth.set(`PROGRAM_LEFT_OUT ${id}`, true);
 	if (plan.level < PROBLEMS_LEVEL) return truth;
 	for (const { id, isOn } of network.members) if (!isOn || health.isWhole) truth.set(`NO_ANSWER ${id}`, !isOn);
 	if (plan.causes.includes("worn flash")) for (const id of health.worn) truth.set(`FLASH_WORN ${id}`, true);
 	return truth;
 }
 
-function checkPhone({ nowMs, phone, plan }: World, subject: string, stands: boolean, judge: Judge): void {
-	const isReserved = plan.causes.includes("storm of posts") && !phone.words.has(subject);
-	const mayPost = isReserved || phone.messages < (stands ? BURST : BURST / 2) - 1;
+function checkPhone({ health, nowMs, phone, plan }: World, subject: string, stands: boolean, judge: Judge): void {
+	// An old board may restart before it has recorded a begin, and below level 5 no other board ends its alarms.
+	if (!stands && health.dropouts > 0 && (plan.old || plan.level < PROBLEMS_LEVEL)) return;
+	const isReserved =
+		plan.causes.includes("storm of posts") &&
+		!phone.words.has(subject) &&
+		!phone.hasDropped &&
+		phone.words.size < RESERVE;
+	const mayPost = isReserved || phone.spent < (stands && !phone.hasDropped ? BURST : BURST / 2) - 1;
 	if (phone.says(subject) === stands || !mayPost || phone.misbehaves || nowMs <= phone.messageMs + STEP_MS) return;
 	const limitMs = 30 * SECOND * (plan.boards + 1) + phone.backoffMs + (phone.hasDropped ? 5 * MINUTE : 0);
 	judge.allow(limitMs, `the phone is silent about the ${stands ? "begin" : "end"} of ${subject}`);
@@ -120,11 +139,13 @@ const TRUE_WORDS: SitePromise = {
 		const { browser, health, phone, plan, sensors } = world;
 		// Alarms beyond the limit are only counted.
 		const areCounted = sensors.filter(({ isBad }) => isBad).length > (plan.alarms?.hasLongNames ? 6 : 15);
+		// A site ends 16 of its alarms at once, and then one in ten minutes.
+		const isEndHeld = plan.alarms?.site && world.ends > 16;
 		const content = phone.content.values().next().value ?? boards.high(PINS.contact)[0]?.id;
-		for (const [subject, stands] of truthOf(world, boards)) {
+		for (const [subject, stands] of truthOf(world, boards, judge)) {
 			if (stands && plan.level >= PROBLEMS_LEVEL && judge.lasted(subject) > 45 * SECOND && content)
 				judge.fail(`board ${content} shows that all is well, despite ${subject}`);
-			if (!health.isCalm || (stands && areCounted)) continue;
+			if (!health.hasMajority || (stands ? areCounted : isEndHeld)) continue;
 			if (browser.problems?.includes(subject) === !stands)
 				judge.allow(45 * SECOND, `the page is wrong about ${subject}`);
 			if (plan.hasAlerts && boards.network.hasInternet) checkPhone(world, subject, stands, judge);
@@ -146,10 +167,10 @@ const PAGE_WORKS: SitePromise = {
 
 const BOUNDS: SitePromise = {
 	sentence:
-		"Each boot posts at most 32 messages, and one in ten minutes. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, and a dose three. A dose is given once for each of its tries, and without countOutages once more for each outage.",
+		"A site posts at most 56 messages, and 6.5 an hour; with the last release, each boot may do so. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site one, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage.",
 	check({ garage, health, idleWrites, keys, nowMs, orders, phone, plan, workMs }, { all }, judge) {
-		const boots = all.reduce((sum, board) => sum + board.boots, 0);
-		if (phone.messages > boots * BURST + (all.length * nowMs) / (10 * MINUTE))
+		const senders = plan.causes.includes("storm of posts") ? 1 : all.reduce((sum, board) => sum + board.boots, 0);
+		if (phone.messages > senders * (BURST + RESERVE + (6.5 * nowMs) / (60 * MINUTE)))
 			judge.fail(`there are ${phone.messages} posts`);
 		if (idleWrites > 10 * plan.boards + (plan.boards * (nowMs - workMs)) / (10 * SECOND))
 			judge.fail(`the boards have written ${idleWrites} times without a reason`);
@@ -157,7 +178,8 @@ const BOUNDS: SitePromise = {
 		const undone = orders.filter(
 			({ doses, isDone }) => !isDone || (doses >= (plan.queue?.tries ?? 0) && health.dropouts > 0),
 		).length;
-		if (keys > plan.boards * (jobs + 2) + 3 * undone + 6) judge.fail(`the store has ${keys} keys`);
+		const alarms = plan.alarms?.site ? Math.min(plan.alarms.rooms, 16) : 0;
+		if (keys > plan.boards * (jobs + 2) + 3 * undone + alarms + 6) judge.fail(`the store has ${keys} keys`);
 		const repeats = plan.queue?.countOutages && !plan.old ? 0 : health.dropouts;
 		for (const [at, { doses, jams }] of orders.entries())
 			if (doses > Math.min((plan.queue?.tries ?? 0) + repeats, jams ? Infinity : 1 + health.dropouts))

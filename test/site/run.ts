@@ -54,8 +54,7 @@ function optionsOf(world: World, judges: readonly Judge[], { log, sources }: Run
 				(kit: Kit) =>
 					main(kit, world, id),
 		},
-		// A call that refuses a value is judged by what it does to the site.
-		expectedErrors: /on purpose|^RangeError/,
+		expectedErrors: /on purpose/,
 		wire(board: Board) {
 			board.sources = old?.ids.includes(board.id) ? checkOut(old.commit) : sources;
 			board.chip.config["clusterLevel"] = String(level);
@@ -102,11 +101,17 @@ async function play(world: World, stage: Stage, judges: readonly Judge[]): Promi
 	for (const [at, name] of plan.faults.entries()) await FAULTS[name](stage, new Dice(plan.seed, `fault ${at}`), world);
 	if (!plan.faults.some((name) => name === "death" || name === "removal")) stage.repair();
 	await stage.pass(10_000);
-	world.calmDown();
+	world.isLively = false;
 	await stage.pass(plan.hasAlerts || plan.hasContact ? 50_000 : 15_000);
-	const isSettled = () => health.isCalm && judges.every(({ pendingMs }) => world.nowMs > pendingMs + 3000);
-	await stage.pass(SETTLING_MS_MAX, isSettled);
-	if (!isSettled()) throw new Error("the site does not come to rest");
+	const settle = async (isReady: () => boolean) => {
+		const isSettled = () => isReady() && judges.every(({ pendingMs }) => world.nowMs > pendingMs + 3000);
+		await stage.pass(SETTLING_MS_MAX, isSettled);
+		if (!isSettled()) throw new Error("the site does not come to rest");
+	};
+	await settle(() => health.hasMajority);
+	world.undo();
+	await stage.pass(200);
+	await settle(() => health.isCalm);
 	world.keys = await countKeys(stage.boards, health.working[0]);
 	await stage.pass(200);
 }

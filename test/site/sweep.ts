@@ -11,7 +11,7 @@ export async function sweep(draw: (seed: number) => Plan, first: number, seeds: 
 	const outcomes: Outcome[] = [];
 	for (let seed = first; seed < first + seeds; seed++) {
 		const outcome = await runSite(draw(seed), { log: isLoud ? console.log : undefined });
-		outcomes.push(outcome);
+		if (outcomes.push(outcome) % 100 === 0) console.error(`${outcomes.length} seeds have run`);
 		if (!outcome.failure) continue;
 		console.log(outcome.failure.report);
 		process.exitCode = 1;

@@ -24,6 +24,8 @@ export interface Sensor {
 	/** The only board that reads it; undefined if all do. */
 	readonly board?: number;
 	isBad: boolean;
+	/** When a working board has last raised its alarm. */
+	raisedMs?: number;
 }
 
 /** A press of the button for a dose at one board. */
@@ -71,6 +73,8 @@ export class World {
 	whimMs = 0;
 	/** The keys in the store, as the owner's computer counts them at the end, without those that only fill it. */
 	keys = 0;
+	/** How often a room has become warm again. */
+	ends = 0;
 	starts = 0;
 	peakAmperes = 0;
 	onEvent: (text: string) => void = () => {};
@@ -121,15 +125,15 @@ export class World {
 		health.update(boards);
 		this.browser.step();
 		phone.misbehaves = this.isLively && this.plan.server !== "works";
+		phone.isRecorded = health.isWhole && this.plan.freeKeys === undefined;
 		if (phone.misbehaves || boards.all.some(({ chip }) => chip.isOn && !chip.isOnline)) phone.troubleMs += STEP_MS;
 		if (!health.isCalm || health.working.length + health.dark.length < boards.network.members.length) this.noteWork();
 		this.#measure(boards);
 		if (this.isLively && this.nowMs % 1000 === 0) for (const text of this.#happenings()) this.#note(text);
 	}
 
-	/** From now on nothing new happens. The owner takes back a setting that has stopped the machine. */
-	calmDown(): void {
-		this.isLively = false;
+	/** The owner takes back a setting that may have stopped the machine. */
+	undo(): void {
 		if (this.browser.wish === "0") this.#note(this.#set(1));
 	}
 
@@ -138,7 +142,7 @@ export class World {
 		const isPumping = boards.high(PINS.pump).length > 0;
 		if (programs !== this.#programs) this.idleWrites++;
 		if (isPumping && !this.#isPumping) this.starts++;
-		this.peakAmperes = Math.max(this.peakAmperes, this.garage?.amperes ?? 0);
+		this.peakAmperes = Math.max(this.peakAmperes, this.garage?.phases[0].amperes ?? 0);
 		[this.#programs, this.#isPumping] = [programs, isPumping];
 	}
 
@@ -165,6 +169,7 @@ export class World {
 		if (every(40) && rooms.length > 0) {
 			const chosen = dice.chance(500) ? rooms : [dice.pick(...rooms)];
 			const isBad = !chosen[0].isBad;
+			if (!isBad) this.ends += chosen.filter((room) => room.isBad).length;
 			for (const room of chosen) room.isBad = isBad;
 			yield `${chosen.length > 1 ? "each room" : chosen[0].subject} is ${isBad ? "cold" : "warm"}`;
 		}
