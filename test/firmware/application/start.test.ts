@@ -68,7 +68,7 @@ describe("an application on an ESP32", () => {
 				for (const name of [...classes, "~.embedded/provider/builtin", "system", "time", "sntp"])
 					assert.ok(makefile.includes(`$(MODULES_DIR)/${name}.xsb:`), name);
 				assert.doesNotMatch(makefile, /setup\/network/);
-				assert.match(makefile, /^CREATION = -c 77696,.*,firmware\/application\/start,/m);
+				assert.match(makefile, /^CREATION = -c 76928,.*,firmware\/application\/start,/m);
 			}
 		} finally {
 			rmSync(folder, { recursive: true });
