@@ -154,12 +154,13 @@ export async function writeModules(folder: string, contents: Contents, program: 
 	const bundled = await bundle(join(folder, "entry.js"), isPreloaded, beside, plugins);
 	const words = outsideOf(contents).flatMap((each) => [...each.words]);
 	const natives = translateToNatives(bundled, chooses, isPreloaded, words);
+	const { c, code } = natives.withFewerNames();
 	// The function leaves the list when it runs, so that neither it nor the variables that it names stay in the image.
 	const install = `export const $install = [() => {\n${natives.install}\nObject.freeze($install);\n}];`;
-	write("balsa-bundle.js", `${shareNames(`${bundled.code}\n${install}`, natives.unseen)}\n${natives.declarations}\n`);
+	write("balsa-bundle.js", `${shareNames(`${code}\n${install}`, natives.unseen)}\n${natives.declarations}\n`);
 	// The linker cannot run a native, and a program's top level may call Balsa. So this module is preloaded last.
 	write("balsa-install.js", 'import { $install } from "balsa-bundle";\n$install.pop()();\n');
-	write("balsa-code.c", natives.c);
+	write("balsa-code.c", c);
 	// The SDK takes only one file of C with each name.
 	for (const name of readdirSync(RUNTIME))
 		copyFileSync(join(RUNTIME, name), join(folder, name.endsWith(".c") ? `balsa-${name}` : name));
@@ -171,6 +172,15 @@ export async function writeModules(folder: string, contents: Contents, program: 
 	return { natives, fields: { modules: { ...standIns, "*": own }, preload } };
 }
 
+/** @returns the settings of npm and tsc that the SDK's manifest of typings takes for modules, unless one may be imported */
+function straysOf(contents: Contents): string[] {
+	const outside = outsideOf(contents);
+	const isImported = (module: string) =>
+		outside.some(({ certain, hasComputed }) => hasComputed || certain.some(({ name }) => name.startsWith(module)));
+	const names = ["package", "tsconfig.es2024", "tsconfig.es2025"];
+	return names.filter((name) => !isImported(name)).map((name) => `$(MODDABLE)/typings/${name}.json`);
+}
+
 /**
  * Replaces all that the folder has, and writes its manifest.json.
  * @param manifest the path of one that includes manifest-library.json
@@ -178,7 +188,10 @@ export async function writeModules(folder: string, contents: Contents, program: 
  */
 export async function writeTranslated(folder: string, manifest: string, contents: Contents): Promise<Natives> {
 	const { fields, natives } = await writeModules(folder, contents, { modules: entriesOf(contents) });
-	const modules = { ...fields.modules, "~": [...contents.modules.values()].filter(isBundled) };
+	const modules = {
+		...fields.modules,
+		"~": [...[...contents.modules.values()].filter(isBundled), ...straysOf(contents)],
+	};
 	writeFileSync(join(folder, "manifest.json"), JSON.stringify({ include: [manifest], ...fields, modules }, null, "\t"));
 	return natives;
 }

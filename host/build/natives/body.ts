@@ -1,4 +1,5 @@
 /** The code of one function while it is written, with its registers. platform/moddable/translated/code.h has the format. */
+import type { Node } from "@babel/types";
 import type { Class, Owners } from "./classes";
 
 /** Thrown for a function that stays with the engine's interpreter. */
@@ -16,6 +17,8 @@ export interface Program {
 	/** "code" is a translated function, and "native" one of Balsa's functions in C. */
 	kindOf(name: string): "code" | "native" | "constant" | "variable";
 	readonly owners: Owners;
+	/** For each call of a private method that needs no search: the place of that method. */
+	readonly targets: ReadonlyMap<Node, string>;
 	/** @returns the place of a list of those among the classes that have a translated method or getter of this name */
 	listOf(kind: "method" | "get", name: string, classes: readonly Class[]): string | undefined;
 }

@@ -4,6 +4,7 @@ import { isIdentifier, traverseFast } from "@babel/types";
 
 export interface Class {
 	readonly name: string;
+	readonly node: t.Class;
 	/** In the order in which an object gets them. */
 	readonly fields: readonly string[];
 	/** The methods and accessors that its objects get, without those that a field hides. */
@@ -51,7 +52,7 @@ export function describeClasses(all: ReadonlyMap<string, t.Class>): Class[] {
 			else if (member.type === "ClassMethod" && isIdentifier(member.key)) methods.set(member.key.name, member);
 		for (const field of fields) methods.delete(field);
 		return fields.size + methods.size > 0
-			? [{ name, fields: [...fields], methods, holders: new Set(holders.get(name)) }]
+			? [{ name, node, fields: [...fields], methods, holders: new Set(holders.get(name)) }]
 			: [];
 	});
 }

@@ -408,6 +408,8 @@ export class Expressions {
 		}
 		if (callee.type.startsWith("Optional") && callee.extra?.["parenthesized"]) refuse(callee);
 		const receiver = isMember(callee) ? this.receiver(callee, words, skip) : UNDEFINED;
+		const known = body.program.targets.get(node);
+		if (known !== undefined) return this.invoke("CALL_CODE", [{ place: known }], words, out, receiver);
 		// CALL_METHOD finds the method after its arguments are computed, which the program must not notice.
 		const isDirect =
 			isMember(callee) && !callee.computed && !node.optional && words.every((word) => this.isInert(word));

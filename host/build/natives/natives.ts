@@ -12,11 +12,15 @@ import { bytesOf, type Part, type Program, sizeOf, Untranslatable } from "./body
 import { type Class, type Owners, ownersIn } from "./classes";
 import { type Declaration, type Declarations, findDeclarations } from "./declarations";
 import { OPERATORS } from "./operators";
+import { numberFields } from "./private-fields";
+import { findPrivateMethods, type PrivateMethods, withoutNames } from "./private-methods";
 import { findReached } from "./reach";
 import { PROBE_DECLARATION, SELF_TEST, SELF_TEST_CODE } from "./self-test";
 import { translateFunction } from "./statements";
 
 export interface Natives {
+	/** @returns the whole bundle, with the same lines, and `c`, both without the names that only one class needs */
+	withFewerNames(): { code: string; c: string };
 	/** The bundle without the JavaScript that never runs if `install` follows its top level at once. It has the same lines. */
 	readonly remainder: string;
 	/** Of the natives and of their self-test. XS 13 accepts a native only at the top level of a module. */
@@ -47,6 +51,7 @@ function codeOf({ innerName, node, objection, owner = "" }: Declaration, program
 	const outer = (name: string) => (name === innerName ? owner : name);
 	return translateFunction(node, {
 		owners: program.owners,
+		targets: program.targets,
 		constant: (expression) => program.constant(outer(expression)),
 		kindOf: (name) => program.kindOf(outer(name)),
 		listOf: (...words) => program.listOf(...words),
@@ -57,6 +62,7 @@ class Linker implements Program {
 	/** By expression: its place. */
 	readonly constants = new Map(Object.values(OPERATORS).map((text, place) => [`(a, b, c) => ${text}`, place]));
 	readonly owners: Owners;
+	readonly targets = new Map<Node, string>();
 	private readonly declarations: Declarations;
 	private readonly chosen: ReadonlyMap<Node, Declaration>;
 	private readonly functions: ReadonlySet<string>;
@@ -65,12 +71,13 @@ class Linker implements Program {
 	private readonly isFrozen: boolean;
 
 	/** @param isFrozen false if a method may be replaced while the program runs */
-	constructor(declarations: Declarations, chosen: readonly Declaration[], isFrozen: boolean) {
+	constructor(declarations: Declarations, chosen: readonly Declaration[], isFrozen: boolean, direct?: PrivateMethods) {
 		this.declarations = declarations;
 		this.owners = ownersIn(declarations.classes);
 		this.chosen = new Map(chosen.map((each) => [each.node, each]));
 		this.functions = new Set(chosen.map(placeOf));
 		this.isFrozen = isFrozen;
+		for (const [method, calls] of direct ?? []) for (const call of calls) this.targets.set(call, placeOf(method));
 		// `compactTestItself` expects it behind the operators.
 		this.constant(SELF_TEST);
 		// Each call of a method reads a prototype, so these stand together.
@@ -189,7 +196,7 @@ export function translateToNatives(
 	bundle: Bundle,
 	chooses: (title: string) => boolean,
 	isPreloaded: boolean,
-	foreign: Iterable<string> = [],
+	foreign: readonly string[] = [],
 ): Natives {
 	const declarations = findDeclarations(bundle);
 	const refused: string[] = [];
@@ -205,18 +212,24 @@ export function translateToNatives(
 			return false;
 		}
 	});
-	const linker = new Linker(declarations, chosen, isPreloaded);
+	const direct = findPrivateMethods(bundle, declarations, isPreloaded ? chosen : [], foreign);
+	const linker = new Linker(declarations, chosen, isPreloaded, direct);
 	const blocks = linker.blocks();
 	const offsets = offsetsOf(blocks);
 	const reached = findReached(declarations.program, chosen, foreign);
 	// Compact code calls a function by its place. It looks a method up if it has guessed the class wrong.
-	const natives = chosen.filter((each) => each.owner !== undefined || reached.has(each));
+	const natives = chosen.filter((each) => (each.owner === undefined ? reached.has(each) : !direct.has(each)));
 	const c = `${linesOfC(blocks, offsets, natives).join("\n")}\n`;
 	const replacements = natives.map((each, row) => replacement(each, row, reached.has(each)));
 	const install = installLines(replacements, [...linker.constants.keys()]).join("\n");
 	const own = chosen.filter(({ isSelfTest }) => !isSelfTest);
 	const unused = own.filter(({ name, owner }) => !declarations.meaning.early.has(owner ?? name));
 	return {
+		withFewerNames() {
+			const { edits, names } = numberFields(bundle, declarations, foreign);
+			const renamed = c.replace(/(?<=xsID_)\w+/g, (name) => names.get(name) ?? name);
+			return { code: withoutNames(bundle.code, direct, edits), c: renamed };
+		},
 		remainder: withoutBodies(bundle.code, unused, blocks),
 		declarations: `${SELF_TEST_CODE}\n${PROBE_DECLARATION}\nconst $natives = [${natives.map(nativeFor).join(",\n")}];`,
 		install,

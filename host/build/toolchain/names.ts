@@ -24,7 +24,7 @@ interface Names {
 }
 
 /** @returns the part of a node that names something other than a variable */
-function propertyOf(node: t.Node): t.Node | undefined {
+export function propertyOf(node: t.Node): t.Node | undefined {
 	if ("computed" in node && node.computed) return undefined;
 	if (node.type === "ImportSpecifier") return node.imported;
 	if (node.type === "ExportSpecifier") return node.exported;

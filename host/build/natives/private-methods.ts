@@ -1,0 +1,72 @@
+/**
+ * Finds the private methods that only compact code of their own class calls. TypeScript lets no class override them, so a
+ * call goes straight to their code. They then need no native, no property and no name, which would all cost flash.
+ *
+ * In TypeScript outside the class, the same name means another method. After any other use of it, the method stays.
+ */
+import type * as t from "@babel/types";
+import { isIdentifier, traverseFast } from "@babel/types";
+import type { Bundle } from "../toolchain/bundle";
+import { propertyOf } from "../toolchain/names";
+import { namesInUse, ownKeyOf, privacyIn } from "../toolchain/private";
+import { apply, type Edit } from "../toolchain/source";
+import type { Declaration, Declarations } from "./declarations";
+
+/** Each method with its calls. */
+export type PrivateMethods = ReadonlyMap<Declaration, readonly t.CallExpression[]>;
+
+const keyOf = ({ node }: Declaration) => (node as t.ClassMethod).key;
+
+/** @returns the names of properties in a class, without the `known` occurrences */
+function namesBeside(known: ReadonlySet<t.Node>, owner: t.Class): Set<string> {
+	const names = new Set<string>();
+	traverseFast(owner, (node) => {
+		const key = propertyOf(node);
+		if (isIdentifier(key) && !known.has(key)) names.add(key.name);
+	});
+	return names;
+}
+
+/** @param foreign the names by which other modules may call or override a method */
+export function findPrivateMethods(
+	bundle: Bundle,
+	{ classes, program }: Declarations,
+	translated: readonly Declaration[],
+	foreign: Iterable<string>,
+): PrivateMethods {
+	const isPrivate = privacyIn(bundle);
+	const methods = translated
+		.filter(({ node }) => isPrivate(node))
+		.map((each) => [each, [] as t.CallExpression[]] as const);
+	const callsOf = new Map(methods.map(([{ name, owner }, calls]) => [`${owner}.${name}`, calls]));
+	const known = new Set<t.Node>(methods.map(([each]) => keyOf(each)));
+	for (const { node, owner } of translated)
+		traverseFast(node, (call) => {
+			if (call.type !== "CallExpression") return;
+			const key = ownKeyOf(call.callee);
+			if (isIdentifier(key) && callsOf.get(`${owner}.${key.name}`)?.push(call)) known.add(key);
+		});
+	const isTyped = ({ loc }: t.Node) => bundle.origin(loc?.start.line ?? 0)?.file.endsWith(".ts") ?? false;
+	const used = namesInUse(program, foreign, isTyped);
+	const inside = new Map(classes.map(({ name, node }) => [name, namesBeside(known, node)]));
+	return new Map(methods.filter(([{ name, owner = "" }]) => !used.has(name) && inside.get(owner)?.has(name) === false));
+}
+
+/**
+ * Moves the methods from their prototypes into a list. Their JavaScript must still work, because a program's top level may
+ * call Balsa in the SDK's linker. Once the natives are installed, nothing refers to the list.
+ * @param others more edits of the bundle
+ * @returns the bundle with the same lines
+ */
+export function withoutNames(code: string, methods: PrivateMethods, others: readonly Edit[]): string {
+	const edits = [...methods].flatMap(([method, calls], row) => [
+		{ start: method.node.start, end: keyOf(method).end, text: `static { $methods[${row}] = function` },
+		{ start: (method.node.end as number) - 1, end: method.node.end, text: "}; }" },
+		...calls.map(({ callee: { end, start } }) => ({
+			start,
+			end: code.indexOf("(", end as number) + 1,
+			text: `$methods[${row}].call(this, `,
+		})),
+	]);
+	return `const $methods = []; ${apply(code, [...(edits as Edit[]), ...others])}`;
+}

@@ -1,0 +1,81 @@
+/** A private member that only its class uses costs no name, and works as before. */
+import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { translateToNatives } from "../../../../host/build/natives/natives";
+import { type Bundle, bundle } from "../../../../host/build/toolchain/bundle";
+import { BUILD } from "../../../../host/paths";
+import { describeXs } from "../../../xs-tools";
+import { TestProgram } from "./programs";
+
+const KEPT = ["open", "ofArrow", "ofOther", "asValue", "byText", "foreign"];
+const SOURCE = `
+class A {
+	field = 1;
+	private hidden(a = 2, b = 3) { return this.field++ * a + b; }
+	private again(n) { return n === 0 ? this.hidden() : this.hidden(this.again(n - 1), this.field); }
+	${KEPT.map((name) => `${name === "open" ? "" : "private"} ${name}() { return this.field; }`).join("\n")}
+	later() { return () => this.ofArrow(); }
+	sum(other) {
+		return this.again(2) + this.open() + other.ofOther() + this.asValue.call(this) + this["byText"]() + this.foreign();
+	}
+}
+class Derived extends A { field = 2; }
+class Base {
+	private readonly lower = 1;
+	private twice = 0;
+	private all = 0;
+	base(other) { return this.lower + other.twice + this.all; }
+}
+class B extends Base {
+	private upper = 6;
+	private hidden() { return this.upper + this.base(this); }
+	sum() { return this.hidden(); }
+}
+export const sums = () => [new A(), new Derived(), new B()].map((each) => each.sum(each)).join();`;
+const SUMS = "59,125,7";
+
+function writeSource(): string {
+	const folder = join(BUILD, "translator-tests/private");
+	mkdirSync(folder, { recursive: true });
+	writeFileSync(join(folder, "classes.ts"), SOURCE);
+	return join(folder, "classes.ts");
+}
+
+describe("a private member", () => {
+	let bundled: Bundle;
+	const translate = (isPreloaded = true) => translateToNatives(bundled, () => true, isPreloaded, ["foreign"]);
+
+	before(async () => {
+		bundled = await bundle(writeSource(), true);
+	});
+
+	it("loses its native and its name only if nothing but compact code of its class uses it", () => {
+		const { c, declarations, install, withFewerNames } = translate();
+		assert.doesNotMatch(c + declarations + install + withFewerNames().code, /hidden|again/);
+		for (const name of KEPT) assert.ok(install.includes(`A.prototype, "${name}"`), name);
+	});
+
+	it("is numbered if it is a field, unless another object or a built-in may have its name", () => {
+		for (const text of Object.values(translate().withFewerNames())) {
+			assert.doesNotMatch(text, /lower|upper/);
+			for (const name of ["_field0", "_field3", "field", "twice", "all"])
+				assert.match(text, RegExp(`(xsID_|\\.)${name}\\b`));
+		}
+	});
+
+	it("stays in a class that is not frozen", () => assert.match(translate(false).install, /"hidden"/));
+
+	it("works before the natives are installed", () => {
+		for (const code of [bundled.code, translate().withFewerNames().code])
+			assert.equal(new Function(code.replace(/export \{[^}]*\}/, "return sums()"))(), SUMS);
+	});
+});
+
+describeXs("a private method in compact code", () => {
+	it("gets its object and its arguments", async () => {
+		writeSource();
+		const program = new TestProgram("private", 'export * from "./classes";', "board.print(subject.sums())");
+		assert.deepEqual(await program.run("board", { chooses: (title) => title.includes("/classes.ts ") }), [SUMS]);
+	});
+});
