@@ -59,7 +59,8 @@ export function isOfSite({ code }: { readonly code: string }): boolean {
 export class SiteAlarms {
 	private readonly runtime: Runtime;
 	private readonly prefix = bytesOf(PREFIX);
-	private readonly alarms = new Map<string, SiteAlarm>();
+	/** A `Map` would add its code to the image of each program with an alarm. */
+	private alarms: SiteAlarm[] = [];
 	/** The names that another board raises or holds. */
 	private standing: readonly string[] = [];
 	private readonly ends = new Allowance(END_PAUSE_MS);
@@ -72,7 +73,7 @@ export class SiteAlarms {
 	}
 
 	get count(): number {
-		return this.alarms.size;
+		return this.alarms.length;
 	}
 
 	/** False while the store may have an alarm that the board has not read. A witness goes by the reports alone. */
@@ -89,7 +90,7 @@ export class SiteAlarms {
 	say(name: string, text: string | null | undefined): boolean {
 		const { host, isReady, nowMs, side } = this.runtime;
 		if (this.revision === NO_STATE) this.readKeys(side.local());
-		const alarm = typeof text === "string" ? this.alarmOf(name) : this.alarms.get(name);
+		const alarm = typeof text === "string" ? this.alarmOf(name) : this.find(name);
 		if (alarm === undefined) return false;
 		alarm.wordMs = nowMs;
 		if (typeof text === "string") {
@@ -100,7 +101,7 @@ export class SiteAlarms {
 			alarm.isUnstored = alarm.revision === 0;
 			alarm.clearedMs = Infinity;
 		} else if (text === null) alarm.word = undefined;
-		else if (this.arePlain) this.alarms.delete(name);
+		else if (this.arePlain) this.forget(alarm);
 		// Until the board is ready, `get` returns undefined for each key, which says nothing about the cause.
 		else if (isReady || alarm.word !== undefined) alarm.word = "SITE_CLEARED";
 		return true;
@@ -108,10 +109,10 @@ export class SiteAlarms {
 
 	/** Takes the entries about these alarms in the reports of the other boards. */
 	hear(reported: readonly Problem[]): void {
-		for (const alarm of this.alarms.values()) alarm.heard = undefined;
+		for (const alarm of this.alarms) alarm.heard = undefined;
 		this.standing = reported.filter(({ code }) => code !== "SITE_CLEARED").map(({ name }) => name);
 		for (const one of reported) {
-			const alarm = one.code === "SITE_CLEARED" ? this.alarms.get(one.name) : this.alarmOf(one.name, 2 * ALARMS_MAX);
+			const alarm = one.code === "SITE_CLEARED" ? this.find(one.name) : this.alarmOf(one.name, 2 * ALARMS_MAX);
 			if (alarm === undefined || alarm.heard?.code === "SITE_RAISED") continue;
 			if (one.code !== "SITE_HELD" || !alarm.heard) alarm.heard = one;
 			const isNews = one.code === "SITE_RAISED" && alarm.word !== "SITE_RAISED" && !one.text.endsWith("…");
@@ -126,12 +127,12 @@ export class SiteAlarms {
 	 */
 	look(own: readonly Finding[], isSure: boolean): readonly Finding[] {
 		this.readKeys(this.runtime.view(this.prefix));
-		return this.alarms.size === 0 ? own : this.lookAtEach(own, isSure);
+		return this.alarms.length === 0 ? own : this.lookAtEach(own, isSure);
 	}
 
 	/** @returns the entries for the list of problems */
 	problems(): Problem[] {
-		return Array.from(this.arePlain ? [] : this.alarms.values(), ({ name, text }) =>
+		return (this.arePlain ? [] : this.alarms).map(({ name, text }) =>
 			Object.freeze({ code: "ALARM", board: THE_SITE, name, text }),
 		);
 	}
@@ -140,7 +141,7 @@ export class SiteAlarms {
 		const { arePlain } = this;
 		if (!arePlain) this.advance(isSure, this.runtime.nowMs);
 		const findings = own.slice();
-		for (const { isHeld, name, text, word } of this.alarms.values()) {
+		for (const { isHeld, name, text, word } of this.alarms) {
 			// A long report loses its end.
 			if (arePlain || word) findings.unshift({ code: arePlain || !word ? "ALARM" : word, name, text });
 			else if (isHeld) findings.push({ code: "SITE_HELD", name, text });
@@ -150,11 +151,11 @@ export class SiteAlarms {
 
 	private advance(isSure: boolean, nowMs: number): void {
 		let toStore: SiteAlarm | undefined;
-		for (const alarm of this.alarms.values()) {
+		for (const alarm of this.alarms) {
 			this.judge(alarm, isSure, nowMs);
 			if (nowMs >= alarm.clearedMs + END_MS) this.end(alarm, nowMs);
 			if (alarm.isUnstored && alarm.clearedMs === Infinity) toStore = alarm;
-			if (!alarm.isHeld && !this.standing.includes(alarm.name)) this.alarms.delete(alarm.name);
+			if (!alarm.isHeld && !this.standing.includes(alarm.name)) this.forget(alarm);
 		}
 		// It comes last, so that a write which a full store refuses holds up no deletion.
 		if (toStore) this.write(toStore, bytesOf(relayed(toStore).text));
@@ -186,7 +187,7 @@ export class SiteAlarms {
 		if (view === undefined || view.revision === NO_STATE || view.revision === revision) return;
 		this.revision = view.revision;
 		if (revision !== NO_STATE && view.isUnchanged?.(prefix, revision)) return;
-		const gone = new Set(this.alarms.values());
+		const stored: SiteAlarm[] = [];
 		for (const { key, modRevision, value } of view.entries(prefix)) {
 			// Boards that were apart may have stored more than one board raises.
 			const alarm = this.alarmOf(textOf(key.subarray(prefix.length)), 2 * ALARMS_MAX);
@@ -194,9 +195,10 @@ export class SiteAlarms {
 			if (alarm.revision === 0 && alarm.word !== "SITE_RAISED") alarm.text = textOf(value);
 			alarm.revision = modRevision;
 			alarm.isUnstored = false;
-			gone.delete(alarm);
+			stored.push(alarm);
 		}
-		for (const alarm of gone) {
+		for (const alarm of this.alarms) {
+			if (stored.includes(alarm)) continue;
 			if (alarm.revision > 0) this.ends.spend(runtime.nowMs, 1, ENDS_AT_ONCE);
 			alarm.revision = 0;
 		}
@@ -204,7 +206,17 @@ export class SiteAlarms {
 
 	private alarmOf(name: string, countMax = ALARMS_MAX): SiteAlarm | undefined {
 		const { alarms } = this;
-		if (!alarms.has(name) && alarms.size < countMax) alarms.set(name, new SiteAlarm(name));
-		return alarms.get(name);
+		if (!this.find(name) && alarms.length < countMax) alarms.push(new SiteAlarm(name));
+		return this.find(name);
+	}
+
+	private find(name: string): SiteAlarm | undefined {
+		for (let at = 0; at < this.alarms.length; at++) if (this.alarms[at].name === name) return this.alarms[at];
+		return undefined;
+	}
+
+	/** It makes a new array, so a loop over the alarms may call it. */
+	private forget(alarm: SiteAlarm): void {
+		this.alarms = this.alarms.filter((other) => other !== alarm);
 	}
 }
