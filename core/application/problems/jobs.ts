@@ -1,10 +1,12 @@
 /** The problems of a job: it keeps failing to start, or it runs without a majority. */
 import { EXCLUDING, isWaiter } from "../../client/keys";
 import { keyOf } from "../../client/recipes/names";
+import { SITE_LEVEL } from "../../level";
 import type { Finding } from "../../wire/problems";
 import type { Campaign } from "../campaign";
 import { textOf } from "../data";
 import type { LoneCampaign } from "../lone-campaign";
+import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { keepNote, type Note, notesOf, placeOfNote } from "./notebook";
 
@@ -56,8 +58,13 @@ class FailedJob implements Note {
 		// The count begins again if the job has started well between two looks.
 		if (failure.count < this.forgiven) this.forgiven = 0;
 		if (failure.count > this.forgiven && this.hasRun(failure.atMs)) this.forgiven = failure.count;
-		if (failure.count < this.forgiven + FAILURES_MIN) return undefined;
+		if (failure.count < this.forgiven + FAILURES_MIN || this.isOfLoad) return undefined;
 		return { code: this.code, name: this.name, text: errorText(failure.error) };
+	}
+
+	/** True if another problem says more exactly why this share fails. */
+	private get isOfLoad(): boolean {
+		return levelOf(this.runtime.host) >= SITE_LEVEL && placeOfNote(this.runtime, "LOAD_EXCEEDS", this.name) >= 0;
 	}
 
 	private hasRun(failedMs: number): boolean {

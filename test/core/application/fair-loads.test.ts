@@ -26,7 +26,7 @@ describe("fairShare with a load that disobeys", () => {
 				await plant.until(() => !first.isOn(), 300);
 				await assert.rejects(plant.until(first.isOn, barMs));
 				await plant.until(first.isOn, 3000);
-				assert.ok(codesOf(leader).includes("LOAD_EXCEEDS"));
+				assert.deepEqual(codesOf(leader), ["LOAD_EXCEEDS"]);
 			}
 			assert.match(leader.lines.join(), /draws too much \(measured 16, allowed 10\)/);
 			first.mine.close();
