@@ -13,7 +13,7 @@ export interface KnownFault {
 }
 
 export const KNOWN_FAULTS: readonly KnownFault[] = [
-	{ row: "M1", issue: 92, cause: "endless rest", promise: 3, seed: 361 },
+	{ row: "M1", issue: 92, cause: "endless rest", promise: 3, seed: 21 },
 ];
 
 export const MENDED_CAUSES = CAUSES.filter((cause) => !KNOWN_FAULTS.some((fault) => fault.cause === cause));

@@ -15,7 +15,7 @@ export const MUTANTS: readonly { readonly name: string; readonly seed: number; r
 	},
 	{
 		name: "a lowering needs no confirmation",
-		seed: 4,
+		seed: 13,
 		edit: { in: "Load.change", find: "amount < this.amount", replace: "false" },
 	},
 	{

@@ -125,7 +125,7 @@ function drawProgram(dice: Dice, isLong: boolean) {
 		hasHeaters: dice.chance(150),
 		hasReadings: dice.chance(200),
 		hasContact: dice.chance(700),
-		hasPage: dice.chance(600),
+		hasPage: dice.chance(600) || isLong,
 		hasAlerts: dice.chance(750),
 		/** Such a program keeps closing its jobs and asking again, and its `onAmount` throws now and then. */
 		isRestless: dice.chance(150) && !isLong,

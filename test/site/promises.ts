@@ -54,9 +54,9 @@ const WITHIN_TOTAL: SitePromise = {
 	},
 };
 
-/** True unless one of the site's ways to the owner looks as if the work were being done. */
-function isOwnerWarned({ browser, phone, plan }: World, boards: Boards): boolean {
-	const isOfWork = (subject: string) => /^[A-Z]/.test(subject);
+/** @param code of the problem for this kind of work @returns false if the owner must believe that it is being done */
+function isOwnerWarned({ browser, phone, plan }: World, boards: Boards, code: string): boolean {
+	const isOfWork = (subject: string) => subject.startsWith(code) || /^(WRITE|PROGRAM|NO)_/.test(subject);
 	if (plan.hasAlerts && [...phone.words.keys()].some((subject) => isOfWork(subject) && phone.says(subject)))
 		return true;
 	if (plan.hasPage) return browser.problems?.some(isOfWork) ?? false;
@@ -75,7 +75,7 @@ const WORK_GETS_DONE: SitePromise = {
 		if (lacks(PINS.pump)) {
 			const takeoverMs = SECOND * Math.max(pump.seconds, 5) + THREE_ELECTIONS;
 			if (isSteady && health.isCalm) judge.allow(takeoverMs + 1.03 * pump.restMs, NO_PUMP);
-			if ((health.isCalm || plan.causes.includes("endless rest")) && !isOwnerWarned(world, boards))
+			if ((health.isCalm || plan.causes.includes("endless rest")) && !isOwnerWarned(world, boards, "JOB_FAILS"))
 				judge.allow(10 * MINUTE + 3 * pump.restMs, "the owner does not learn that no pump runs");
 		}
 		const isAwake = boards.network.members.every(
@@ -85,7 +85,7 @@ const WORK_GETS_DONE: SitePromise = {
 			judge.allow(sump.afterMs + 2 * sump.restMs + 20 * SECOND, "no sump pump runs");
 		if (!isSteady || !health.isCalm) return;
 		const undone = orders.findIndex(({ isAccepted, isDone }) => isAccepted && !isDone);
-		if (undone >= 0 && !isOwnerWarned(world, boards))
+		if (undone >= 0 && !isOwnerWarned(world, boards, "ITEMS_SET_ASIDE"))
 			judge.allow(2 * MINUTE + world.phone.backoffMs, `dose ${undone} waits`);
 		if (garage?.hasRoomForAll && !(plan.old && garage.phases.length > 1))
 			for (const { id } of health.working)

@@ -163,7 +163,7 @@ export class World {
 		const pace = plan.faults.includes("recurring") ? 20 : 1;
 		const every = (seconds: number) => dice.below(pace * seconds) === 0;
 		const [smoke, ...rooms] = this.sensors;
-		if (every(this.needsWater ? (plan.isRestless ? 10 : 90) : 3))
+		if (every(this.needsWater ? (plan.isRestless ? 10 : 90) : 3) && pace === 1)
 			yield (this.needsWater = !this.needsWater) ? "water is needed" : "no water is needed";
 		if (every(90) && smoke) yield (smoke.isBad = !smoke.isBad) ? "there is smoke" : "the smoke is gone";
 		if (every(40) && rooms.length > 0) {

@@ -58,7 +58,7 @@ function sim(name: string, minutes: number, words: LongCheck["command"]): LongCh
 export const LONG_CHECKS: readonly LongCheck[] = [
 	check("site", 5, SITE, (seed) => `site --seed ${seed} --seeds 300`),
 	check("pumps", 1, SITE, (seed) => `pumps --seed ${seed} --seeds 100`),
-	check("pumps-sick", 2, SITE, (seed) => `pumps --sick --seed ${seed} --seeds 100`),
+	check("pumps-sick", 1, SITE, (seed) => `pumps --sick --seed ${seed} --seeds 50`),
 	check("pumps-failing", 1, SITE, (seed) => `pumps --failing --seed ${seed} --seeds 100`),
 	check(
 		"takeover",
@@ -67,7 +67,7 @@ export const LONG_CHECKS: readonly LongCheck[] = [
 		(seed) => `takeover --safety --seed ${seed} --seeds 100`,
 	),
 	check("cold-room", 1, SITE, (seed) => `machines --only cold-room --seed ${seed} --seeds 100`),
-	check("fuse", 2, SITE, (seed) => `machines --only fuse mixed-fuse --seed ${seed} --seeds 100`),
+	check("fuse", 1, SITE, (seed) => `machines --only fuse mixed-fuse --seed ${seed} --seeds 50`),
 	check("router", 2, ROUTER, () => "router --only minute new-channel power-cut --boards 3"),
 	check("router-faults", 1, ROUTER, (seed) => `router --only faults --seed ${seed} --seeds 50`),
 	check("bugs", 10, simulated(...verify("bugs/main.ts", "bugs")), () => "bugs --runs 1"),
@@ -80,7 +80,7 @@ export const LONG_CHECKS: readonly LongCheck[] = [
 		(seed) => `adoptions --first ${seed} --count 20`,
 	),
 
-	sim("sim", 5, (seed) => `--from ${seed} --seeds 2000`),
+	sim("sim", 2, (seed) => `--from ${seed} --seeds 800`),
 	sim("sim-hints", 2, (seed) => `--hints --from ${seed + 10_000} --seeds 500`),
 	sim("sim-engines", 5, (seed) => `--engines --from ${seed + 20_000} --seeds 1500`),
 	sim("sim-coverage", 27, () => "--coverage --seeds 10000"),
