@@ -169,7 +169,7 @@ export async function writeModules(folder: string, contents: Contents, program: 
 		name.startsWith("balsa-") ? `./${name.replace(/\.\w+$/, "")}` : [],
 	);
 	const preload = isPreloaded ? ["balsa-bundle", ...Object.keys(modules), "balsa-install"] : [];
-	return { natives, fields: { modules: { ...standIns, "*": own }, preload } };
+	return { natives: { ...natives, c }, fields: { modules: { ...standIns, "*": own }, preload } };
 }
 
 /** @returns the settings of npm and tsc that the SDK's manifest of typings takes for modules, unless one may be imported */
