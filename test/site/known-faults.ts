@@ -13,7 +13,6 @@ export interface KnownFault {
 }
 
 export const KNOWN_FAULTS: readonly KnownFault[] = [
-	{ row: "A11", issue: 89, cause: "posts beside a full store", promise: 6, seed: 346_999_174 },
 	{ row: "M1", issue: 92, cause: "endless rest", promise: 3, seed: 21 },
 ];
 

@@ -15,7 +15,6 @@ export const CAUSES = [
 	"stubborn car",
 	"dead meter",
 	"endless rest",
-	"posts beside a full store",
 ] as const;
 export type Cause = (typeof CAUSES)[number];
 /** The program of a site with one of these gives the option for it. */

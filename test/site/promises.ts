@@ -169,8 +169,7 @@ const BOUNDS: SitePromise = {
 	sentence:
 		"A site posts at most 56 messages, and 6.5 an hour; with the last release, each boot may do so. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site one, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage.",
 	check({ garage, health, idleWrites, keys, nowMs, orders, phone, plan, workMs }, { all }, judge) {
-		const isShared = plan.causes.includes(plan.freeKeys === undefined ? "storm of posts" : "posts beside a full store");
-		const senders = isShared ? 1 : all.reduce((sum, board) => sum + board.boots, 0);
+		const senders = plan.causes.includes("storm of posts") ? 1 : all.reduce((sum, board) => sum + board.boots, 0);
 		if (phone.messages > senders * (BURST + RESERVE + (6.5 * nowMs) / (60 * MINUTE)))
 			judge.fail(`there are ${phone.messages} posts`);
 		if (idleWrites > 10 * plan.boards + (plan.boards * (nowMs - workMs)) / (10 * SECOND))

@@ -31,6 +31,10 @@ export class Budget {
 	private readonly reserve = new Allowance(RESERVE_PAUSE_MS);
 	/** The checksums of the subjects that have drawn on the reserve. A board that keeps restarting must not draw again. */
 	private drawn: number[] = [];
+	/** What a post costs that needs a new line in the store. */
+	private price = 1;
+	/** The posts that have cost 1 in the hope of such a line. */
+	onCredit = 0;
 
 	get saved(): SavedBudget {
 		return [this.common.paidMs, this.reserve.paidMs, this.drawn];
@@ -49,9 +53,29 @@ export class Budget {
 		return this.drawn.length > 0 && this.drawn.includes(checksumOf(subject));
 	}
 
+	/** The last posts must be affordable at their whole price. The common allowance also pays for that of the reserve. */
+	private get burst(): number {
+		const { price } = this;
+		return BURST - (price - 1) - (Math.ceil(RESERVE / price) * price - RESERVE);
+	}
+
+	/** @param price the number of members while the store takes no line, because each may send the same post; otherwise 1 */
+	setPrice(price: number, nowMs: number): void {
+		this.price = price;
+		if (price === 1 || this.onCredit === 0) return;
+		this.common.spend(nowMs, this.onCredit * (price - 1), BURST + price);
+		this.onCredit = 0;
+	}
+
+	/** Pays for a post that has arrived and needs a new line. */
+	spendUnrecorded(subject: string, isNews: boolean, nowMs: number): void {
+		if (this.price === 1) this.onCredit++;
+		this.spend(subject, isNews, this.price, nowMs);
+	}
+
 	/** @returns from when a post of this rank is allowed */
 	freeMs(rank: number): number {
-		const commonMs = this.common.freeMs(rank > BEGIN ? BURST_OF_LESSER : BURST);
+		const commonMs = this.common.freeMs(rank > BEGIN ? BURST_OF_LESSER : this.burst);
 		return rank === NEWS ? Math.min(commonMs, this.reserve.freeMs(RESERVE)) : commonMs;
 	}
 
@@ -59,7 +83,7 @@ export class Budget {
 	spend(subject: string, isNews: boolean, count: number, nowMs: number): void {
 		const { common, reserve } = this;
 		if (nowMs >= common.freeMs(BURST_OF_LESSER)) this.drawn = [];
-		if (!isNews || nowMs >= common.freeMs(BURST)) return common.spend(nowMs, count, BURST + count);
+		if (!isNews || nowMs >= common.freeMs(this.burst)) return common.spend(nowMs, count, BURST + count);
 		reserve.spend(nowMs, count, RESERVE + count);
 		this.drawn = [...this.drawn.slice(1 - RESERVE), checksumOf(subject)];
 	}

@@ -43,6 +43,7 @@ export class Ledger {
 	 * @param isFirst true if the board has not read the sheet before, so that its lines tell of no recent posts
 	 */
 	read(sheet: number, lines: ReadonlyMap<string, State>, isFirst: boolean, nowMs: number): void {
+		this.budget.onCredit = 0;
 		for (const id of lines.keys()) this.entryOf(id);
 		for (const entry of this.entries) {
 			const state = lines.get(entry.id) ?? UNTOLD;
@@ -131,15 +132,15 @@ export class Ledger {
 		return best;
 	}
 
-	/**
-	 * Takes the outcome of the current post.
-	 * @param cost what the post takes from the budget, if it may have arrived
-	 */
-	settle(entry: Entry, kind: Kind, outcome: number, cost: number, nowMs: number): void {
+	/** Takes the outcome of the current post. One without an answer counts for each member, since each will try it. */
+	settle(entry: Entry, kind: Kind, outcome: number, members: number, nowMs: number): void {
+		const { budget } = this;
+		const isNews = kind === "begin" && this.isNews(entry);
 		this.current = undefined;
-		if (mayHaveArrived(outcome)) this.budget.spend(entry.subject, kind === "begin" && this.isNews(entry), cost, nowMs);
+		if (isDelivered(outcome) && entry.recorded === UNTOLD) budget.spendUnrecorded(entry.subject, isNews, nowMs);
+		else if (mayHaveArrived(outcome)) budget.spend(entry.subject, isNews, isDelivered(outcome) ? 1 : members, nowMs);
 		// An end without a URL costs too, because it is written to the store.
-		else if (outcome === NO_URL && kind !== "begin") this.budget.spend(entry.subject, false, 1, nowMs);
+		else if (outcome === NO_URL && kind !== "begin") budget.spend(entry.subject, false, 1, nowMs);
 		if (isDelivered(outcome) || (outcome === NO_URL && kind !== "begin")) entry.delivered(kind, nowMs);
 		else entry.failed(kind, mayHaveArrived(outcome), nowMs);
 	}

@@ -14,12 +14,14 @@ const CLOCK_MS = 60_000;
 const ENTRIES_MAX = 12;
 const EMPTY = "[[0,0,[]],[]]";
 
-/** The time is 0 for a post that the store does not know. */
-type Saved = [budget: SavedBudget, entries: [id: string, toldMs: number][]];
+/** The time is 0 for a post that the store does not know. `underWay` is the subject of a post that has no outcome yet. */
+type Saved = [budget: SavedBudget, entries: [id: string, toldMs: number][], underWay?: string, cost?: number];
 
 export class Memo {
 	/** Add it to a time of the runtime. */
 	readonly bootMs: number;
+	/** What the current post takes from the budget if the board restarts before its outcome. */
+	costIfCut = 0;
 	private readonly settings: Host["memos"];
 	private readonly ledger: Ledger;
 	private clockMs: number;
@@ -31,8 +33,10 @@ export class Memo {
 		this.ledger = ledger;
 		this.bootMs = this.clockMs = Number(settings?.read(CLOCK)) || 0;
 		try {
-			const [budget, entries]: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
+			const [budget, entries, underWay, cost = 1]: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
 			if (this.bootMs > 0) ledger.budget.saved = budget;
+			// The radio's current may be what restarts the board, so this can repeat without end.
+			if (underWay) ledger.budget.spend(underWay, true, cost, this.bootMs);
 			for (const [id, toldMs] of entries) if (toldMs === 0) ledger.entryOf(id).doubt();
 			this.times = entries.filter(([, toldMs]) => toldMs > 0);
 		} catch {
@@ -55,7 +59,9 @@ export class Memo {
 		const open = entries.filter(isOpen).slice(0, ENTRIES_MAX);
 		const told = entries.filter((one) => one.recorded !== UNTOLD).slice(0, ENTRIES_MAX);
 		const times = this.times.length > 0 ? this.times : told.map(({ id, toldMs }) => [id, toldMs]);
-		const text = JSON.stringify([budget.saved, [...open.map(({ id }) => [id, 0]), ...times].slice(0, ENTRIES_MAX)]);
+		const lines = [...open.map(({ id }) => [id, 0]), ...times].slice(0, ENTRIES_MAX);
+		const underWay = current && this.costIfCut > 0 ? [current.subject, this.costIfCut] : [];
+		const text = JSON.stringify([budget.saved, lines, ...underWay]);
 		if (text === (this.settings?.read(MEMO) || EMPTY)) return;
 		this.saveClock(nowMs);
 		this.settings?.write(MEMO, text);

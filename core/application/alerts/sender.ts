@@ -107,6 +107,10 @@ class Sender implements Activity, Reminders {
 		return this.memo.bootMs + this.runtime.nowMs;
 	}
 
+	private get members(): number {
+		return memberIdsOf(this.runtime.host).length || 1;
+	}
+
 	get areOn(): boolean {
 		return (
 			!this.isOver && this.ledger.remindMs < Infinity && this.ledger.entries.some(({ next }) => next === "reminder")
@@ -161,6 +165,8 @@ class Sender implements Activity, Reminders {
 			return true;
 		}
 		memo.tick(nowMs);
+		const takesLines = writer.refusal === DONE && !sheets.areFull && !this.lacksMajority;
+		this.ledger.budget.setPrice(takesLines ? 1 : this.members, nowMs);
 		this.followUrls(nowMs);
 		if (hasCopy) this.followTrial(view, nowMs);
 		// Until the board has its copy, it does not know what the others have posted.
@@ -263,15 +269,14 @@ class Sender implements Activity, Reminders {
 	}
 
 	private postProblem(entry: Entry, kind: Kind): void {
-		const { ledger, runtime, sheets, writer } = this;
+		const { ledger, runtime } = this;
 		ledger.current = entry;
+		// Retries are left out, because they would wear the flash during a long outage.
+		this.memo.costIfCut = entry.failure ? 0 : this.members;
 		this.memo.save(this.nowMs);
 		const post = this.wording.post(kind, entry.problem, ledger.copyOf(entry));
 		this.post(this.problemsUrl, post, (outcome, nowMs) => {
-			// The other boards cannot count a post that the store does not record, and each of them may send it too.
-			const hasLine = entry.recorded !== UNTOLD || (writer.refusal === DONE && !sheets.areFull);
-			const cost = isDelivered(outcome) && hasLine ? 1 : memberIdsOf(runtime.host).length || 1;
-			ledger.settle(entry, kind, outcome, cost, nowMs);
+			ledger.settle(entry, kind, outcome, this.members, nowMs);
 			if (isDelivered(outcome)) return;
 			this.lastFailure = outcome;
 			// Many posts that fail must not come in a burst.

@@ -115,6 +115,30 @@ describe("sendAlerts", () => {
 		await posted("Over: new (board 2)", 3 * MINUTE_MS);
 	});
 
+	for (const trouble of ["a full store", "no majority"])
+		it(`keeps the burst of the site with ${trouble}, where each board posts by itself`, async () => {
+			const { alarm, boards, fill, messages } = await start();
+			if (trouble === "a full store") await fill();
+			else for (const board of boards.all) board.setLink({ loss: 1 });
+			for (const id of [1, 2, 3]) for (let room = 0; room < 16; room++) alarm(id, `${id}.${room}`, "");
+			await boards.advance(MINUTE_MS);
+			for (const id of [1, 2, 3]) for (let room = 0; room < 8; room++) alarm(id, `${id}.${room}`);
+			for (const id of [1, 2, 3]) for (let room = 16; room < 24; room++) alarm(id, `${id}.${room}`, "");
+			await boards.advance(2 * MINUTE_MS);
+			assert.ok(messages().length > 48 && messages().length <= 56, `${messages().length} posts`);
+		});
+
+	it("counts the posts of a board that browns out during each of them", async () => {
+		const { alarm, boards, messages } = await start({ boards: 1 });
+		alarm(1, "pit", "full");
+		for (let boot = 0; boot < 36; boot++) {
+			const endMs = boards.nowMs + 10_000;
+			await boards.until(() => messages().length > boot || boards.nowMs > endMs);
+			boards.all[0].powerOn();
+		}
+		assert.equal(messages().length, 32 + 1);
+	});
+
 	it("posts an alarm again that returns after its end was posted by a board that died at once", async () => {
 		const { alarm, boards, messages, posted } = await start();
 		alarm(3, "pit", "full");
