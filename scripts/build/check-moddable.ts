@@ -33,6 +33,7 @@ const MANIFEST = join(ROOT, "manifest.json");
 const LIBRARY = join(ROOT, "manifest-library.json");
 const LSM = join(ROOT, "manifest-lsm.json");
 const PROFILE_F = join(ROOT, "manifest-profile-f.json");
+const BOARD = join(ROOT, "firmware/manifest-board.json");
 const APPLICATION = join(ROOT, "firmware/application/manifest.json");
 const OF_EXTRAS = EXTRAS.map(({ manifest }) => join(ROOT, manifest));
 /** Each project is checked for these in the default form, and for the first also in the plain form. */
@@ -184,6 +185,6 @@ const options = npmCommand(
 	.opts<{ applications: boolean; only?: RegExp; writePreload?: boolean }>();
 if (options.writePreload)
 	console.log(
-		`the manifests preload ${[LIBRARY, LSM, MANIFEST, PROFILE_F, APPLICATION, ...OF_EXTRAS].reduce((sum, path) => sum + writePreload(path), 0)} modules`,
+		`the manifests preload ${[LIBRARY, LSM, MANIFEST, PROFILE_F, BOARD, APPLICATION, ...OF_EXTRAS].reduce((sum, path) => sum + writePreload(path), 0)} modules`,
 	);
 else process.exitCode = await withSdk((sdk, scratch) => check(sdk, scratch, options.applications, options.only));

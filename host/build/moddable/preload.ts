@@ -54,7 +54,9 @@ export function preloadOf(manifest: string): string[] {
 export function writePreload(manifest: string): number {
 	const modules = modulesOf(manifest);
 	const list = modules.map((module) => `\n\t\t${JSON.stringify(module)}`).join(",");
+	// The formatter keeps a single module on one line.
+	const inside = modules.length === 1 ? list.trim() : `${list}\n\t`;
 	const text = readFileSync(manifest, "utf8");
-	writeFileSync(manifest, text.replace(/"preload": \[[^\]]*\]/, `"preload": [${list}\n\t]`));
+	writeFileSync(manifest, text.replace(/"preload": \[[^\]]*\]/, `"preload": [${inside}]`));
 	return modules.length;
 }

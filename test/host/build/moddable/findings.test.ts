@@ -14,6 +14,7 @@ import {
 	ownModules,
 	ownWarnings,
 } from "../../../../host/build/moddable/findings";
+import { readManifest } from "../../../../host/build/moddable/manifest";
 import { modulesOf, preloadOf } from "../../../../host/build/moddable/preload";
 import { SMALL_PARTITION_BYTES } from "../../../../platform/node/member/profile";
 
@@ -52,6 +53,7 @@ const SDKCONFIG = [
 	"CONFIG_BOOTLOADER_SKIP_VALIDATE_ALWAYS=",
 ].join("\n");
 
+const BOARD = "firmware/manifest-board.json";
 const APPLICATION = "firmware/application/manifest.json";
 
 describe("what a build for Moddable must hold", () => {
@@ -91,8 +93,8 @@ describe("what a build for Moddable must hold", () => {
 	});
 
 	it("has no rainbow on the target's LED", () => {
-		for (const manifest of ["manifest.json", "manifest-profile-f.json"])
-			assert.equal(JSON.parse(read(manifest)).config.led.rainbow, false);
+		for (const manifest of ["manifest.json", "manifest-profile-f.json", APPLICATION])
+			assert.deepEqual(readManifest(ROOT + manifest).config, { led: { rainbow: false } });
 		assert.deepEqual([findRainbow('"rainbow": true').length, findRainbow('"rainbow": false').length], [1, 0]);
 	});
 
@@ -149,7 +151,7 @@ describe("what a build for Moddable must hold", () => {
 		assert.ok(modulesOf(firmware).includes("firmware/main"));
 		assert.ok(modulesOf(library).length > 50);
 		assert.ok(modulesOf(library).includes("core/bytes"), "the native twin");
-		const others = ["manifest-profile-f.json", APPLICATION, ...EXTRAS.map(({ manifest }) => manifest)];
+		const others = ["manifest-profile-f.json", BOARD, APPLICATION, ...EXTRAS.map(({ manifest }) => manifest)];
 		for (const manifest of [firmware, library, lsm, ...others.map((name) => ROOT + name)])
 			assert.deepEqual(preloadOf(manifest), modulesOf(manifest));
 		const files = readdirSync(`${ROOT}core`, { recursive: true, encoding: "utf8" }).filter((name) =>
@@ -166,7 +168,7 @@ describe("what a build for Moddable must hold", () => {
 
 	it("leaves the LSM tree out of an image of profile M", () => {
 		// Moddable links each module of a manifest, whether or not a program imports it.
-		for (const manifest of ["manifest.json", "manifest-library.json"]) {
+		for (const manifest of ["manifest.json", BOARD, "manifest-library.json"]) {
 			assert.doesNotMatch(read(manifest), /lsm/);
 			for (const module of modulesOf(`${ROOT}${manifest}`).filter((name) => existsSync(`${ROOT}${name}.ts`)))
 				assert.doesNotMatch(read(`${module}.ts`), /from "[^"]*\blsm\//, `${module} imports the tree`);
