@@ -3,84 +3,84 @@
  * It needs only Node.js, because a check may be the one that installs the node modules.
  */
 import { spawn } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { constants } from "node:os";
 
-const { scripts } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8"));
+const tsx = (program) => `node --import tsx ${program}`;
+const afterSetup = (option, command) => `node host/build/setup.mjs ${option} && ${command}`;
+const onBoards = (program) => afterSetup("--boards", tsx(program));
 
 /**
- * A check that was released as an npm script has its command in package.json. A new check has its command here, and its
- * program among the entries of .knip.json.
+ * The program of each check is also among the entries of .knip.json. Some checks were released as npm scripts, which lead here.
  * @type {Record<string, [name: string, command: string, summary: string][]>}
  */
 const GROUPS = {
 	"Many at once": [
 		[
 			"long",
-			"node --import tsx scripts/verify/long/main.ts",
+			tsx("scripts/verify/long/main.ts"),
 			"the checks of docs/evidence.md whose source has changed since their last pass",
 		],
 	],
 	"In simulation": [
-		["adoptions", scripts.adoptions, "`balsa adopt` sets up boards under faults"],
-		["bugs", scripts.bugs, "how often `tryFaults` finds typical mistakes of programs"],
-		["explore", scripts.explore, "Raft's invariants hold in every state of a small cluster"],
-		["fuzz", scripts.fuzz, "every decoder survives nearly valid bytes"],
+		["adoptions", tsx("scripts/verify/adoptions.ts"), "`balsa adopt` sets up boards under faults"],
+		["bugs", tsx("scripts/verify/bugs/main.ts"), "how often `tryFaults` finds typical mistakes of programs"],
+		["explore", tsx("scripts/verify/explore.ts"), "Raft's invariants hold in every state of a small cluster"],
+		["fuzz", tsx("test/sweeps/fuzz.ts"), "every decoder survives nearly valid bytes"],
 		[
 			"machines",
-			"node --import tsx test/site/machines.ts",
+			tsx("test/site/machines.ts"),
 			"outputs rest, ages are never too low, and a fair share holds its total",
 		],
-		["power-cuts", scripts["power-cuts"], "the journal survives a power cut at every flash operation"],
-		["pumps", scripts.pumps, "the pump example never runs two pumps, and replaces a dead one in time"],
-		["retries", scripts.retries, "no repeated write is applied twice"],
-		["rights", scripts["sim:rights"], "long simulations with users, and with clients that vanish"],
-		["router", "node --import tsx scripts/verify/router/sweep.ts", "the pump keeps running while the router is away"],
-		["sensors", scripts.sensors, "sleeping sensors write without costing a member its session"],
-		["site", "node --import tsx test/site/main.ts", "whole sites keep their promises in a world that misbehaves"],
-		["takeover", "node --import tsx test/release/takeover/main.ts", "how soon the job of a dead board moves"],
+		["power-cuts", tsx("test/sweeps/power-cuts.ts"), "the journal survives a power cut at every flash operation"],
+		["pumps", tsx("test/site/pumps.ts"), "the pump example never runs two pumps, and replaces a dead one in time"],
+		["retries", "node scripts/build/run-bundled.mjs scripts/verify/retries.ts", "no repeated write is applied twice"],
+		["rights", tsx("scripts/verify/rights.ts"), "long simulations with users, and with clients that vanish"],
+		["router", tsx("scripts/verify/router/sweep.ts"), "the pump keeps running while the router is away"],
+		["sensors", tsx("scripts/measure/sensors.ts"), "sleeping sensors write without costing a member its session"],
+		["site", tsx("test/site/main.ts"), "whole sites keep their promises in a world that misbehaves"],
+		["takeover", tsx("test/release/takeover/main.ts"), "how soon the job of a dead board moves"],
 	],
 	"On emulated boards": [
-		["allocation", scripts.allocation, "boards allocate nothing in steady state"],
-		["attack", scripts.attack, "boards with a key ignore replayed and forged datagrams"],
-		["chaos", scripts.chaos, "power cuts under load lose no acknowledged write"],
-		["demo", scripts.demo, "five boards elect, commit, fail and heal, step by step"],
-		["flood", scripts.flood, "clients are served while the boards are flooded"],
-		["gateway-flood", scripts["gateway-flood"], "the gateway serves others while a client asks too much"],
-		["gateway-load", scripts["gateway-load"], "the gateway loses and doubles no write of many clients"],
-		["hot-functions", scripts["hot-functions"], "where a board spends its instructions"],
-		["large", scripts.large, "profile F keeps 10,000 keys through a power cut and a replacement"],
+		["allocation", onBoards("scripts/harness/allocation.ts"), "boards allocate nothing in steady state"],
+		["attack", onBoards("scripts/verify/attack.ts"), "boards with a key ignore replayed and forged datagrams"],
+		["chaos", onBoards("scripts/verify/chaos.ts"), "power cuts under load lose no acknowledged write"],
+		["demo", onBoards("scripts/verify/demo.ts"), "five boards elect, commit, fail and heal, step by step"],
+		["flood", onBoards("scripts/measure/flood.ts"), "clients are served while the boards are flooded"],
+		["gateway-flood", afterSetup("--modules", tsx("scripts/measure/gateway-flood.ts")), "the gateway serves others while a client asks too much"],
+		["gateway-load", onBoards("scripts/measure/gateway-load.ts"), "the gateway loses and doubles no write of many clients"],
+		["hot-functions", afterSetup("--riscv", tsx("scripts/measure/hot-functions.ts")), "where a board spends its instructions"],
+		["large", afterSetup("", tsx("scripts/verify/large.ts")), "profile F keeps 10,000 keys through a power cut and a replacement"],
 		[
 			"page",
 			"node host/build/setup.mjs --browser && BALSA_FLOOD_SECONDS=600 mocha --config=test/boards/.mocharc.json --forbid-pending --reporter=list test/boards/page.test.ts",
 			"the boards' own page outlives a board, and twenty clients do not disturb the job",
 		],
-		["rolling", scripts.rolling, "members are replaced while clients write"],
-		["soak", scripts.soak, "boards serve for hours under faults"],
-		["updates", scripts.updates, "rolling updates survive bad images and power cuts"],
+		["rolling", onBoards("scripts/verify/rolling.ts"), "members are replaced while clients write"],
+		["soak", onBoards("scripts/verify/soak.ts"), "boards serve for hours under faults"],
+		["updates", onBoards("scripts/verify/updates.ts"), "rolling updates survive bad images and power cuts"],
 	],
 	"On real boards": [
 		[
 			"hardware",
-			"node --import tsx scripts/verify/hardware/main.ts",
+			tsx("scripts/verify/hardware/main.ts"),
 			"three ESP32s serve, and survive hangs, crashes, resets and the loss of the Wi-Fi",
 		],
 	],
 	"With other programs, engines and processors": [
-		["moddable", scripts["check:moddable"], "the firmware and the examples build with a real Moddable SDK"],
-		["oracle", scripts.oracle, "the store answers random commands as etcd does"],
-		["patroni", scripts.patroni, "Patroni fails PostgreSQL over, with Balsa as its store"],
-		["releases", scripts["check:releases"], "programs and members of each release work with today's code"],
-		["riscv", scripts["check:riscv"], "the tests of test/processors pass on RV32IMC"],
-		["sim-xs", scripts["sim:xs"], "the simulator gives the same traces in XS as in Node.js"],
-		["xtensa", scripts["check:xtensa"], "the tests of test/processors pass on Xtensa"],
+		["moddable", tsx("scripts/build/check-moddable.ts"), "the firmware and the examples build with a real Moddable SDK"],
+		["oracle", "node host/build/setup/programs.mjs && node --import tsx scripts/verify/oracle.ts", "the store answers random commands as etcd does"],
+		["patroni", "node host/build/setup.mjs --boards && node host/build/setup/programs.mjs patroni && node --import tsx scripts/verify/patroni.ts", "Patroni fails PostgreSQL over, with Balsa as its store"],
+		["releases", "node host/build/setup.mjs && BALSA_ALL_RELEASES=1 mocha --forbid-pending --reporter=list --parallel --jobs=$(node -p 'os.availableParallelism().toString()') test/release", "programs and members of each release work with today's code"],
+		["riscv", "node host/build/setup.mjs --riscv && BALSA_PROCESSOR=riscv mocha --forbid-pending --reporter=list test/processors", "the tests of test/processors pass on RV32IMC"],
+		["sim-xs", onBoards("scripts/verify/sim-xs.ts"), "the simulator gives the same traces in XS as in Node.js"],
+		["xtensa", "node host/build/setup.mjs --xtensa && BALSA_PROCESSOR=xtensa mocha --forbid-pending --reporter=list test/processors", "the tests of test/processors pass on Xtensa"],
 	],
 	"Of the source and its tests": [
-		["coverage", scripts.coverage, "which branches of the core its tests take"],
-		["histories", scripts.histories, "the linearizability checker agrees with a brute-force search"],
-		["mutants", scripts.mutants, "the tests notice deliberate mistakes"],
-		["translator-mutants", scripts["mutants:translator"], "the tests notice deliberate mistakes in the translator"],
-		["unused", scripts.unused, "no file, export or dependency is unused"],
+		["coverage", tsx("scripts/verify/coverage.ts"), "which branches of the core its tests take"],
+		["histories", tsx("scripts/verify/histories.ts"), "the linearizability checker agrees with a brute-force search"],
+		["mutants", tsx("scripts/verify/mutants.ts"), "the tests notice deliberate mistakes"],
+		["translator-mutants", afterSetup("--riscv", tsx("scripts/verify/mutants.ts --translator")), "the tests notice deliberate mistakes in the translator"],
+		["unused", "knip", "no file, export or dependency is unused"],
 	],
 };
 const CHECKS = Object.values(GROUPS).flat();

@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { ROOT } from "../../host/paths";
 import { scripts } from "../../package.json";
 import { LAST_RELEASE, listOf } from "../release/released";
@@ -19,18 +17,15 @@ describe("npm run check", () => {
 		assert.deepEqual(added, [], "add a row to scripts/check.mjs instead of an npm script");
 	});
 
-	it("refers only to npm scripts that exist", () => {
-		const uses = [...readFileSync(join(ROOT, "scripts/check.mjs"), "utf8").matchAll(/scripts(?:\.|\[")([\w:-]+)/g)];
-		assert.ok(uses.length > 0);
-		for (const [, name] of uses) assert.ok(name in scripts, name);
-	});
-
-	it("lists each check once, with a summary", () => {
+	it("lists each check once with a summary, and among them all that npm scripts lead to", () => {
 		const { status, stdout } = npmRun("check");
 		const names: string[] = stdout.match(/(?<=^ {2})\S+(?= +\S)/gm) ?? [];
 		assert.equal(status, 0);
 		assert.ok(names.includes("soak"));
 		assert.deepEqual(names, [...new Set(names)]);
+		const wanted = Object.values(scripts).flatMap((line) => /check\.mjs (\S+)/.exec(line)?.[1] ?? []);
+		assert.ok(wanted.includes("soak"));
+		for (const name of wanted) assert.ok(names.includes(name), name);
 	});
 
 	it("passes options on as they are, and has the output and the exit code of the check", () => {

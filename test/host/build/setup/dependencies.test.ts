@@ -18,7 +18,9 @@ const OF_THE_COMMAND = [
 describe("the dependencies", () => {
 	it("are the packages that `balsa` and the commands with boards import, and no others", async () => {
 		const programs = Object.values<string>(scripts).flatMap((line) => /--boards .* (\S+\.ts)$/.exec(line)?.[1] ?? []);
-		assert.ok(programs.includes("scripts/start/start.ts"));
+		const checks = readFileSync(join(ROOT, "scripts/check.mjs"), "utf8");
+		programs.push(...(checks.match(/(?<=onBoards\("|--boards .* )[\w/-]+\.ts/g) ?? []));
+		for (const name of ["start/start", "verify/demo"]) assert.ok(programs.includes(`scripts/${name}.ts`), name);
 		const { metafile } = await build({
 			entryPoints: [...programs, ...OF_THE_COMMAND],
 			absWorkingDir: ROOT,
