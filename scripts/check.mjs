@@ -46,10 +46,26 @@ const GROUPS = {
 		["chaos", onBoards("scripts/verify/chaos.ts"), "power cuts under load lose no acknowledged write"],
 		["demo", onBoards("scripts/verify/demo.ts"), "five boards elect, commit, fail and heal, step by step"],
 		["flood", onBoards("scripts/measure/flood.ts"), "clients are served while the boards are flooded"],
-		["gateway-flood", afterSetup("--modules", tsx("scripts/measure/gateway-flood.ts")), "the gateway serves others while a client asks too much"],
-		["gateway-load", onBoards("scripts/measure/gateway-load.ts"), "the gateway loses and doubles no write of many clients"],
-		["hot-functions", afterSetup("--riscv", tsx("scripts/measure/hot-functions.ts")), "where a board spends its instructions"],
-		["large", afterSetup("", tsx("scripts/verify/large.ts")), "profile F keeps 10,000 keys through a power cut and a replacement"],
+		[
+			"gateway-flood",
+			afterSetup("--modules", tsx("scripts/measure/gateway-flood.ts")),
+			"the gateway serves others while a client asks too much",
+		],
+		[
+			"gateway-load",
+			onBoards("scripts/measure/gateway-load.ts"),
+			"the gateway loses and doubles no write of many clients",
+		],
+		[
+			"hot-functions",
+			afterSetup("--riscv", tsx("scripts/measure/hot-functions.ts")),
+			"where a board spends its instructions",
+		],
+		[
+			"large",
+			afterSetup("", tsx("scripts/verify/large.ts")),
+			"profile F keeps 10,000 keys through a power cut and a replacement",
+		],
 		[
 			"page",
 			"node host/build/setup.mjs --browser && BALSA_FLOOD_SECONDS=600 mocha --config=test/boards/.mocharc.json --forbid-pending --reporter=list test/boards/page.test.ts",
@@ -67,19 +83,47 @@ const GROUPS = {
 		],
 	],
 	"With other programs, engines and processors": [
-		["moddable", tsx("scripts/build/check-moddable.ts"), "the firmware and the examples build with a real Moddable SDK"],
-		["oracle", "node host/build/setup/programs.mjs && node --import tsx scripts/verify/oracle.ts", "the store answers random commands as etcd does"],
-		["patroni", "node host/build/setup.mjs --boards && node host/build/setup/programs.mjs patroni && node --import tsx scripts/verify/patroni.ts", "Patroni fails PostgreSQL over, with Balsa as its store"],
-		["releases", "node host/build/setup.mjs && BALSA_ALL_RELEASES=1 mocha --forbid-pending --reporter=list --parallel --jobs=$(node -p 'os.availableParallelism().toString()') test/release", "programs and members of each release work with today's code"],
-		["riscv", "node host/build/setup.mjs --riscv && BALSA_PROCESSOR=riscv mocha --forbid-pending --reporter=list test/processors", "the tests of test/processors pass on RV32IMC"],
+		[
+			"moddable",
+			tsx("scripts/build/check-moddable.ts"),
+			"the firmware and the examples build with a real Moddable SDK",
+		],
+		[
+			"oracle",
+			"node host/build/setup/programs.mjs && node --import tsx scripts/verify/oracle.ts",
+			"the store answers random commands as etcd does",
+		],
+		[
+			"patroni",
+			"node host/build/setup.mjs --boards && node host/build/setup/programs.mjs patroni && node --import tsx scripts/verify/patroni.ts",
+			"Patroni fails PostgreSQL over, with Balsa as its store",
+		],
+		[
+			"releases",
+			"node host/build/setup.mjs && BALSA_ALL_RELEASES=1 mocha --forbid-pending --reporter=list --parallel --jobs=$(node -p 'os.availableParallelism().toString()') test/release",
+			"programs and members of each release work with today's code",
+		],
+		[
+			"riscv",
+			"node host/build/setup.mjs --riscv && BALSA_PROCESSOR=riscv mocha --forbid-pending --reporter=list test/processors",
+			"the tests of test/processors pass on RV32IMC",
+		],
 		["sim-xs", onBoards("scripts/verify/sim-xs.ts"), "the simulator gives the same traces in XS as in Node.js"],
-		["xtensa", "node host/build/setup.mjs --xtensa && BALSA_PROCESSOR=xtensa mocha --forbid-pending --reporter=list test/processors", "the tests of test/processors pass on Xtensa"],
+		[
+			"xtensa",
+			"node host/build/setup.mjs --xtensa && BALSA_PROCESSOR=xtensa mocha --forbid-pending --reporter=list test/processors",
+			"the tests of test/processors pass on Xtensa",
+		],
 	],
 	"Of the source and its tests": [
 		["coverage", tsx("scripts/verify/coverage.ts"), "which branches of the core its tests take"],
 		["histories", tsx("scripts/verify/histories.ts"), "the linearizability checker agrees with a brute-force search"],
 		["mutants", tsx("scripts/verify/mutants.ts"), "the tests notice deliberate mistakes"],
-		["translator-mutants", afterSetup("--riscv", tsx("scripts/verify/mutants.ts --translator")), "the tests notice deliberate mistakes in the translator"],
+		[
+			"translator-mutants",
+			afterSetup("--riscv", tsx("scripts/verify/mutants.ts --translator")),
+			"the tests notice deliberate mistakes in the translator",
+		],
 		["unused", "knip", "no file, export or dependency is unused"],
 	],
 };

@@ -5,7 +5,7 @@ import { textFrom } from "../../text/utf8";
 import type { Finding } from "../../wire/problems";
 import type { Runtime } from "../runtime";
 import { ProblemList } from "./list";
-import { NOTES_MAX, type Note, notesOf, placeOfNote, Told } from "./notebook";
+import { NOTES_MAX, type Note, notesOf, placeOfNote, TimedNote } from "./notebook";
 import { Reporter } from "./reporter";
 
 export const NAME_BYTES_MAX = 32;
@@ -33,7 +33,7 @@ export class Alarms implements Note {
 	/** Each name that the program has given, and its short form. */
 	private readonly names: string[] = [];
 	private readonly shortNames: string[] = [];
-	private readonly further: Told[] = [];
+	private readonly further: TimedNote[] = [];
 	private listed = 0;
 	declare private list?: ProblemList;
 
@@ -77,9 +77,9 @@ export class Alarms implements Note {
 	private raise(name: string, text: string): void {
 		const { further, runtime } = this;
 		const at = placeOfNote(runtime, "ALARM", name);
-		const known = at < 0 ? further[this.placeOfFurther(name)] : (notesOf(runtime)[at] as Told);
+		const known = at < 0 ? further[this.placeOfFurther(name)] : (notesOf(runtime)[at] as TimedNote);
 		if (known) known.text = text;
-		else if (further.length < KEPT_MAX) further.push(new Told("ALARM", name, text));
+		else if (further.length < KEPT_MAX) further.push(new TimedNote("ALARM", name, text));
 		this.fill();
 	}
 
@@ -100,7 +100,7 @@ export class Alarms implements Note {
 	/** Lists the oldest further alarm, if there is room. */
 	private fill(): void {
 		if (this.listed === NOTES_MAX || this.further.length === 0) return;
-		notesOf(this.runtime).push(this.further.shift() as Told);
+		notesOf(this.runtime).push(this.further.shift() as TimedNote);
 		this.listed++;
 		// The reporter keeps the turns coming while the cluster rests.
 		Reporter.of(this.runtime);

@@ -39,8 +39,8 @@ export function keepNote(runtime: Runtime, note: Note): void {
 	if (alike.length > NOTES_MAX) notes.splice(notes.indexOf(alike[0]), 1);
 }
 
-/** A problem that the board is told of. It ends at a time, unless it is noted again. */
-export class Told implements Note, Finding {
+/** A problem with a fixed text, such as an alarm. It ends at `untilMs`, unless it is noted again. */
+export class TimedNote implements Note, Finding {
 	readonly code: Finding["code"];
 	readonly name: string;
 	readonly untilMs: number;

@@ -7,7 +7,7 @@ import { keyOf, sortable } from "../../client/recipes/names";
 import { TARGET_MOD_REVISION } from "../../program";
 import { textOf, valueAs } from "../data";
 import { ClusterError } from "../errors";
-import { keepNote, Told } from "../problems/notebook";
+import { keepNote, TimedNote } from "../problems/notebook";
 import { Draft } from "../transaction";
 import { type Entry, NO_STATE, type View } from "../view";
 import type { Wait } from "../waiting";
@@ -45,7 +45,10 @@ export class Taker {
 	/** Lists a refusal as a problem, until the attempt after the pause has had its time. */
 	noteRefusal(text: string, pauseMs: number): void {
 		const { runtime } = this.receipts;
-		keepNote(runtime, new Told("WRITE_REFUSED", `the queue ${this.name}`, text, runtime.nowMs + pauseMs + ATTEMPT_MS));
+		keepNote(
+			runtime,
+			new TimedNote("WRITE_REFUSED", `the queue ${this.name}`, text, runtime.nowMs + pauseMs + ATTEMPT_MS),
+		);
 	}
 
 	async take(wait: Wait, terms: Terms): Promise<AnyClaim> {

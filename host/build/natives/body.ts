@@ -101,7 +101,7 @@ export class Body {
 	/** The first free register. */
 	top = FIRST_PARAMETER;
 	readonly program: Program;
-	/** The loop looks at the first parameter, even if the function has none. */
+	/** How many registers the function needs. run.c always reads that of the first parameter, so it must exist. */
 	private registers = FIRST_PARAMETER + 1;
 	private lines: Line[] = [];
 	/** What seldom runs stands behind the rest, so that it takes no room in the cache. */

@@ -49,7 +49,10 @@ interface Progress {
 	readonly leftMs: number;
 }
 
-/** Some seeds hurry to the states that come only once. They neither follow timers first nor wait after a fault. */
+/**
+ * Says whether a seed tours the program's states without delay, so as not to miss one that occurs only once. Such a seed
+ * injects the faults that follow timers last, and does not let the cluster settle before it strikes in a new state.
+ */
 export function hurries(seed: number): boolean {
 	return seed % 3 === 0;
 }
@@ -121,7 +124,7 @@ export interface Tours {
 /** The tour of a run after the first one. It waits only for as long as the known states have needed. */
 export function* laterTour(first: Stage, seed: number, allowedMs: number, tours: Tours): Generator<Fault> {
 	const { slowestMs } = tours;
-	// The ordinary faults of each run meet the states of the first minute anyway.
+	// If all states occur in the first minute, the random faults hit them anyway. Then only a few seeds make this tour.
 	if (slowestMs < STRIKE_MS && seed % SEEDS_PER_EARLY_TOUR !== 0) return;
 	const waitMs = first.goalMs + PATIENCE * slowestMs + Math.min(slowestMs, STRIKE_MS);
 	const left = first.budget(tours.leftMs);

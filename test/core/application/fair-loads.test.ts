@@ -17,7 +17,7 @@ async function threeCars(common: Partial<FairShareOptions> = {}) {
 
 describe("fairShare with a load that disobeys", () => {
 	for (const options of [{}, { tolerance: 1 }])
-		it(`cuts it off after the following time, and longer each time: ${JSON.stringify(options)}`, async () => {
+		it(`cuts it off after the response time, and longer each time: ${JSON.stringify(options)}`, async () => {
 			const { first, leader, plant } = await threeCars({ safe: SAFE, ...options });
 			first.reads = () => (first.isOn() ? 16 : 0);
 			for (const barMs of [60_000, 120_000]) {

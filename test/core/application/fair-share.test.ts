@@ -92,7 +92,7 @@ describe("fairShare", () => {
 	});
 
 	for (const blockedMs of [0, 1200])
-		it(`keeps an early confirmation until the end of the following time, unless it is blocked: ${blockedMs} ms`, async () => {
+		it(`keeps an early confirmation until the end of the response time, unless it is blocked: ${blockedMs} ms`, async () => {
 			const { amounts, plant, plug, reach, second, third } = await site();
 			const first = Object.assign(plug(second), { confirms: false });
 			await reach("32");
@@ -164,7 +164,7 @@ describe("fairShare", () => {
 		await reach("32");
 	});
 
-	it("lowers a board that is cut off to its safe amount, and gives it the following time", async () => {
+	it("lowers a board that is cut off to its safe amount, and gives it the response time", async () => {
 		const { amounts, first, plant, reach, second } = await twoCars({ safe: SAFE });
 		plant.isolate(second);
 		await reach("6,13", 4100);
@@ -186,7 +186,7 @@ describe("fairShare", () => {
 		assert.equal(amounts(), "0,16");
 	});
 
-	it("keeps the claim of a board that has restarted for the following time", async () => {
+	it("keeps the claim of a board that has restarted for the response time", async () => {
 		const { other, plant, second } = await twoCars();
 		second.boot();
 		await plant.advance(6000);

@@ -1,6 +1,6 @@
 /** What a board knows about a load that follows its limit slowly, such as a car at a charger. */
 
-/** The end of the following time is left for the confirmation to arrive. */
+/** The end of the response time is left for the confirmation to arrive. */
 const CONFIRMING_MS = 500;
 /** After such a pause between two turns, the program has missed measurements. */
 const BLOCKED_MS = 1000;
@@ -15,6 +15,7 @@ interface Step {
 export class Load {
 	/** The limit that the program was told last. */
 	amount = 0;
+	/** The response time: how long the load may take to follow a new limit. */
 	readonly followMs: number;
 	/** What the program has confirmed last. */
 	reading = 0;
@@ -27,7 +28,7 @@ export class Load {
 	private readonly steps: Step[] = [];
 	/** Until then, the load may still be on its way up, so a low measurement proves nothing. */
 	private risesUntilMs = 0;
-	/** When the following time of the last confirmed lowering ends. */
+	/** When the response time of the last confirmed lowering ends. */
 	private fallsUntilMs = 0;
 
 	constructor(followMs: number, tolerance: number) {
@@ -46,7 +47,7 @@ export class Load {
 
 	/**
 	 * A meter that errs both ways may confirm a lowering while the load is still two tolerances above its amount, and then
-	 * read a third one more. That is no fault of the load while its following time lasts.
+	 * read a third one more. That is no fault of the load while its response time lasts.
 	 * @returns true if the last reading is beyond the tolerance, or is no number
 	 */
 	readsTooHigh(nowMs: number): boolean {
@@ -58,7 +59,7 @@ export class Load {
 		return this.isFalling ? this.steps[0].byMs : Infinity;
 	}
 
-	/** @param sinceMs the following time counts from then */
+	/** @param sinceMs the response time counts from then */
 	change(amount: number, sinceMs: number): void {
 		if (amount < this.amount) this.steps.push({ from: this.amount, to: amount, byMs: sinceMs + this.followMs });
 		else this.rise(sinceMs);
@@ -78,7 +79,7 @@ export class Load {
 
 	/**
 	 * Ends the lowerings that the program has confirmed. Call it in each turn. A confirmation from the time of rising counts
-	 * only at the end of the following time, and only if the program could have corrected it all along.
+	 * only at the end of the response time, and only if the program could have corrected it all along.
 	 * @returns true if there was one
 	 */
 	settle(nowMs: number): boolean {

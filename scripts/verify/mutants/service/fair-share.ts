@@ -13,7 +13,7 @@ export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [
 		id: "350b",
 		name: "a load that is still rising may confirm",
 		oracle: "S5",
-		why: "it may go on rising for its following time",
+		why: "it may go on rising for its response time",
 		edits: [{ in: "Load.settle", find: "this.measuredMs < this.risesUntilMs", replace: "false" }],
 	},
 	{
