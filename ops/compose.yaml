@@ -1,4 +1,4 @@
-# Three members and a gateway. A member never formats itself: docs/operate.md has the commands, also for the keys.
+# Three members and a gateway. A member never formats itself: ops/README.md has the commands, also for the keys.
 name: balsa
 
 # Without the name of an image, Compose builds it and never pulls a stranger's.

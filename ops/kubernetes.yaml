@@ -1,4 +1,4 @@
-# Three members and a gateway. A member never formats itself: docs/operate.md has the commands, also for the keys.
+# Three members and a gateway. A member never formats itself: ops/README.md has the commands, also for the keys.
 # No public registry has the image: build it with ops/Dockerfile, and load it into each node.
 apiVersion: v1
 kind: ConfigMap

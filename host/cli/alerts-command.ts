@@ -27,7 +27,7 @@ const POLL_MS = 250;
 const OFF = "off";
 const LOW_LEVEL = `below cluster level ${PROBLEMS_LEVEL}, nobody posts a dead board; \`balsa member set --level ${PROBLEMS_LEVEL}\` raises the level (docs/update.md)`;
 const ALIVE_ON_NTFY =
-	"warning: each board posts 288 signs of life a day to --alive-url. ntfy.sh takes 250 messages a day from a site, and then refuses its alarms. Use a service such as Healthchecks (docs/operate.md)";
+	"warning: each board posts 288 signs of life a day to --alive-url. ntfy.sh takes 250 messages a day from a site, and then refuses its alarms. Use a service such as Healthchecks (docs/alerts.md)";
 const TITLES = { problems: "problems", alive: "sign of life" };
 
 /** @returns the URL as a board needs it. No error repeats it @throws CommandFailure */
@@ -37,7 +37,7 @@ function checked(given: string | undefined, option: string): string | undefined 
 	const url = /^https?:\/\/\S+$/i.test(text) && URL.canParse(text) ? new URL(text) : undefined;
 	if (url === undefined) throw usage(`${option} takes a URL that begins with https:// or http://, or the word ${OFF}`);
 	if (url.username + url.password !== "")
-		throw usage(`${option} takes no user or password; ntfy takes a token in the parameter auth (docs/operate.md)`);
+		throw usage(`${option} takes no user or password; ntfy takes "Bearer TOKEN" in base64 in the parameter auth (docs/alerts.md)`);
 	// ESP-IDF's parser refuses other characters in a host.
 	if (!/^[a-z0-9.-]+$/.test(url.hostname))
 		throw usage(`the host of ${option} must be an IPv4 address, or a name of letters, digits, dots and hyphens`);
@@ -71,7 +71,7 @@ async function trial(client: BalsaClient, purpose: Purpose, timeoutMs: number): 
 		await client.delete(TRIAL);
 	}
 	throw refused(
-		"NO_SENDER: the URLs are kept, but no board has sent the trial message. The program must call sendAlerts of balsa/alerts on every member (docs/operate.md)",
+		"NO_SENDER: the URLs are kept, but no board has sent the trial message. The program must call sendAlerts of balsa/alerts on every member (docs/alerts.md)",
 	);
 }
 

@@ -1,19 +1,12 @@
-/** The commands of docs/operate.md for each thing that goes wrong, typed for five emulated boards with a key. */
+/** Follows the advice of docs/operate.md for each thing that goes wrong, on five emulated boards (operate.txt). */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ROOT } from "../../host/paths";
 import { Boards } from "../../scripts/harness/boards/boards";
-import { type Chapter, chaptersOf, Terminal } from "./transcript";
+import { page } from "../docs/references";
+import { chaptersOf, Terminal } from "./transcript";
 
-/** @returns a chapter for each section of the page that shows a terminal */
-function chapters(): Chapter[] {
-	const sections = readFileSync(join(ROOT, "docs/operate.md"), "utf8").split("\n## ").slice(1);
-	return sections.flatMap((section) => {
-		const typed = Array.from(section.matchAll(/^```console\n([\s\S]*?)^```$/gm), ([, lines]) => lines).join("");
-		return typed === "" ? [] : chaptersOf(`# ${section.split("\n")[0]}\n${typed}`);
-	});
-}
+const CHAPTERS = chaptersOf(readFileSync(join(import.meta.dirname, "operate.txt"), "utf8"));
 
 describe("docs/operate.md", () => {
 	let boards: Boards;
@@ -25,8 +18,10 @@ describe("docs/operate.md", () => {
 	});
 	after(() => boards.remove());
 
-	const all = chapters();
-	for (const chapter of all) it(chapter.title, () => terminal.play(chapter));
+	for (const chapter of CHAPTERS) it(chapter.title, () => terminal.play(chapter));
 
-	it("has a section for each thing that goes wrong", () => assert.equal(all.length, 10));
+	it("has a section for each thing that goes wrong", () => {
+		const titles = CHAPTERS.map(({ title }) => title);
+		assert.deepEqual(page("operate.md").match(/(?<=^### ).*/gm), titles);
+	});
 });

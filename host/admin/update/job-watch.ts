@@ -6,6 +6,13 @@
  *   after    new 1 holds │ new 2, new 3 on trial wait
  *
  * Board 3 is then the only way back to an image that runs the job. The watch only reads, so it moves no job.
+ *
+ * The image stays if one board declines the job by throwing and another runs it, if the job has `keepOnError`, or if it
+ * waits behind an old board, a client board or a process. If `onStart` fails because of an outage, the trial goes on for
+ * at most 45 s after the boot, and then the image stays too. A crash of an updated board speaks against the image.
+ *
+ * A job counts as running from its `onStart`, also while `restMs` keeps its output off. The watch does not see a job that
+ * the program asks for after the trial. It follows about the first 15 jobs of each board, and fewer if their names are long.
  */
 import { RESETS } from "../../../core/text/resets";
 import { inert } from "../../../firmware/board/text";
