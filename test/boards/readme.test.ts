@@ -1,4 +1,4 @@
-/** The commands of README.md and docs/first-cluster.md, as a newcomer types them, with the boards of `npm start`. */
+/** The commands of README.md and docs/install.md, as a newcomer types them, with the boards of `npm start`. */
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,11 +9,11 @@ import { blocksOf, pumpsIn } from "./blocks";
 import { membersIn, Program } from "./program";
 
 const inReadme = blocksOf("README.md");
-const inFirstCluster = blocksOf("docs/first-cluster.md");
+const inInstall = blocksOf("docs/install.md");
 /** test/boards/install.test.ts runs the third line, which takes long. */
 const [START, STOP] = inReadme("npm start -- --app");
 
-describe("README.md and docs/first-cluster.md", () => {
+describe("README.md and docs/install.md", () => {
 	const folder = mkdtempSync(join(tmpdir(), "bs-"));
 	const programs: Program[] = [];
 	let start: Program;
@@ -56,7 +56,7 @@ describe("README.md and docs/first-cluster.md", () => {
 	});
 
 	it("shows a watch, a lock of two programs, and a board that loses its power meanwhile", async () => {
-		const terminals = inFirstCluster("# Terminal 1")
+		const terminals = inInstall("# Terminal 1")
 			.join("\n")
 			.split(/^# Terminal.*\n/m)
 			.slice(1)
@@ -70,7 +70,7 @@ describe("README.md and docs/first-cluster.md", () => {
 		for (const order of orders) await carryOut(order);
 		assert.equal(waiting.output, "");
 		for (const program of [owner, waiting]) assert.equal(await program.ended(), 0, program.output);
-		const expected = inFirstCluster("\tput\tlight");
+		const expected = inInstall("\tput\tlight");
 		await watching.until(() => watching.output.split("\n").length > expected.length);
 		// Revisions depend on what was written before.
 		const withoutRevisions = (text: string) => text.trim().replace(/\d+/g, "N");
@@ -79,7 +79,7 @@ describe("README.md and docs/first-cluster.md", () => {
 	});
 
 	it("has commands that work in their order", async () => {
-		for (const line of inFirstCluster("./balsa --help")) {
+		for (const line of inInstall("./balsa --help")) {
 			// These run until Ctrl-C.
 			const first = line.includes(" watch ") ? /^watching from revision/m : /^etcd's API at port/m;
 			if (!/ (watch|gateway) /.test(line)) {
