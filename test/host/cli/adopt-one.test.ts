@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Cluster } from "../../../core/application/cluster";
 import { DEFAULT_PORT } from "../../../firmware/board/identity";
@@ -127,6 +127,26 @@ function sense(cluster: Cluster): void {
 		assert.match(out, /^# client 2 is the board /, error);
 		const listed = JSON.parse((await balsa("user", "list", "--json")).out);
 		assert.deepEqual(listed, { id: 2, name: "barn", rights: "read,write", prefix: "" });
+	});
+
+	it("keeps the data if a lost key is replaced as docs/security.md says, and ends the old keys", async () => {
+		const { ports, secretFile } = desk.adoption;
+		const [lost, door, newDoor] = ["lost", "door", "new-door"].map((name) => `${secretFile}.${name}`);
+		const readWith = (file: string, ...words: string[]) =>
+			runCommand(["get", "pump/mode", ...cluster, "--secret-file", file, ...words]);
+		assert.equal((await balsa("user", "add", "door", door)).code, 0);
+		writeFileSync(lost, keyWord(readSecretFile(secretFile)));
+		const digits = "5f".repeat(32);
+		writeFileSync(secretFile, `${digits}\n`);
+		for (const { chip } of desk.cables.slice(0, 3)) {
+			chip.type(Buffer.from(`key ${digits}\nrestart\n`));
+			desk.air.advance(3000);
+		}
+		const { error, out } = await runCommand(["adopt", ...ports.slice(0, 3), "--secret-file", secretFile]);
+		assert.ok(out.includes(`export BALSA_CLUSTER_ID=${cluster[3]}\n`), error);
+		for (const file of [lost, door]) assert.match((await readWith(file, "--timeout", "500")).error, /UNREACHABLE/);
+		assert.equal((await balsa("user", "rotate", "door", newDoor)).code, 0);
+		for (const file of [secretFile, newDoor]) assert.equal((await readWith(file)).out, "auto\n");
 	});
 
 	it("adds a board, which then has the keys; a second run prints the same", async () => {
