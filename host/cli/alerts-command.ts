@@ -37,7 +37,9 @@ function checked(given: string | undefined, option: string): string | undefined 
 	const url = /^https?:\/\/\S+$/i.test(text) && URL.canParse(text) ? new URL(text) : undefined;
 	if (url === undefined) throw usage(`${option} takes a URL that begins with https:// or http://, or the word ${OFF}`);
 	if (url.username + url.password !== "")
-		throw usage(`${option} takes no user or password; ntfy takes "Bearer TOKEN" in base64 in the parameter auth (docs/alerts.md)`);
+		throw usage(
+			`${option} takes no user or password; ntfy takes "Bearer TOKEN" in base64 in the parameter auth (docs/alerts.md)`,
+		);
 	// ESP-IDF's parser refuses other characters in a host.
 	if (!/^[a-z0-9.-]+$/.test(url.hostname))
 		throw usage(`the host of ${option} must be an IPv4 address, or a name of letters, digits, dots and hyphens`);
