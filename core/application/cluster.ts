@@ -132,6 +132,9 @@ export class Cluster {
 	/**
 	 * Returns the value of a key from this board's copy of the store, without using the network. The copy may be behind
 	 * the cluster. Use `read` if you need the latest value.
+	 *
+	 * The copy never goes back to an older state, and never shows half of a transaction. After `await put`, it has the
+	 * new value, unless this board was cut off at that very moment.
 	 * @returns the value, or `undefined` if the key does not exist or the board is not ready
 	 * @example
 	 * trace(cluster.get("pump/mode") ?? "off", "\n"); // off
@@ -168,6 +171,8 @@ export class Cluster {
 	 * Calls a function for each key that begins with a prefix: first with the key's current value, and then after each
 	 * change. The watch follows this board's copy of the store, and survives outages. After a long outage it reports only
 	 * the net changes, not each value in between.
+	 *
+	 * To find those changes, the watch keeps the names of its keys in RAM. It hides the same keys as `list`.
 	 * @param onChange gets the key and its value, which is `undefined` if the key was deleted
 	 * @returns an object whose `close()` ends the watch
 	 * @example
@@ -212,6 +217,11 @@ export class Cluster {
 	 * With `{ ephemeral: true }`, the key lives only as long as this board: the cluster deletes it about ten seconds
 	 * after the board has died. While the board runs, it writes the key again whenever the key is missing, even if this
 	 * call has failed in an outage.
+	 *
+	 * Such a late write replaces only a value that the board had received before the call. Otherwise the board does not
+	 * replace another writer's value. A key that is deleted again and again returns after a pause, which doubles up to a
+	 * minute. The board stops maintaining the key when the program changes it with a plain `put`, a `delete` or a
+	 * transaction.
 	 * @throws `ClusterError`, whose `mayHaveHappened` says whether the key may have been set anyway
 	 * @example
 	 * await cluster.put("pump/mode", "auto");

@@ -23,10 +23,16 @@ export interface ClusterOptions {
 	/**
 	 * Give this if your program manages Wi-Fi or Ethernet itself, and start the network before you make the `Cluster`.
 	 * Keep `address` set to the board's IPv4 address in dotted form, or to "" while the board has no address.
+	 *
+	 * The console's commands `wifi` and `ip` then have no effect. Node.js and emulated boards ignore the option. A
+	 * program with `radio` or `machine` cannot be left out after five crashes, because the member needs it. Its next
+	 * exception ends its jobs instead, and the board stays on for five minutes.
 	 */
 	readonly radio?: { readonly address: string | undefined };
 	/**
 	 * Replaces the key-value store by your own state machine (docs/state-machine.md). Use `propose` and `query` with it.
+	 *
+	 * The calls for keys and jobs, `timeOfDay` and the console's `recover force` then do not work.
 	 */
 	readonly machine?: StateMachine;
 	/**
@@ -38,6 +44,10 @@ export interface ClusterOptions {
 	/**
 	 * Only on a client board: how many milliseconds the board sleeps after its program has failed or has exceeded `awakeMs`.
 	 * By default it sleeps for a minute, and doubles that after each further failure, up to 16 minutes.
+	 *
+	 * A program has failed if it throws within five minutes after a sleep, or crashes five times in a row. After any
+	 * other crash, the board restarts at once. It has also failed if nobody catches a rejection, and no call, timer,
+	 * input or socket is left that could continue it. A chip can tell that only with SDK 8.2.3.
 	 */
 	readonly retryMs?: number;
 }

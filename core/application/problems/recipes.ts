@@ -99,6 +99,10 @@ class Contact extends Follower {
  * Raises or clears an alarm. `balsa status`, the page, MQTT and `problems` show it, and it opens each `faultContact`. The
  * call needs no majority, so make it with each reading of your sensor. Without the option `site`, the alarm belongs to this
  * board, is not written to flash, and ends with a restart.
+ *
+ * A plain alarm may be missed if it lasts less than a second. The site has up to 16 alarms, and further ones are plain.
+ * They are kept in keys, and only in RAM while there is no majority or no room. If they flap, 16 end at once and then
+ * one every ten minutes, which spares the flash.
  * @param name a name of more than 32 bytes is shortened. A board lists 16 alarms, and counts further ones in one entry
  * @param text says what is wrong, in up to 120 bytes. `undefined` says that the cause is gone. For an alarm of the site,
  * `null` says that this board cannot judge: it no longer raises the alarm, and does not end it
@@ -130,6 +134,14 @@ export function alarm(
 /**
  * Follows the problems of the whole cluster: alarms, silent members, failed programs, jobs that cannot start, and more
  * (docs/debugging.md). A board that cannot reach a leader lists its own problems and `NO_MAJORITY`.
+ *
+ * A change on another board arrives in about three seconds, from cluster level 5 on. Each board can pass on 320 bytes,
+ * so with many problems the texts are shortened, and then the last problems are left out.
+ *
+ * A member counts the items that are set aside in the 16 queues that it has opened last. If only clients work on a
+ * queue, call `new Queue` in the members' program too. `JOB_FAILS` ignores jobs with `keepOnError`. It ends when this
+ * board starts or closes the job, or any board has held it for 10 s longer than the failed start took. A failed program
+ * is listed with the first 200 characters of its error, which the board forgets when it loses power.
  * @param onChange gets the whole list, alarms first: as soon as the board knows it, and then after each change
  * @returns an object whose `close()` ends the calls
  * @example
@@ -148,6 +160,8 @@ export function problems(cluster: Cluster, onChange: (list: readonly Problem[]) 
 /**
  * Drives a pin that is on only while the list of `problems` is empty. A timer below the JavaScript engine switches it off
  * if the program hangs. An election, or a planned restart of another board, does not switch it off.
+ *
+ * The pin is off after a boot until a leader has answered, and at most five seconds after a hang begins.
  * @param pin must not be an output of a job
  * @param options with `activeLow`, the pin is low while it is on, and high otherwise
  * @returns an object whose `close()` switches the pin off for good

@@ -68,6 +68,9 @@ export function agesOf(runtime: Runtime): Ages {
  * most 10 % plus 2 s if this board reached the leader at the time of the write.
  *
  * The board begins to track ages at the first call, so make one call at the start of the program.
+ *
+ * For that it reads from the leader once a second, writes nothing, and takes 4 KB of RAM. The age counts from the
+ * commit of the write, which in an outage can be up to `timeoutMs` after the call of `put`.
  * @returns milliseconds; `Infinity` if the key is missing, or was written before this board began to track ages
  * @example
  * import { ageOf } from "balsa/recipes";

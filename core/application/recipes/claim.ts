@@ -13,7 +13,11 @@ import { afterFailure, boundsDeliveries, letterOf, type Patience } from "./backo
 import type { Receipts } from "./receipts";
 import { adding, planUpdate } from "./values";
 
-/** Changes that `Item.finish` makes in the same transaction in which it removes the item. */
+/**
+ * Changes that `Item.finish` makes in the same transaction in which it removes the item.
+ *
+ * There is room for four operations in profile A, and for twelve in M, F and L. A put takes one, and a counter two.
+ */
 export interface ItemChanges {
 	/** Counters to change: for each key, the whole number to add. */
 	readonly add?: Readonly<Record<string, number>>;

@@ -159,6 +159,12 @@ class Keeper extends Chore implements Activity, LastKnown {
  * Keeps settings readable when the board boots without a leader, for example while the router is down. It also reports
  * how old this board's copy is. The board saves a change to flash 20 s after it, or later if changes are frequent, so a
  * power cut within that time brings back the earlier value. A planned restart saves the change first.
+ *
+ * The board saves by taking a snapshot, because after a boot it cannot know which entries of its log were committed. It
+ * takes up to 16 snapshots in quick succession, and then one every 15 minutes. A put that repeats a value causes none.
+ *
+ * Balsa does not see a restart that your program makes through the SDK. So call `cluster.close()` first, which begins
+ * the snapshot, and restart from a timer 10 s later.
  * @param prefix selects the keys. Use it for settings that change a few times a day, because each change costs a
  * snapshot
  * @example

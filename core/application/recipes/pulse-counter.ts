@@ -146,6 +146,9 @@ class Gatherer implements Activity, PulseCounter {
  * Counts frequent events, such as the pulses of a flow meter. The board gathers them in RAM, and adds their sum to the
  * key at an interval, exactly once. Several boards can count into one key. An outage loses nothing, but a power cut
  * loses the pulses since the last write.
+ *
+ * An interval without pulses costs no write. A planned restart writes the pending pulses, and waits up to 10 s for
+ * that.
  * @param key holds the count as a decimal number, as for `add`
  * @param options `seconds` is the interval: 1 to 86,400, by default 60. Each write wears the flash of all members
  * @example

@@ -64,9 +64,19 @@ const TRIES_MAX = 1000;
 
 /** The options of `new Queue()`. */
 export interface QueueOptions {
-	/** How long it takes until the item of a dead board returns to the queue: 3 to 300, by default 5. */
+	/**
+	 * How long it takes until the item of a dead board returns to the queue: 3 to 300, by default 5.
+	 *
+	 * A queue has no option `exact`, so that takes at least 4.8 s.
+	 */
 	readonly seconds?: number;
-	/** The number of items at which `push` rejects with `NO_SPACE`, by default 32. Items that are set aside count too. */
+	/**
+	 * The number of items at which `push` rejects with `NO_SPACE`, by default 32. Items that are set aside count too.
+	 *
+	 * Boards that push at the same moment may each exceed it by one. Once the queue has this many keys, a client must
+	 * download items in order to count them. An item with `ttlSeconds` has two keys, so give a long queue of such items
+	 * twice the capacity.
+	 */
 	readonly capacity?: number;
 }
 
@@ -283,6 +293,10 @@ export class Queue {
 
 	/**
 	 * Adds an item at the end of the queue, exactly once. During an outage it waits.
+	 *
+	 * In profile A, an item of 200 bytes with `ttlSeconds` fits if the queue's name has up to 20 bytes. A push that does
+	 * not fit rejects with `REQUEST_TOO_LARGE`. An item with `ttlSeconds` is never set aside: it is removed when it
+	 * expires, or after its last try.
 	 * @param options with `ttlSeconds`, the item is never delivered later than that time after the call, and the call
 	 * waits no longer either
 	 * @throws `ClusterError` with the code `NO_SPACE` if the queue is full, or the store has no room for the item and a claim
@@ -310,6 +324,14 @@ export class Queue {
 	 *
 	 * If the function throws or the board crashes, the item is delivered again after a backoff, preferably to another
 	 * board. After its last try, it is set aside under the key `NAME/aside/…`. No error and no outage ends the worker.
+	 *
+	 * A try also fails if the function blocks the board until its lease ends. The backoff begins at a second, and
+	 * doubles. Meanwhile one board waits for the item, and the others go on. A board that has not failed the item waits
+	 * at most 4 s. Once half of the tries are spent, the item waits up to an hour for such a board that is busy, so one
+	 * broken board cannot spend all tries. If the board of the last try is gone, another board sets the item aside after
+	 * 30 s.
+	 *
+	 * A planned restart waits up to 10 s for the present item.
 	 * @returns an object whose `close()` ends the worker after its present item
 	 * @example
 	 * import { Queue } from "balsa/recipes";
@@ -336,6 +358,8 @@ export class Queue {
 
 	/**
 	 * Moves the items that are set aside to the end of the queue, where each gets all its tries again.
+	 *
+	 * In profile A, an item of 256 bytes causes `REQUEST_TOO_LARGE` if the queue's name has more than about 24 bytes.
 	 * @returns how many items were set aside
 	 * @example
 	 * import { Queue } from "balsa/recipes";
@@ -353,6 +377,9 @@ export class Queue {
 	 * Takes the oldest item that no board holds. It waits until there is such an item, or until its timeout or its signal
 	 * ends the wait. If an item was released at once or has crashed its board four times in a row, the boards that have
 	 * failed it get it only after a backoff. Prefer `work`, which handles errors.
+	 *
+	 * `take` never sets an item aside. Each item has its own backoff, which grows to about five minutes, and ends with a
+	 * release that is no failure.
 	 * @param options with `countOutages: true`, losing the item in an outage is a failure too
 	 * @example
 	 * import { Queue } from "balsa/recipes";

@@ -37,6 +37,8 @@ export interface TimeOfDay {
 	/**
 	 * Sets the time from a source of your own, such as a battery clock. It holds on this board at once. The promise
 	 * resolves when the leader has it, and the other boards follow within a minute.
+	 *
+	 * A server's answer replaces this time an hour later.
 	 * @param utcMs milliseconds since 1970
 	 * @throws `ClusterError` if no leader answers in time, or `FORBIDDEN` for a client key without the right `admin`
 	 */
@@ -91,6 +93,13 @@ class ZonedClock implements TimeOfDay {
  * whose program has made this call. So the cluster keeps the time without the internet, as long as one such member
  * stays on. It writes nothing to flash, and does not set JavaScript's own clock. A computer asks no server: it goes by
  * its own clock while the cluster knows no time.
+ *
+ * A member compares its time with the leader's once a minute and after each election, and the time that came from a
+ * server last wins. It asks the server when its time is an hour old. After a correction backwards of up to a minute,
+ * the time stands still, so that a board sees no minute twice. Neither elections nor leases use this time.
+ *
+ * A client board asks the leader, and the server if the leader has no time from the last hour, so use `ready` after
+ * each waking. A computer passes its own clock on only if you call `set(Date.now())`.
  * @throws `RangeError` if the zone is not a POSIX `TZ` string
  * @example
  * import { timeOfDay } from "balsa/recipes";

@@ -91,6 +91,13 @@ class Update extends Change<Data | undefined> {
 
 /**
  * Computes a key's new value from its current value, and writes it exactly once. During an outage it waits.
+ *
+ * The writes of one board's recipes run one after the other. Eight may be pending, and a ninth rejects with `BUSY`. A
+ * call rejects with `OUTCOME_UNKNOWN` if an answer is still missing when its time is over, the `Cluster` is closed, or
+ * the board's receipt is deleted.
+ *
+ * Boards that compete for a key take turns, so a slow link shuts no board out. A client whose key is limited to a
+ * prefix takes turns only with the clients under that prefix, so do not let it write a shared key without a pause.
  * @param change gets the current value, or `undefined` for a missing key. It returns the new value, or `undefined` to
  * delete the key. It is called again if another board has changed the key in between, so it must have no side effects.
  * If it throws, nothing changes

@@ -47,6 +47,8 @@ export interface StageOptions {
 	/**
 	 * The longest time for which a fault stalls a board's program. By default 500 ms, which is within the bounds that
 	 * `lead` relies on.
+	 *
+	 * Make it longer than the lease to test a program that relies on the token.
 	 */
 	readonly pauseMs?: number;
 	/**

@@ -27,19 +27,44 @@ export interface FairShareOptions {
 	/**
 	 * By how much a measurement may be above the amount, such as 0.8. With this option, give `confirm` each measurement. A
 	 * load that reads higher for `followSeconds` loses its outputs. Subtract the tolerances of all loads from the total.
+	 *
+	 * `NaN` counts as too high. Short peaks add up, and ten seconds of obeying make up for one second of excess. If the
+	 * program hangs before the first high reading, the excess can last `seconds` − 1 seconds longer. While a load still
+	 * has time to follow a lower amount that it has confirmed, it may read three tolerances too high.
+	 *
+	 * A load that has lost its outputs gets nothing for a minute, or ten times `followSeconds` if that is longer. The
+	 * minute doubles with each repetition, up to 16 minutes, until the board restarts or asks for a new share. The
+	 * problem `LOAD_EXCEEDS` ends ten minutes after the load may return, or when the share is closed.
+	 *
+	 * Without this option, a confirmed value may be a mere upper bound. It is then an excess only if it exceeds the
+	 * amount, and together with the others' amounts the total, by more than 2 and more than a tenth of the total. A board
+	 * that is cut off cannot tell, and leaves its load on.
 	 */
 	readonly tolerance?: number;
 	/**
 	 * If the key of the total is missing or older than this, the load gets only its safe amount. Choose several times the
 	 * interval of the meter, and at least 5,000. By default `Infinity`.
+	 *
+	 * The option uses `ageOf` and its memory, so the first share after a boot waits for the meter's next write.
 	 */
 	readonly maxAgeMs?: number;
 	/**
 	 * Up to eight limits by name, such as three phases. Each may have a lower `total`, and its own `safe` and `maxAgeMs`.
 	 * The key `NAME/total/LIMIT` can lower it. Give the same limits on every board.
+	 *
+	 * Amounts rise together, and each stops when one of its limits is full. With 32 A on each phase, one car on three
+	 * phases, two on L1 and one on L2 get 10, 10, 10 and 22 A. `maxAgeMs` applies to a limit's own key, and `NAME/total`
+	 * lowers all limits. A load has a safe amount only if each of its limits lists the board, and the lowest one counts.
+	 *
+	 * A board whose program has no `limits` yet counts on all of them, and knows only `total` and `NAME/total`. It may
+	 * get only its safe amount until you update it.
 	 */
 	readonly limits?: Readonly<Record<string, Partial<Pick<FairShareOptions, "total" | "safe" | "maxAgeMs">>>>;
-	/** The names of the limits that this load draws from. It gets one amount on all of them. By default all limits. */
+	/**
+	 * The names of the limits that this load draws from. It gets one amount on all of them. By default all limits.
+	 *
+	 * To switch phases, close the share and ask again.
+	 */
 	readonly uses?: readonly string[];
 	/**
 	 * The time in which the program must confirm a lower amount: 1 to 60, by default 6. Choose a second more than the load
@@ -62,6 +87,10 @@ export interface FairShare extends Pick<Job, "output"> {
 	/**
 	 * Says that the load uses no more than this now. Call it after each lower amount, or with each measurement. Other boards
 	 * get the difference only then. If it does not come within `followSeconds`, the outputs go off.
+	 *
+	 * For `followSeconds` after a raise or a rest, a low reading proves little, because the load may still be rising. So
+	 * the board waits for later readings. It accepts the early one only just before the outputs would go off, and only if
+	 * the program has not been blocked for a second meanwhile.
 	 */
 	confirm(used: number): void;
 	/** Changes the most that this board asks for, as when a car is nearly full. */
@@ -75,6 +104,17 @@ export interface FairShare extends Pick<Job, "output"> {
  * equally, and what one board does not need goes to the others. An amount rises only after the other boards have lowered
  * theirs. So loads that obey never exceed the total, also if the network splits or a program hangs. With the option
  * `tolerance`, a load that does not obey loses the share's outputs.
+ *
+ * There are no priorities, and a remainder stays unused. A board that is cut off lowers its amount after `seconds` − 1
+ * seconds. The others wait for its lease and for `followSeconds`, also if it has died or restarted. A lower total holds
+ * after that time too. A total in the store that is no number counts as 0.
+ *
+ * After a late confirmation or an exception in `onAmount`, the board asks again after a backoff, in which it has no
+ * safe amount either. Repeated failures are the problem `JOB_FAILS`.
+ *
+ * When amounts change, a board writes its key up to ten times in a row, and then once in 20 s. That delays raises, but
+ * never a lowering. A `share` of the same name counts if it has asked earlier, and otherwise waits until the fair
+ * shares have left. It knows neither the safe amounts nor the key of the total.
  * @param name identifies the budget
  * @throws `RangeError` for safe amounts that cannot work
  * @example
