@@ -2,7 +2,7 @@
  * Three boards share one LED. Each runs a member of the cluster and a program that wants to drive the LED. One of them
  * drives it. When that board dies, the next one takes over, with a larger token. Here the LED is a line on the console.
  *
- * Node and client fit the memory of an ESP32 with profile S, which suits up to four members (docs/recipes.md).
+ * Node and client fit the memory of an ESP32 with profile S, which suits up to four members (docs/internals/design.md).
  */
 import { Client } from "../../core/client/client";
 import { BOARD_CLIENT_LIMITS } from "../../core/client/limits";

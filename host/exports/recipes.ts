@@ -1,4 +1,4 @@
-/** The recipes of `balsa/client` and `balsa/core`: docs/recipes.md. */
+/** The recipes of `balsa/client` and `balsa/core`: docs/client.md. */
 export { Barrier } from "../../core/client/recipes/barrier";
 export { CachedValue } from "../../core/client/recipes/cached-value";
 export { Counter } from "../../core/client/recipes/counter";

@@ -1,10 +1,12 @@
 /** Runs the examples of `connect`, from its pages and from its docstrings, against members on loopback. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
+import { EventEmitter } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { Counter } from "../../examples/counter";
+import Cluster from "../../host/exports/application";
 import * as recipes from "../../host/exports/application-recipes";
 import * as client from "../../host/exports/client";
 import { secretText } from "../../platform/node/files/secret-file";
@@ -65,7 +67,7 @@ describe("the examples of connect", () => {
 		assert.equal(docstrings.length, 5);
 		const lines: string[] = [];
 		for (const code of [...pages, ...docstrings])
-			if (!code.includes("keyFile") && !ONLY_ON_BOARDS.test(code)) lines.push(...(await run(code, members)));
+			if (!/keyFile|member: /.test(code) && !ONLY_ON_BOARDS.test(code)) lines.push(...(await run(code, members)));
 		assert.match(lines.join("\n"), /^auto\nsensors\/cellar is 12\.5\n.*written at revision \d+/s);
 		assert.doesNotMatch(lines.join("\n"), /nothing has changed|read the key/);
 	});
@@ -87,6 +89,25 @@ describe("the examples of connect", () => {
 		members.members.set(1, await BalsaMember.open({ id: 1, peers, data: members.folder, machine: new Counter() }));
 		const [code] = blocksOf("docs/state-machine.md");
 		assert.deepEqual(await run(`${code}console.log(total, low, high);`, members, { machine: true }), ["5 5 0"]);
+	});
+
+	it("run as a member, which stops its job at SIGTERM", async () => {
+		members = await HostCluster.start(1);
+		members.crash(1);
+		const code = blocksOf("docs/client.md", /member: /)[0]
+			.replace('import Cluster from "balsa";', "")
+			.replaceAll("id: 4", "id: 1")
+			.replace('"data"', JSON.stringify(members.folder))
+			.replace('"192.168.1.2", port: 7000', `"127.0.0.1", port: ${members.port(1)}`);
+		assert.doesNotMatch(code, /192\.168\./);
+		const lines: string[] = [];
+		const process = new EventEmitter();
+		await new Promise((started) => {
+			const console = { log: (line: string) => started(lines.push(line)) };
+			new Function("Cluster", "console", "process", code)(Cluster, console, process);
+		});
+		await process.listeners("SIGTERM")[0]();
+		assert.deepEqual(lines, ["on", "off"]);
 	});
 
 	it("let the process end after `close`, also with a watch and a job", async () => {

@@ -104,6 +104,34 @@ describe("the examples in docstrings", () => {
 		await prints("problems:");
 	});
 
+	it("run to their end on a board, also the other programs of the guide", async () => {
+		const around = `import { lastKnown, share } from "balsa/recipes";
+			const [onStart, onStop, heater, warning] = [() => {}, () => {}, { write() {} }, { write() {} }];`;
+		const blocks = ["application", "debugging"].flatMap((name) => blocksOf(`docs/${name}.md`));
+		for (const code of [...blocks, ...blocksOf("docs/recipes.md", /lastKnown\(|share\(/)]) {
+			const start = code.includes("new Cluster(") ? 'import Cluster from "balsa";' : ON_A_BOARD;
+			const program = write(`${around} ${code.includes(start) ? "" : start}\n${code}\ntrace("${END}\\n");`);
+			const boards = await Boards.start({ program, boards: 1, key: false, strict: true });
+			await boards.until(() => boards.all[0].lines.includes(END));
+			await boards.advance(3000);
+		}
+	});
+
+	it("put a client board to sleep, as docs/programs.md says", async () => {
+		for (const code of blocksOf("docs/programs.md", /new Cluster\(/)) {
+			const clients = { program: write(`import Cluster from "balsa"; const reading = "12.5"; ${code}`) };
+			const boards = await Boards.start({ program: write(ON_A_BOARD), boards: 1, clients });
+			await boards.until(() => boards.clients[0].isAsleep);
+		}
+	});
+
+	it("overflow the tank of docs/testing.md with a pump that ignores the float switch", async () => {
+		const { model, rule } = new Function(`${blocksOf("docs/testing.md", /function model/)} return { model, rule };`)();
+		const program = write(`${ON_A_BOARD} cluster.lead("pump").output(4).write(1);`);
+		const boards = await Boards.start({ program, boards: 1, key: false, model, rule });
+		await assert.rejects(boards.advance(120_000), /the rule does not hold/);
+	});
+
 	for (const { code, title } of tests)
 		it(`pass as a test: ${title}`, async () => {
 			const text = `import assert from "node:assert/strict";${code.includes("import ") ? "" : IN_A_TEST}\n${code}`;

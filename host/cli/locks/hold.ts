@@ -37,7 +37,7 @@ export interface HoldOptions extends ConnectionOptions {
 /** For the help of both commands. */
 export const HOLD_HELP = `
 COMMAND runs while this program holds the lock (or has won the election). Its environment has the fencing token in
-BALSA_TOKEN, and the name of the lock's key in BALSA_KEY (docs/recipes.md). Without COMMAND, the lock is held until Ctrl-C.
+BALSA_TOKEN, and the name of the lock's key in BALSA_KEY (docs/client.md). Without COMMAND, the lock is held until Ctrl-C.
 
 If balsa gets a signal, or loses the lock because no member can be reached, it stops COMMAND and all processes that
 COMMAND has started: first with SIGTERM, and after --grace with SIGKILL. Only then does it release the lock.

@@ -81,7 +81,7 @@ function resultAs<Name extends string>(name: Name): (call: Call | undefined) => 
 }
 
 export class BalsaClient {
-	/** For locks, elections and other recipes: `new Lock(client.driver, "printer")` (docs/recipes.md). */
+	/** For locks, elections and other recipes: `new Lock(client.driver, "printer")` (docs/client.md). */
 	readonly driver: RecipeDriver;
 	/**
 	 * For Balsa's own programs, which need the addresses that the client has learned.

@@ -31,7 +31,7 @@ const FAREWELL_POLL_MS = 5;
 /** Keys with their values. Await it: only a member can iterate over the result of `list` at once. */
 export type Listing<Value> = Promise<[string, Value][]> & Iterable<[string, Value]>;
 
-/** A transaction that is applied only while this process holds a lock or has won an election (docs/recipes.md). */
+/** A transaction that is applied only while this process holds a lock or has won an election (docs/client.md). */
 type LockedTransaction = Omit<Transaction, "leading"> & { readonly leading: Ownership };
 
 /**

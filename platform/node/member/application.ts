@@ -1,4 +1,4 @@
-/** The module "balsa" on Node.js: an application beside a member in the same process (docs/application.md). */
+/** The module "balsa" on Node.js: an application beside a member in the same process (docs/client.md). */
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Cluster } from "../../../core/application/cluster";

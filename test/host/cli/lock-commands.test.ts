@@ -10,7 +10,7 @@ import { CLUSTER_ID, HostCluster } from "./host-cluster";
 import { type Outcome, runCommand } from "./in-process";
 
 const COMMAND = join(import.meta.dirname, "../../../host/cli/balsa.mjs");
-const PAGE = join(import.meta.dirname, "../../../docs/recipes.md");
+const PAGE = join(import.meta.dirname, "../../../docs/client.md");
 
 describe("balsa lock and elect", () => {
 	let cluster: HostCluster;
@@ -75,7 +75,7 @@ describe("balsa lock and elect", () => {
 		assert.equal(await locks(), "");
 	});
 
-	it("let the command write only as long as the lock is held, as docs/recipes.md shows", async () => {
+	it("let the command write only as long as the lock is held, as docs/client.md shows", async () => {
 		const [, example] = /^(printf .*) \| balsa txn$/m.exec(readFileSync(PAGE, "utf8")) ?? [];
 		const words = ["txn", ...to].map((word) => `'${word}'`).join(" ");
 		const write = `${example} | ${process.execPath} ${COMMAND} ${words}`;
