@@ -16,6 +16,8 @@ export class Phone {
 	messageMs = 0;
 	/** What they may have cost of the site's rate. A post that the other boards do not learn of counts for each board. */
 	spent = 0;
+	/** The part of that for the first word about each problem, which the reserve may have paid. */
+	spentOnNews = 0;
 	isRecorded = true;
 	/** The boards that have said "All is well" in this step. */
 	readonly content = new Set<number>();
@@ -39,6 +41,11 @@ export class Phone {
 		return Math.min(this.troubleMs, BACKOFF_MS_MAX);
 	}
 
+	/** True if the owner has heard of this problem on any board. Copies have no claim to the reserve of posts. */
+	knows(subject: string): boolean {
+		return [...this.words.keys()].some((known) => known.split(" ")[0] === subject.split(" ")[0]);
+	}
+
 	says(subject: string): boolean {
 		return Boolean(this.words.get(subject)?.size);
 	}
@@ -50,7 +57,9 @@ export class Phone {
 		if (post.state === "alive") this.content.add(post.board);
 		else {
 			this.messages++;
-			this.spent += this.isRecorded && habit !== "delays" ? 1 : this.#plan.boards;
+			const cost = this.isRecorded && habit !== "delays" ? 1 : this.#plan.boards;
+			this.spent += cost;
+			if (!this.knows(subjectOf(post))) this.spentOnNews += cost;
 			if (habit === "drops" && post.state === "begun" && !post.reminder) this.hasDropped = true;
 			else this.#read(post);
 		}

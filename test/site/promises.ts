@@ -122,10 +122,7 @@ function checkPhone({ health, nowMs, phone, plan }: World, subject: string, stan
 	// An old board may restart before it has recorded a begin, and below level 5 no other board ends its alarms.
 	if (!stands && health.dropouts > 0 && (plan.old || plan.level < PROBLEMS_LEVEL)) return;
 	const isReserved =
-		plan.causes.includes("storm of posts") &&
-		!phone.words.has(subject) &&
-		!phone.hasDropped &&
-		phone.words.size < RESERVE;
+		plan.causes.includes("storm of posts") && !phone.knows(subject) && !phone.hasDropped && phone.spentOnNews < RESERVE;
 	const mayPost = isReserved || phone.spent < (stands && !phone.hasDropped ? BURST : BURST / 2) - 1;
 	if (phone.says(subject) === stands || !mayPost || phone.misbehaves || nowMs <= phone.messageMs + STEP_MS) return;
 	const limitMs = 30 * SECOND * (plan.boards + 1) + phone.backoffMs + (phone.hasDropped ? 5 * MINUTE : 0);

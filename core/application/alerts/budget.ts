@@ -19,7 +19,7 @@ export const BEGIN = 1;
 export const REPETITION = 2;
 export const END = 3;
 
-export type SavedBudget = [commonMs: number, reserveMs: number, drawn: number[]];
+export type SavedBudget = [commonMs: number, reserveMs: number, drawn: number[], price: number];
 
 function checksumOf(subject: string): number {
 	const bytes = countedBytes(subject, Infinity);
@@ -32,16 +32,16 @@ export class Budget {
 	/** The checksums of the subjects that have drawn on the reserve. A board that keeps restarting must not draw again. */
 	private drawn: number[] = [];
 	/** What a post costs that needs a new line in the store. */
-	private price = 1;
+	price = 1;
 	/** The posts that have cost 1 in the hope of such a line. */
 	onCredit = 0;
 
 	get saved(): SavedBudget {
-		return [this.common.paidMs, this.reserve.paidMs, this.drawn];
+		return [this.common.paidMs, this.reserve.paidMs, this.drawn, this.price];
 	}
 
 	set saved(saved: SavedBudget) {
-		[this.common.paidMs, this.reserve.paidMs, this.drawn] = saved;
+		[this.common.paidMs, this.reserve.paidMs, this.drawn, this.price = 1] = saved;
 	}
 
 	/** When nothing is owed any more. */
@@ -59,11 +59,11 @@ export class Budget {
 		return BURST - (price - 1) - (Math.ceil(RESERVE / price) * price - RESERVE);
 	}
 
-	/** @param price the number of members while the store takes no line, because each may send the same post; otherwise 1 */
-	setPrice(price: number, nowMs: number): void {
-		this.price = price;
-		if (price === 1 || this.onCredit === 0) return;
-		this.common.spend(nowMs, this.onCredit * (price - 1), BURST + price);
+	/** While the store takes no line, each member may send the same post. That includes the posts on credit. */
+	raisePrice(members: number, nowMs: number): void {
+		this.price = members;
+		if (this.onCredit === 0) return;
+		this.common.spend(nowMs, this.onCredit * (members - 1), BURST + members);
 		this.onCredit = 0;
 	}
 

@@ -12,7 +12,7 @@ const MEMO = "alertsMemo";
 /** A restart sets the clock back by at most this time. */
 const CLOCK_MS = 60_000;
 const ENTRIES_MAX = 12;
-const EMPTY = "[[0,0,[]],[]]";
+const EMPTY = "[[0,0,[],1],[]]";
 
 /** The time is 0 for a post that the store does not know. `underWay` is the subject of a post that has no outcome yet. */
 type Saved = [budget: SavedBudget, entries: [id: string, toldMs: number][], underWay?: string, cost?: number];

@@ -165,8 +165,7 @@ class Sender implements Activity, Reminders {
 			return true;
 		}
 		memo.tick(nowMs);
-		const takesLines = writer.refusal === DONE && !sheets.areFull && !this.lacksMajority;
-		this.ledger.budget.setPrice(takesLines ? 1 : this.members, nowMs);
+		this.followPrice(nowMs);
 		this.followUrls(nowMs);
 		if (hasCopy) this.followTrial(view, nowMs);
 		// Until the board has its copy, it does not know what the others have posted.
@@ -175,6 +174,15 @@ class Sender implements Activity, Reminders {
 		writer.offer(this.trialKey, this.trialRevision, this.trial?.answer);
 		if (hasCopy) sheets.write(writer, runtime.host.limits.valueBytes, nowMs);
 		return false;
+	}
+
+	/** After a restart the store has refused nothing yet, so the price falls only once no line is missing. */
+	private followPrice(nowMs: number): void {
+		const { budget, entries } = this.ledger;
+		if (this.writer.refusal !== DONE || this.sheets.areFull || this.lacksMajority)
+			budget.raisePrice(this.members, nowMs);
+		else if (budget.price > 1 && entries.every((one) => one.state === UNTOLD || one.recorded !== UNTOLD))
+			budget.price = 1;
 	}
 
 	private followUrls(nowMs: number): void {

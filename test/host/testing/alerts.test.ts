@@ -125,6 +125,8 @@ describe("sendAlerts", () => {
 			for (const id of [1, 2, 3]) for (let room = 0; room < 8; room++) alarm(id, `${id}.${room}`);
 			for (const id of [1, 2, 3]) for (let room = 16; room < 24; room++) alarm(id, `${id}.${room}`, "");
 			await boards.advance(2 * MINUTE_MS);
+			for (const board of boards.all) board.powerOn();
+			await boards.advance(1.5 * MINUTE_MS);
 			assert.ok(messages().length > 48 && messages().length <= 56, `${messages().length} posts`);
 		});
 
