@@ -116,7 +116,14 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	"platform/moddable/": ["core/", "embedded:", "timer"],
 	"firmware/": ["core/", "platform/", "mc/", "pins/digital", "timer"],
 	"sim/": ["core/"],
-	"host/page/browser/": ["core/application/page/", "host/entities/model", "sim/", "preact", "preact/"],
+	"host/page/browser/": [
+		"core/application/record/value",
+		"core/application/page/",
+		"host/entities/model",
+		"sim/",
+		"preact",
+		"preact/",
+	],
 	"host/": ["core/", "firmware/", "platform/", "sim/", LIBRARIES],
 	"scripts/": ["core/", "examples/", "firmware/", "host/", "platform/", "sim/", LIBRARIES],
 };

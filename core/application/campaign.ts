@@ -145,7 +145,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	/** The backoff after the last failure; 0 if the job has started well since. */
 	private pauseMs = 0;
 	/** Only a job with outputs pays for the field. */
-	declare protected outputs?: Outputs;
+	declare outputs?: Outputs;
 
 	constructor(runtime: Runtime, place: Own, options: Partial<LeadOptions>) {
 		this.runtime = runtime;

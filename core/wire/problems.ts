@@ -54,6 +54,9 @@ export interface Finding extends Pick<Problem, "name" | "text"> {
 	readonly code: (typeof PROBLEM_CODES)[number];
 }
 
+/** The text of JOB_FAILS for an output whose rest never ends. */
+export const ENDLESS_REST = "each rest is interrupted";
+
 /** A failure after which the program goes on is a problem for so long. */
 export const RECENT_FAILURE_MS = 3_600_000;
 

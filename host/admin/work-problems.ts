@@ -1,5 +1,5 @@
 /** Words what the members' programs report about their work: alarms, jobs, queues and writes. */
-import type { Finding } from "../../core/wire/problems";
+import { ENDLESS_REST, type Finding } from "../../core/wire/problems";
 import { inert } from "../../firmware/board/text";
 import type { Problem } from "./status-problems";
 
@@ -14,7 +14,7 @@ function wordsOf(members: readonly number[], subject: string, detail: string) {
 		{ name: "ALARM", text: `${subject}: ${detail} (raised on ${who})` },
 		{
 			name: "JOB_FAILS",
-			text: `the job ${subject} keeps failing to start on ${who}: ${detail}. Check what its onStart needs, or correct the program (docs/debugging.md)`,
+			text: `the job ${subject} keeps failing to start on ${who}: ${detail}. ${detail === ENDLESS_REST ? "Check the network, and give its output a record (docs/record.md)" : "Check what its onStart needs, or correct the program (docs/debugging.md)"}`,
 		},
 		{
 			name: "JOB_WITHOUT_MAJORITY",

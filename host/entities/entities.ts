@@ -1,5 +1,5 @@
 /** The rules for an entity: its fields, and what Home Assistant accepts in them. */
-import { completed, expectedInstead } from "../../core/application/page/entity";
+import { completed, expectedInstead, recordedJob } from "../../core/application/page/entity";
 import { BINARY_CLASSES, QUANTITIES, STATE_CLASSES, SWITCH_CLASSES, TEXT_CLASSES, UNITS } from "./device-classes";
 import type { Declaration, Entity } from "./model";
 
@@ -35,6 +35,7 @@ const TYPES: Readonly<Record<string, Record<string, Rule>>> = {
 	select: { options: OPTIONS },
 	sensor: { unit: UNIT, device_class: oneOf([...QUANTITIES, ...TEXT_CLASSES]), state_class: oneOf(STATE_CLASSES) },
 	binary_sensor: { on: STATE, off: STATE, device_class: oneOf(BINARY_CLASSES) },
+	output: { default: [(value) => value === undefined, "left out"] },
 };
 
 /** Its field is "" if the key itself is wrong. */
@@ -66,6 +67,9 @@ function checkWhole(entity: Entity, prefix: string): void {
 	else checkUnit(entity);
 	const expected = entity.default && expectedInstead(entity, entity.default);
 	demand(!expected, "default", `"default" must be ${expected}`);
+	const recorded = recordedJob(entity);
+	demand(recorded !== "", "", 'give an output the key of its outputRecord, such as "pump/record"');
+	if (recorded) demand(`${recorded}/`.startsWith(prefix), "", `its job is not under "${prefix}"; change --prefix`);
 	if (entity.job !== undefined)
 		demand(`${entity.job}/`.startsWith(prefix), "job", `its job is not under "${prefix}"; change "job" or --prefix`);
 }

@@ -1,4 +1,5 @@
 /** Finds the holder of each job in the keys that `lead`, elections and locks store (core/client/keys.ts). */
+import { type Entity, recordedJob } from "../../core/application/page/entity";
 import { isSharing, isWaiter, spelledLease, WAITER_BYTES } from "../../core/client/keys";
 import { DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../core/reasons";
 import type { BalsaClient, Pair } from "../../platform/node/client/client";
@@ -9,6 +10,8 @@ export interface Job {
 	readonly name: Uint8Array;
 	/** The label of the holder. That of a board is "board" and its id, unless its program gives another. */
 	readonly holder: Uint8Array;
+	/** The holder's queue position. */
+	readonly token: number;
 	/** Number of candidates that wait behind the holder. */
 	readonly waiting: number;
 }
@@ -52,6 +55,17 @@ export function jobsOf(pairs: Iterable<Pair>, leases: Leases): Job[] {
 	}
 	return [...lines.values()]
 		.filter(({ front }) => !isSharing(front.key))
-		.map(({ front, waiting }) => ({ name: front.key.subarray(0, -WAITER_BYTES), holder: front.value, waiting }))
+		.map(({ front, waiting }) => ({
+			name: front.key.subarray(0, -WAITER_BYTES),
+			holder: front.value,
+			token: front.createRevision,
+			waiting,
+		}))
 		.sort((a, b) => Buffer.compare(a.name, b.name));
+}
+
+/** @returns for the record of an output, the token of its job's holder */
+export function frontOf(entity: Entity, jobs: readonly Job[]): number | undefined {
+	const job = recordedJob(entity);
+	return job ? jobs.find(({ name }) => Buffer.from(job).equals(name))?.token : undefined;
 }

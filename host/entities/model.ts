@@ -27,8 +27,8 @@ export function visible(text: string): string {
 	return text.replace(INVISIBLE, (found, kept) => kept ?? MARKS[found] ?? `\\u{${found.codePointAt(0)?.toString(16)}}`);
 }
 
-/** Its value is that of its key, or else its default. */
-export type EntityRow = Entity & { readonly value?: string | undefined };
+/** Its value is that of its key, or else its default. An output has the token of its job's holder as `front`. */
+export type EntityRow = Entity & { readonly value?: string | undefined; readonly front?: number | undefined };
 
 export interface KeyRow {
 	/** The key's bytes in hexadecimal. */

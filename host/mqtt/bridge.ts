@@ -53,6 +53,8 @@ export class Bridge {
 				.catch((error: Error) => warn(`${topics.commands}${command.levels}: ${error.message}`));
 		const onCommand = isReadOnly ? undefined : obey;
 		const filters = [...topics.retained, ...(discovery ? [discovery.filter] : [])];
+		// Without such an entity, these topics may belong to somebody else.
+		if (entities.some(({ type }) => type === "output")) filters.push(`${topics.base}/output/#`);
 		this.#client = client;
 		this.#options = options;
 		this.#health = new Health(client, target, names);

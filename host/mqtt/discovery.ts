@@ -28,6 +28,12 @@ function fieldsOf(entity: Entity): object {
 			return { min: entity.min, max: entity.max, step: entity.step, value_template: between(entity.min, entity.max) };
 		case "select":
 			return { options: entity.options, value_template: among(entity.options) };
+		case "output":
+			return {
+				device_class: "enum",
+				options: ["on", "off", "resting"],
+				value_template: "{{ 'None' if value_json.state == 'unknown' else value_json.state }}",
+			};
 		case "sensor": {
 			const { device_class = "", state_class, unit } = entity;
 			const isNumber = (unit ?? state_class) !== undefined || QUANTITIES.includes(device_class);
@@ -52,15 +58,30 @@ export class Discovery {
 
 	key(entity: Entity): Message {
 		const key = Buffer.from(entity.key);
-		return this.#message(entity.type, `key-${idOf(key)}`, {
+		const isOutput = entity.type === "output";
+		return this.#message(isOutput ? "sensor" : entity.type, `key-${idOf(key)}`, {
 			name: entity.name,
-			state_topic: this.#topics.state(key),
+			state_topic: isOutput ? this.#topics.output(key) : this.#topics.state(key),
 			unit_of_measurement: entity.unit,
 			device_class: entity.device_class,
 			icon: entity.icon,
 			...(isSensor(entity) ? {} : { command_topic: this.#topics.command(key), qos: 1 }),
 			...fieldsOf(entity),
 		});
+	}
+
+	/** The hours and the starts of an output. */
+	totals(entity: Entity): Message[] {
+		const key = Buffer.from(entity.key);
+		return ["hours", "starts"].map((field) =>
+			this.#message("sensor", `${field}-${idOf(key)}`, {
+				name: `${entity.name} ${field}`,
+				state_topic: this.#topics.output(key),
+				state_class: "total_increasing",
+				value_template: `{{ value_json.get('${field}') }}`,
+				...(field === "hours" && { device_class: "duration", unit_of_measurement: "h" }),
+			}),
+		);
 	}
 
 	/** The topic has the holder's label, such as "board 3". Home Assistant shows the name of that board. */

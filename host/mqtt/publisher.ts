@@ -1,8 +1,9 @@
 /** Turns the keys, the jobs and the health of the boards into retained messages. */
 
+import { outputReading } from "../../core/application/record/value";
 import { isHidden, spelledLease } from "../../core/client/keys";
 import type { Pair, WatchEvent } from "../../platform/node/client/client";
-import { jobsOf, type Leases } from "../entities/jobs";
+import { frontOf, type Job, jobsOf, type Leases } from "../entities/jobs";
 import { type BoardHealth, type Entity, problemsAmong } from "../entities/model";
 import type { Discovery, Message } from "./discovery";
 import type { Retained } from "./retained";
@@ -42,6 +43,8 @@ export class Publisher {
 	readonly #jobs = new Map<string, Uint8Array>();
 	/** The jobs that entities name. They are never forgotten. */
 	readonly #declared: readonly Uint8Array[];
+	/** By the topic of its key: each entity of an output, with its record. */
+	readonly #outputs = new Map<string, { readonly entity: Entity; text?: string }>();
 	#hasKeys = false;
 
 	constructor(
@@ -53,6 +56,8 @@ export class Publisher {
 	) {
 		this.#leases = leases;
 		this.#declared = entities.flatMap(({ job }) => (job === undefined ? [] : [Buffer.from(job)]));
+		for (const entity of entities)
+			if (entity.type === "output") this.#outputs.set(topics.state(Buffer.from(entity.key)), { entity });
 		this.#retained = retained;
 		this.#topics = topics;
 		this.#discovery = discovery;
@@ -83,7 +88,8 @@ export class Publisher {
 	async changeKeys(events: readonly WatchEvent[]): Promise<void> {
 		await this.#leases.learn(events.filter(({ isDeletion }) => !isDeletion));
 		for (const event of events) this.#take(event, event.isDeletion);
-		if (events.some(({ key }) => spelledLease(key) !== 0)) this.#showJobs();
+		if (events.some(({ key }) => spelledLease(key) !== 0 || this.#outputs.has(this.#topics.state(key))))
+			this.#showJobs();
 	}
 
 	/**
@@ -132,12 +138,24 @@ export class Publisher {
 		if (value === undefined) this.#states.delete(topic);
 		else this.#states.add(topic);
 		this.#retained.set(topic, value ?? "");
+		const output = this.#outputs.get(topic);
+		if (output) output.text = Buffer.from(value ?? []).toString();
+	}
+
+	#showOutputs(jobs: readonly Job[]): void {
+		const messages = [...this.#outputs.values()].flatMap(({ entity, text }): Message[] => [
+			[this.#topics.output(Buffer.from(entity.key)), JSON.stringify(outputReading(text, frontOf(entity, jobs)))],
+			...(this.#discovery?.totals(entity) ?? []),
+		]);
+		this.#retained.replace("outputs", messages);
 	}
 
 	#showJobs(): void {
 		if (!this.#hasKeys) return;
 		const holders = new Map<string, string | Uint8Array>();
-		for (const { holder, name } of jobsOf(this.#waiters.values(), this.#leases)) {
+		const jobs = jobsOf(this.#waiters.values(), this.#leases);
+		this.#showOutputs(jobs);
+		for (const { holder, name } of jobs) {
 			const topic = this.#topics.lead(name);
 			holders.set(topic, holder.length === 0 ? "unnamed" : holder);
 			// The job that was held last is forgotten last.

@@ -69,6 +69,10 @@ export class Topics {
 		return this.commands + levelsOf(key);
 	}
 
+	output(key: Uint8Array): string {
+		return `${this.base}/output/${levelsOf(key)}`;
+	}
+
 	lead(name: Uint8Array): string {
 		return `${this.base}/lead/${levelsOf(name)}`;
 	}

@@ -1,5 +1,5 @@
 /** The class `Cluster` of a simulated board. It reports to the harness what the program does with it. */
-import type { LeadOptions } from "../../core/application/campaign";
+import type { Job, LeadOptions } from "../../core/application/campaign";
 import type { Cluster } from "../../core/application/cluster";
 import { LEASE_SECONDS } from "../../core/application/lease";
 import type { ClusterOptions } from "../../core/application/options";
@@ -80,6 +80,20 @@ function observedJob(observer: Observer, name: string, options: Partial<LeadOpti
 		);
 	const callbacks = { onStart: changed("onStart", leaseMs), onStop: changed("onStop", 0) };
 	return Object.assign(Object.create(options), options, callbacks);
+}
+
+/** When a majority returns, the other boards stop after the lease and two seconds, even if the holder still rests. */
+function noteLongRests(observer: Observer, job: Job, name: string, { seconds = 0 }: Partial<LeadOptions>): void {
+	const open = job.output;
+	const value: Job["output"] = (pin, options) => {
+		const output = open.call(job, pin, options);
+		if ((options?.restMs ?? 0) > 1000 * (Math.max(seconds, LEASE_SECONDS) + 2))
+			observer.onNote(
+				`the job ${name} has allowManyHoldersAfterMs and restMs: ${options?.restMs}. After an outage, the running boards may yield to a holder that rests, and nothing runs for up to that time. Shorten the rest if that does harm`,
+			);
+		return output;
+	};
+	Object.defineProperty(job, "output", { value, writable: true });
 }
 
 /** @returns the options of `fairShare`, for which a board counts as a holder while its amount is above 0 */
@@ -177,7 +191,9 @@ export function observed(Real: ClusterClass & Pick<typeof Cluster, "runtimeOf">,
 		}
 
 		override lead(name: string, options: Partial<LeadOptions> = {}): ReturnType<Cluster["lead"]> {
-			return super.lead(name, observedJob(observer, name, options));
+			const job = super.lead(name, observedJob(observer, name, options));
+			if (options.allowManyHoldersAfterMs !== undefined) noteLongRests(observer, job, name, options);
+			return job;
 		}
 	}
 	for (const verb of ["put", "delete", "transaction", "propose"] as const)

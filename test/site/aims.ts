@@ -13,6 +13,7 @@ function aim(draw: (dice: Dice) => Partial<Plan>): (seed: number) => Plan {
 		...{ boards: 3, level: HIGHEST_LEVEL, old: undefined, spareChannel: undefined, freeKeys: undefined, hasKey: false },
 		...{ pump: { seconds: 5, restMs: 0 }, sump: undefined, queue: undefined, alarms: undefined, chargers: undefined },
 		...{ hasHeaters: false, hasReadings: false, hasContact: false, hasPage: false, hasAlerts: false, isRestless: true },
+		hasRecords: false,
 		faults: new Dice(seed, "faults").shuffle([...HARD_FAULTS]),
 		...draw(new Dice(seed, "aim")),
 	});
@@ -33,7 +34,12 @@ export const AIMS = {
 	})),
 	"cold-room": aim((dice) => {
 		const restMs = dice.between(1000, 9000);
-		return { pump: { seconds: 5, restMs }, sump: { afterMs: dice.below(8000), restMs }, hasReadings: true };
+		return {
+			pump: { seconds: 5, restMs },
+			sump: { afterMs: dice.below(8000), restMs },
+			hasReadings: true,
+			hasRecords: dice.chance(500),
+		};
 	}),
 	fuse: aim((dice) => {
 		const causes = dice.pick([], ["stubborn car", "dead meter"]);

@@ -21,7 +21,7 @@ export const MUTANTS: readonly { readonly name: string; readonly seed: number; r
 	{
 		name: "a rest lasts a minute too long",
 		seed: 3,
-		edit: { in: "RestingOutput.rest", find: "this.lengthMs", replace: "this.lengthMs + 60_000" },
+		edit: { in: "RestingOutput.restEndMs", find: "this.lengthMs", replace: "this.lengthMs + 60_000" },
 	},
 	{
 		name: "the contact ignores the list",
@@ -41,6 +41,11 @@ export const MUTANTS: readonly { readonly name: string; readonly seed: number; r
 			find: "this.handle(claim)",
 			replace: "Promise.all([this.handle(claim), this.handle(claim)])",
 		},
+	},
+	{
+		name: "a record counts its time twice",
+		seed: 3,
+		edit: { in: "RecordWriter.offer", find: "this.addition.seconds", replace: "2 * this.addition.seconds" },
 	},
 ];
 

@@ -164,6 +164,8 @@ export function drawPlan(seed: number, allowed: readonly Cause[]) {
 		server: server === "drops" && !causes.includes("dropped post") ? "works" : server,
 		/** If true, the program throws while the owner's setting is 0. */
 		dividesBySetting: dice("setting").chance(300) && causes.includes("fatal setting"),
+		/** If true, the outputs of the pump and the sump keep records, except on old boards. */
+		hasRecords: dice("records").chance(500),
 		faults: drawFaults(dice("faults"), isLong),
 	};
 }

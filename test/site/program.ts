@@ -29,11 +29,14 @@ function callbacks({ Timer }: Kit, { health }: World, id: number) {
 }
 
 /** A job whose output follows the need for water. */
-function pumping({ cluster }: Kit, world: World, name: "pump" | "sump", restMs: number, options: object) {
-	const rest = restMs > 0 ? { restMs } : {};
+function pumping({ cluster, outputRecord }: Kit, world: World, name: "pump" | "sump", restMs: number, options: object) {
+	const record = world.keepsRecords(cluster.id) && outputRecord(cluster, `${name}/record`);
+	const rest = { ...(restMs > 0 && { restMs }), ...(record && { record }) };
 	let job = cluster.lead(name, options);
 	let output = job.output(PINS[name], rest);
 	return () => {
+		if (record)
+			world.hours[name].shown.set(cluster.id, { state: record.state, hours: record.hours, starts: record.starts });
 		// After a block, this comes before Balsa has had a turn.
 		if (restMs === 0 && world.plan.isRestless) output.write(0);
 		output.write(world.needsWater);

@@ -164,7 +164,7 @@ const PAGE_WORKS: SitePromise = {
 
 const BOUNDS: SitePromise = {
 	sentence:
-		"A site posts at most 56 messages, and 6.5 an hour; with the last release, each boot may do so. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site one, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage.",
+		"A site posts at most 56 messages, and 6.5 an hour; with the last release, each boot may do so. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site or a record one, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage.",
 	check({ garage, health, idleWrites, keys, nowMs, orders, phone, plan, workMs }, { all }, judge) {
 		const senders = plan.causes.includes("storm of posts") ? 1 : all.reduce((sum, board) => sum + board.boots, 0);
 		if (phone.messages > senders * (BURST + RESERVE + (6.5 * nowMs) / (60 * MINUTE)))
@@ -176,7 +176,8 @@ const BOUNDS: SitePromise = {
 			({ doses, isDone }) => !isDone || (doses >= (plan.queue?.tries ?? 0) && health.dropouts > 0),
 		).length;
 		const alarms = plan.alarms?.site ? Math.min(plan.alarms.rooms, 16) : 0;
-		if (keys > plan.boards * (jobs + 2) + 3 * undone + alarms + 6) judge.fail(`the store has ${keys} keys`);
+		const records = plan.hasRecords ? (plan.sump ? 2 : 1) : 0;
+		if (keys > plan.boards * (jobs + 2) + 3 * undone + alarms + records + 6) judge.fail(`the store has ${keys} keys`);
 		const repeats = plan.queue?.countOutages && !plan.old ? 0 : health.dropouts;
 		for (const [at, { doses, jams }] of orders.entries())
 			if (doses > Math.min((plan.queue?.tries ?? 0) + repeats, jams ? Infinity : 1 + health.dropouts))
@@ -184,4 +185,21 @@ const BOUNDS: SitePromise = {
 	},
 };
 
-export const PROMISES = [ONE_OUTPUT, WITHIN_TOTAL, WORK_GETS_DONE, TRUE_WORDS, PAGE_WORKS, BOUNDS];
+const TRUE_HOURS: SitePromise = {
+	sentence:
+		"A record never has more starts than there were, nor 1 % more time. While a majority works and the store has room, it is true within 45 s: it says whether the pump runs, and lacks at most 1 % and a minute for each board that runs or has had a fault.",
+	check({ health, hours, plan }, _, judge) {
+		for (const [name, meter] of Object.entries(hours))
+			for (const [id, { hours = 0, starts = 0, state }] of meter.shown) {
+				const [shownMs, subject] = [60 * MINUTE * hours, `the record of the ${name} at board ${id}`];
+				if (shownMs > meter.mostMs || starts > meter.starts)
+					judge.fail(`${subject} has ${shownMs} of ${meter.mostMs} ms, and ${starts} of ${meter.starts} starts`);
+				if (!health.isCalm || !health.works(id) || plan.freeKeys !== undefined) continue;
+				if (shownMs < meter.leastMs) judge.allow(45 * SECOND, `${subject} lacks time`);
+				if (name === "pump" && (state === "on") !== meter.running.length > 0)
+					judge.allow(45 * SECOND, `${subject} says ${state}`);
+			}
+	},
+};
+
+export const PROMISES = [ONE_OUTPUT, WITHIN_TOTAL, WORK_GETS_DONE, TRUE_WORDS, PAGE_WORKS, BOUNDS, TRUE_HOURS];

@@ -3,9 +3,8 @@ import assert from "node:assert/strict";
 import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash";
 import { trySeeds } from "../cases";
 import { AIMS } from "./aims";
-import { KNOWN_FAULTS, MENDED_CAUSES } from "./known-faults";
 import { MUTANTS, withMutant } from "./mutants";
-import { drawPlan, type Plan } from "./plan";
+import { CAUSES, drawPlan, type Plan } from "./plan";
 import { type RunOptions, runSite } from "./run";
 
 async function pass(plan: Plan, options?: RunOptions) {
@@ -16,12 +15,6 @@ async function pass(plan: Plan, options?: RunOptions) {
 
 describe("the simulator of whole sites", function () {
 	this.timeout(600_000);
-
-	for (const { cause, issue, promise, row, seed } of KNOWN_FAULTS)
-		it(`still finds ${row} of issue ${issue}: ${cause}`, async () => {
-			const { failure } = await runSite(drawPlan(seed, [...MENDED_CAUSES, cause]));
-			assert.equal(failure?.promise, promise, "`npm run check -- site --known` looks for another seed");
-		});
 
 	for (const [at, { edit, name, seed }] of MUTANTS.entries())
 		it(`notices only by promise ${at + 1} that ${name}`, () =>
@@ -38,7 +31,7 @@ describe("the simulator of whole sites", function () {
 
 	it("repeats a seed exactly", async () => {
 		const logs: string[][] = [[], []];
-		for (const lines of logs) await pass(drawPlan(5, MENDED_CAUSES), { log: (line) => lines.push(line) });
+		for (const lines of logs) await pass(drawPlan(5, CAUSES), { log: (line) => lines.push(line) });
 		assert.ok(logs[0].length > 20);
 		assert.deepEqual(logs[0], logs[1]);
 	});

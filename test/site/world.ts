@@ -4,6 +4,7 @@ import type { Boards } from "../../host/testing/boards";
 import { Browser } from "./browser";
 import { Garage } from "./garage";
 import { Health } from "./health";
+import { HourMeter } from "./hours";
 import { Phone } from "./phone";
 import { Dice, type Plan } from "./plan";
 import { Readings } from "./readings";
@@ -55,6 +56,7 @@ export class World {
 	readonly health = new Health();
 	readonly browser = new Browser();
 	readonly readings = new Readings();
+	readonly hours = { pump: new HourMeter(), sump: new HourMeter() };
 	readonly phone: Phone;
 	readonly garage: Garage | undefined;
 	readonly sensors: readonly Sensor[];
@@ -113,10 +115,18 @@ export class World {
 		return this.phone.take(post);
 	}
 
+	keepsRecords(id: number): boolean {
+		return this.plan.hasRecords && !this.plan.old?.ids.includes(id);
+	}
+
 	/** Lets the machines follow the pins. */
 	follow({ all, nowMs }: Boards): void {
 		this.nowMs = nowMs;
 		for (const board of all) this.garage?.cars[board.id - 1].follow(board.pin(PINS.charger) === 1, nowMs);
+		for (const name of ["pump", "sump"] as const) {
+			const running = all.filter((board) => this.keepsRecords(board.id) && board.pin(PINS[name]) === 1);
+			this.hours[name].follow(running, this.health, nowMs);
+		}
 	}
 
 	step(boards: Boards): void {

@@ -13,9 +13,26 @@ export interface OutputOptions {
 	readonly activeLow?: boolean;
 	/**
 	 * After the output has gone off, no board switches it on again within this many milliseconds. A board that gets the
-	 * job waits for the whole time, because it cannot know when the output went off.
+	 * job waits for the whole time, unless a `record` tells it when the output went off.
 	 */
 	readonly restMs?: number;
+	/** What `outputRecord` of "balsa/recipes" has returned. The output then keeps its state, hours and starts there. */
+	readonly record?: OutputRecord;
+}
+
+/** What the cluster remembers of an output. `outputRecord` returns it. */
+export interface OutputRecord {
+	/** It is "unknown" while this board has no leader, and after the holder has left without saying "off". */
+	readonly state: "on" | "off" | "resting" | "unknown";
+	/** The stored time for which the output has been on, at all boards together. Undefined until there is a record. */
+	readonly hours: number | undefined;
+	/** The stored number of its starts. Undefined until there is a record. */
+	readonly starts: number | undefined;
+}
+
+/** A record brings its own kind of output, so that the images of other programs lack that code. */
+export interface OutputMaker extends OutputRecord {
+	makeOutput(outputs: Outputs, pin: number, offLevel: number, restMs: number): RestingOutput;
 }
 
 /** A pin that is on only while this board holds a job. `Job.output` returns it. */
@@ -33,6 +50,7 @@ class JobOutput implements Output {
 	readonly pin: number;
 	readonly offLevel: number;
 	isWanted = false;
+	declare readonly record?: OutputRecord;
 	protected readonly outputs: Outputs;
 
 	constructor(outputs: Outputs, pin: number, offLevel: number) {
@@ -76,10 +94,10 @@ class JobOutput implements Output {
 }
 
 /** A class of its own, so that other outputs do not pay for its fields. */
-class RestingOutput extends JobOutput {
+export class RestingOutput extends JobOutput {
 	private readonly lengthMs: number;
-	private endMs = 0;
-	private isOn = false;
+	protected endMs = 0;
+	protected isOn = false;
 
 	constructor(outputs: Outputs, pin: number, offLevel: number, restMs: number) {
 		super(outputs, pin, offLevel);
@@ -95,10 +113,19 @@ class RestingOutput extends JobOutput {
 		return this.endMs;
 	}
 
+	/** False while something other than the rest keeps the pin off. */
+	protected get mayStart(): boolean {
+		return true;
+	}
+
 	/** The board's clock may run fast, and it rounds to milliseconds. */
+	restEndMs(offMs: number): number {
+		return offMs + Math.ceil((this.lengthMs * (1000 + DRIFT_PER_MILLE)) / 1000) + 2;
+	}
+
 	override rest(): void {
 		this.isOn = false;
-		this.endMs = this.outputs.runtime.nowMs + Math.ceil((this.lengthMs * (1000 + DRIFT_PER_MILLE)) / 1000) + 2;
+		this.endMs = this.restEndMs(this.outputs.runtime.nowMs);
 	}
 
 	override cut(driver: OutputDriver): void {
@@ -108,8 +135,8 @@ class RestingOutput extends JobOutput {
 
 	override drive(driver: OutputDriver, untilMs: number): boolean {
 		const wasOn = this.isOn;
-		if (this.outputs.runtime.nowMs >= this.endMs) this.endMs = 0;
-		this.isOn = this.isWanted && this.endMs === 0;
+		if (this.outputs.runtime.nowMs >= this.restedMs) this.endMs = 0;
+		this.isOn = this.isWanted && this.endMs === 0 && (wasOn || this.mayStart);
 		const isInTime = driver.drive(this.pin, this.isOn ? untilMs : 0);
 		if (wasOn && !this.isOn) this.rest();
 		return isInTime;
@@ -121,8 +148,8 @@ export class Outputs {
 	/** Until when the outputs may be on; 0 while the board does not hold the job. */
 	untilMs = 0;
 	readonly runtime: Runtime;
+	all: JobOutput[] = [];
 	private readonly driver: OutputDriver;
-	private all: JobOutput[] = [];
 
 	constructor(runtime: Runtime) {
 		const driver = runtime.host.outputs;
@@ -154,18 +181,21 @@ export class Outputs {
 	/** A pin that is open already stays as it is, so a program may ask for it in each `onStart`. */
 	open(pin: number, options: OutputOptions): Output {
 		if (!(Number.isInteger(pin) && pin >= 0)) throw new TypeError("output needs the number of a pin, such as 4");
-		checkOptions(options, { activeLow: "boolean", restMs: "number" });
+		checkOptions(options, { activeLow: "boolean", restMs: "number", record: "object" });
 		const { activeLow, restMs = 0 } = options;
+		const record = options.record as OutputMaker | undefined;
+		if (record && !record.makeOutput) throw new TypeError("the option record must come from outputRecord");
 		checkRange(restMs, "restMs", 0, WEEK_MS);
 		const offLevel = activeLow ? 1 : 0;
 		const known = this.find(pin);
-		if (known?.offLevel === offLevel && known.restMs === restMs) return known;
+		if (known?.offLevel === offLevel && known.restMs === restMs && known.record === record) return known;
 		if (known) {
-			const option = known.offLevel === offLevel ? "restMs" : "activeLow";
+			const option = known.offLevel !== offLevel ? "activeLow" : known.restMs !== restMs ? "restMs" : "record";
 			throw new Error(`pin ${pin} is open already with another ${option}; give the same option each time`);
 		}
 		this.driver.open(pin, offLevel);
-		const output = restMs > 0 ? new RestingOutput(this, pin, offLevel, restMs) : new JobOutput(this, pin, offLevel);
+		const Kind = restMs > 0 ? RestingOutput : JobOutput;
+		const output = record?.makeOutput(this, pin, offLevel, restMs) ?? new Kind(this, pin, offLevel, restMs);
 		this.all.push(output);
 		return output;
 	}

@@ -16,6 +16,7 @@ export type Entity = {
 	| { readonly type: "number"; readonly min: number; readonly max: number; readonly step: number }
 	| { readonly type: "select"; readonly options: readonly string[] }
 	| { readonly type: "sensor" }
+	| { readonly type: "output" }
 );
 
 /** @returns what an entities file declares for a key, with the fields that it may leave out. Nothing is checked */
@@ -33,12 +34,17 @@ export function namesBoards(key: string, declared: unknown): boolean {
 
 /** @returns true if it only shows something, and takes no commands */
 export function isSensor({ type }: { readonly type: Entity["type"] | "board" }): boolean {
-	return type === "sensor" || type === "binary_sensor" || type === "board";
+	return type === "sensor" || type === "binary_sensor" || type === "output" || type === "board";
+}
+
+/** @returns for the record of an output, the job with whose name its key begins */
+export function recordedJob({ key, type }: Entity): string | undefined {
+	return type === "output" ? key.slice(0, Math.max(key.lastIndexOf("/"), 0)) : undefined;
 }
 
 /** @returns the values that the entity allows, in words, if this value is not among them */
 export function expectedInstead(entity: Entity, value: string): string | undefined {
-	if (entity.type === "sensor") return undefined;
+	if (entity.type === "sensor" || entity.type === "output") return undefined;
 	if (entity.type === "number") {
 		const isValid = /^-?\d+(\.\d+)?$/.test(value) && Number(value) >= entity.min && Number(value) <= entity.max;
 		return isValid ? undefined : `a number from ${entity.min} to ${entity.max}`;

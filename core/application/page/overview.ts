@@ -9,11 +9,12 @@ import { dottedAddress } from "../../text/address-check";
 import { keyFrom, textOf, valueFrom } from "../data";
 import { ClusterError } from "../errors";
 import { addressOf, levelOf, memberIdsOf } from "../member/roster";
+import { firstWaiter } from "../problems/jobs";
 import { ProblemList } from "../problems/list";
 import type { Runtime } from "../runtime";
 import { Draft } from "../transaction";
 import type { Entry, View } from "../view";
-import { checkCommand, completed, type Entity, isSensor, namesBoards } from "./entity";
+import { checkCommand, completed, type Entity, isSensor, namesBoards, recordedJob } from "./entity";
 import { Errand, Gate, noMajority, type Pass, type Waiting } from "./gate";
 import { type HttpRequest, headOf, jsonOf, Refusal } from "./http";
 import { LINKS_KEY } from "./protocol";
@@ -72,7 +73,7 @@ export class Overview implements Site {
 	private check(key: string): void {
 		keyFrom(key, this.runtime.host.limits);
 		const { job = "", options, type } = this.entities[key] ?? {};
-		const isKnown = ["switch", "number", "sensor", "binary_sensor"].includes(type as string);
+		const isKnown = ["switch", "number", "sensor", "binary_sensor", "output"].includes(type as string);
 		if (typeof job !== "string" || !(isKnown || (type === "select" && Array.isArray(options))))
 			throw new TypeError(`the entity ${key} has a wrong type, job or list of options; see docs/entities.md`);
 	}
@@ -140,7 +141,9 @@ export class Overview implements Site {
 	private row(view: View, entity: Entity): object {
 		const entry = view.get(bytesOf(entity.key));
 		const value = entry ? textOf(entry.value) : entity.default?.toString();
-		return { ...entity, value, holder: entity.job && holderOf(view, entity.job) };
+		const job = recordedJob(entity);
+		const front = job && firstWaiter(view, bytesOf(`${job}/${EXCLUDING}00`));
+		return { ...entity, value, front, holder: entity.job && holderOf(view, entity.job) };
 	}
 
 	/** @returns the time that is left for a change @throws Refusal */

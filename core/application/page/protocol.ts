@@ -27,8 +27,12 @@ export interface State {
 	/** True if the owner will be reminded of one of the problems. */
 	readonly reminds?: boolean;
 	readonly problems: readonly Problem[];
-	/** With the label of the board that holds the entity's job, if one does. */
-	readonly entities: readonly (Entity & { readonly value?: string; readonly holder?: string })[];
+	/** With the label of the board that holds the entity's job, if one does. An output has its holder's token as `front`. */
+	readonly entities: readonly (Entity & {
+		readonly value?: string;
+		readonly holder?: string;
+		readonly front?: number;
+	})[];
 }
 
 /**

@@ -8,6 +8,7 @@ import { textOf } from "../data";
 import type { LoneCampaign } from "../lone-campaign";
 import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
+import type { View } from "../view";
 import { keepNote, type Note, notesOf, placeOfNote } from "./notebook";
 
 /** A job counts as running when one board has held it for this much longer than a failed start has taken. */
@@ -21,6 +22,14 @@ function errorText(thrown: unknown): string {
 	} catch {
 		return "an object";
 	}
+}
+
+/** @returns the queue position of the oldest waiter with a prefix; 0 if there is none */
+export function firstWaiter(view: View, prefix: Uint8Array): number {
+	let first = 0;
+	for (const entry of view.entries(prefix))
+		if (isWaiter(entry, view) && (first === 0 || entry.createRevision < first)) first = entry.createRevision;
+	return first;
 }
 
 /**
@@ -82,11 +91,7 @@ class FailedJob implements Note {
 		// Without a leader, the copy may show a holder that has stopped long ago.
 		if (!runtime.calls.link.hasLeader) return 0;
 		const prefix = keyOf(campaign.name, `/${EXCLUDING}00`);
-		const view = runtime.view(prefix);
-		let first = 0;
-		for (const entry of view.entries(prefix))
-			if (isWaiter(entry, view) && (first === 0 || entry.createRevision < first)) first = entry.createRevision;
-		return first;
+		return firstWaiter(runtime.view(prefix), prefix);
 	}
 }
 

@@ -10,6 +10,7 @@ import type { Runtime } from "../runtime";
 import { loneProblem, noteFailure } from "./jobs";
 import { noteLasting } from "./lasting";
 import type { Note } from "./notebook";
+import { restProblem } from "./rests";
 
 /** What the supervisor knows, as `ProgramState` of core/replica/node-ports.ts. */
 export interface ProgramFailure {
@@ -53,6 +54,7 @@ export function ownProblems(runtime: Runtime, failure: ProgramFailure | undefine
 		// Fields tell the jobs from other activities, because `instanceof` takes XS 2,000 instructions.
 		const job = activities[at] as LoneCampaign;
 		if (job.startedMs !== undefined && job.failure) noteFailure(runtime, job as Campaign);
+		if (hasSiteLevel && job.outputs) found = plus(found, restProblem(job, job.outputs));
 		if (job.isAlone) found = plus(found, loneProblem(job));
 		found = plus(found, activities[at].problem?.());
 	}

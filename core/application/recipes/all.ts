@@ -1,7 +1,9 @@
 /** The module "balsa/recipes" (docs/recipes.md). A program takes memory for a recipe only when it uses that recipe. */
 
 export type { Problem } from "../../wire/problems";
+export type { OutputRecord } from "../job/output";
 export { alarm, faultContact, problems } from "../problems/recipes";
+export { outputRecord } from "../record/record";
 export type { LocalTime } from "../time/zone";
 export { ageOf } from "./age";
 export type { Item, ItemChanges } from "./claim";

@@ -1,13 +1,13 @@
 /** Answers the overview page. It asks the cluster only while a page asks. */
 
-import { checkCommand } from "../../../core/application/page/entity";
+import { checkCommand, recordedJob } from "../../../core/application/page/entity";
 import { EXCLUDING, isHidden } from "../../../core/client/keys";
 import { DONE, FORBIDDEN } from "../../../core/reasons";
 import { type BalsaClient, type Pair, type RangeAnswer, withPrefix } from "../../../platform/node/client/client";
 import { nextKey } from "../../../platform/node/client/data";
 import type { Target } from "../../connect/target";
 import { Health } from "../../entities/health";
-import { type Job, jobsOf, Leases } from "../../entities/jobs";
+import { frontOf, type Job, jobsOf, Leases } from "../../entities/jobs";
 import {
 	type BoardsReply,
 	boardNamesAmong,
@@ -140,11 +140,17 @@ export class Overview {
 				!more ||
 				this.#entities.some(({ job }) => job === shown(name)) ||
 				Buffer.compare(withPrefix(name)[1], pairs[pairs.length - 1].key) <= 0;
-			const jobs = jobsOf(known.values(), leases).filter(isWhole);
+			const jobs = jobsOf(known.values(), leases);
 			this.#last = {
 				keys: pairs.filter((pair) => !isHidden(pair, leases)).map(rowOf),
-				jobs: jobs.map(({ holder, name, waiting }) => ({ name: shown(name), holder: shown(holder), waiting })),
-				entities: this.#entities.map((entity) => ({ ...entity, value: valueAmong(known, entity) })),
+				jobs: jobs
+					.filter(isWhole)
+					.map(({ holder, name, waiting }) => ({ name: shown(name), holder: shown(holder), waiting })),
+				entities: this.#entities.map((entity) => ({
+					...entity,
+					value: valueAmong(known, entity),
+					front: frontOf(entity, jobs),
+				})),
 				readMs: Date.now(),
 			};
 			const note = more ? `These are the first ${KEYS_MAX} keys, and their jobs. Choose others with --prefix.` : "";
@@ -165,9 +171,9 @@ export class Overview {
 	/** @returns by key: the first keys, and those of the entities and of their jobs that lie behind them */
 	async #withDeclared({ more, pairs, revision }: RangeAnswer): Promise<Map<string, Pair>> {
 		if (more && this.#behind.revision !== revision) {
-			const ranges = this.#entities.flatMap(({ job, key }): Range[] => [
-				[Buffer.from(key), nextKey(Buffer.from(key))],
-				...(job === undefined ? [] : [withPrefix(`${job}/${EXCLUDING}00`)]),
+			const ranges = this.#entities.flatMap((entity): Range[] => [
+				[Buffer.from(entity.key), nextKey(Buffer.from(entity.key))],
+				...[entity.job, recordedJob(entity)].flatMap((job) => (job ? [withPrefix(`${job}/${EXCLUDING}00`)] : [])),
 			]);
 			const start = nextKey(pairs[pairs.length - 1].key);
 			const found = await scan(ranges, start, (from, to) => this.#read(this.#client.rangePage(from, to)));

@@ -23,6 +23,7 @@ import { CLIENT_MUTANTS } from "./service/client";
 import { FAIR_SHARE_MUTANTS } from "./service/fair-share";
 import { HOST_MUTANTS } from "./service/hosts";
 import { LEASE_MUTANTS } from "./service/leases";
+import { OUTPUT_RECORD_MUTANTS } from "./service/output-record";
 import { RECIPE_MUTANTS } from "./service/recipes";
 import { RECORD_MUTANTS } from "./service/records";
 import { SECRET_MUTANTS } from "./service/secrets";
@@ -95,6 +96,7 @@ export const MUTANTS: readonly Mutant[] = [
 	...USER_MUTANTS,
 	...APPLICATION_MUTANTS,
 	...FAIR_SHARE_MUTANTS,
+	...OUTPUT_RECORD_MUTANTS,
 	...WAIT_MUTANTS,
 ].sort((a, b) => rowOf(a) - rowOf(b) || a.id.localeCompare(b.id));
 

@@ -11,3 +11,11 @@ export async function putWaiter(client: BalsaClient, job: string, label: string,
 	assert.equal((await client.put(key, label, WAIT_MS, lease)).reason, DONE);
 	return { key, lease };
 }
+
+/** Lets board 1 hold a job, and write the record of its output. */
+export async function putRecord(client: BalsaClient, job: string, state: string, granted?: number) {
+	const waiter = await putWaiter(client, job, "board 1", granted);
+	const holder = (await client.get(waiter.key, WAIT_MS)).createRevision.toString(16);
+	assert.equal((await client.put(`${job}/record`, `${state} 12 starts 5400 s ${holder} 0`, WAIT_MS)).reason, DONE);
+	return waiter;
+}

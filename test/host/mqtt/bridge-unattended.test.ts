@@ -1,5 +1,7 @@
 /** `balsa mqtt` with nobody to look after it: restarts, pauses, floods, and a second bridge. */
 import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { DONE } from "../../../core/reasons";
@@ -9,7 +11,7 @@ import type { BalsaClient } from "../../../platform/node/client/client";
 import { Program } from "../../boards/program";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
 import { withProgram } from "../entities/failed-program";
-import { putWaiter } from "../entities/waiter";
+import { putRecord, putWaiter } from "../entities/waiter";
 import { HAS_MOSQUITTO, Mosquitto } from "./mosquitto";
 import { Relay } from "./relay";
 
@@ -134,6 +136,18 @@ const PUMP = ["--entities", "examples/pump/entities.json"];
 		for (const job of ["fan", "pump"]) assert.equal(await count(`homeassistant/sensor/+/lead-${job}/#`), 1);
 		await broker.publish("balsa/lead/fan", "", true);
 		await seeAll("homeassistant/sensor/+/lead-fan/#", {});
+	});
+
+	it("publishes the state of an output with its hours and starts, and no dead holder's as on", async () => {
+		const [path, topic] = [join(cluster.folder, "output.json"), "balsa/output/fan/record"];
+		writeFileSync(path, '{ "fan/record": { "type": "output" } }');
+		await serving(broker.url, "--entities", path);
+		await see(topic, '{"state":"unknown"}');
+		const { lease } = await putRecord(client, "fan", "on");
+		await see(topic, '{"state":"on","hours":1.5,"starts":12}');
+		assert.equal(await count("homeassistant/sensor/+/hours-fan_2Frecord/#"), 1);
+		await client.revoke(lease, WAIT_MS);
+		await see(topic, '{"state":"unknown","hours":1.5,"starts":12}');
 	});
 
 	it("removes the topics of deleted keys at a broker that applies No Local to retained messages", async () => {

@@ -34,6 +34,17 @@ describe("the announcement of an entity", () => {
 		assert.equal(announced({ type: "sensor", state_class: "total" }).state_class, "total");
 	});
 
+	(existsSync(MODULES) ? it : it.skip)("has three sensors for an output, which are unknown without a record", () => {
+		const discovery = new Discovery("ha", new Topics("balsa"));
+		const entity = entityOf("pump/record", { type: "output" }, "");
+		const sensors = [discovery.key(entity), ...discovery.totals(entity)].map(([, text]) => JSON.parse(`${text}`));
+		const values = ['{"state":"resting","hours":1.5,"starts":0}', '{"state":"unknown"}'];
+		const states = rendered(values.flatMap((value) => sensors.map((one) => [one.value_template, value] as const)));
+		assert.deepEqual(states, ["resting", "1.5", "0", "None", "None", "None"]);
+		for (const { state_topic } of sensors) assert.equal(state_topic, "balsa/output/pump/record");
+		assert.throws(() => announced({ type: "output" }), /such as "pump\/record"/);
+	});
+
 	(existsSync(MODULES) ? it : it.skip)("names the boards, and keeps each name as text", () => {
 		const names = { 1: "Cellar", 2: `}} {{ 7 * 7 }} {% raw %} "it's" \\n 🌱` };
 		const discovery = new Discovery("ha", new Topics("balsa"), names);

@@ -13,7 +13,7 @@ import { launch, newPage, visit } from "../../../scripts/harness/browser";
 import { Program } from "../../boards/program";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
 import { report, withProgram } from "../entities/failed-program";
-import { putWaiter } from "../entities/waiter";
+import { putRecord, putWaiter } from "../entities/waiter";
 import { freePort } from "../mqtt/mosquitto";
 import { button, describeInBrowser, PHONE, see } from "./panes";
 
@@ -91,8 +91,12 @@ describeInBrowser("the owner's page", () => {
 		page = await newPage(browser, PHONE);
 		const odd = { type: "sensor", name: MARKUP, unit: MARKUP, default: 1 };
 		const smoke = { type: "binary_sensor", name: "Pump house", device_class: "smoke", default: "off" };
+		const well = { type: "output", name: "Well" };
 		const boards = { 3: "Cellar" };
-		writeFileSync(file("entities.json"), JSON.stringify({ ...JSON.parse(ENTITIES), odd, smoke, boards }));
+		writeFileSync(
+			file("entities.json"),
+			JSON.stringify({ ...JSON.parse(ENTITIES), odd, smoke, boards, "well/record": well }),
+		);
 		await put("pump/pressure", "2.4");
 		await put("pump/leak", "0");
 		await start("--allow-writes");
@@ -108,12 +112,25 @@ describeInBrowser("the owner's page", () => {
 		await seeTitle("Pump has stopped");
 		await putWaiter(client, "pump", "board 1");
 		await seeTitle("All is well");
-		await seeAt("Pump", "Running on board 1");
+		await seeAt("Pump", "Controlled by board 1");
 		await seeAt("Pressure", "2.4 bar");
 		await seeAt("Floor", "Dry");
 		await seeAt(MARKUP, `1 ${MARKUP}`);
 		assert.equal(await page.locator("img").count(), 0);
 		await look("healthy");
+	});
+
+	it("says Running only for an output whose holder says so", async () => {
+		await seeAt("Well", "No record");
+		assert.equal(await page.locator(":text('Running')").count(), 0);
+		const { lease } = await putRecord(client, "well", "resting");
+		await seeAt("Well", "Resting");
+		await putRecord(client, "well", "on", lease);
+		await seeAt("Well", "Running");
+		await seeAt("Well", "1.50 hours, 12 starts");
+		await look("output");
+		await client.revoke(lease, WAIT_MS);
+		await seeAt("Well", "Unknown");
 	});
 
 	it("sets keys that do not exist yet, and says whether each change was saved", async () => {
@@ -176,7 +193,7 @@ describeInBrowser("the owner's page", () => {
 		assert.equal(await button(page, "Add a key").count(), 0);
 		await page.getByText("Keys and details").tap();
 		await see(page, ":text('These are the first 200 keys')");
-		await seeAt("Pump", "Running on board 1");
+		await seeAt("Pump", "Controlled by board 1");
 		await seeAt("Pressure", "2.4 bar");
 		await client.deleteRange("a", "b", WAIT_MS);
 		await page.locator(":text-is('a0')").waitFor({ state: "detached" });
@@ -249,7 +266,7 @@ describeInBrowser("the owner's page", () => {
 	it("says what has stopped as one board after the other dies", async () => {
 		cluster.crash(3);
 		await seeTitle("No answer from Cellar");
-		await seeAt("Pump", "Running on board 1");
+		await seeAt("Pump", "Controlled by board 1");
 		await look("one-dead");
 		cluster.crash(2);
 		await see(page, ".unwell:text-is('waits for the others')");

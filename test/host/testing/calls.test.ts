@@ -46,6 +46,13 @@ describe("the notes of a test with an outage", () => {
 		assert.match(await notesOf("queue.work(() => {}, { tries: 1 });"), /add countOutages: true$/);
 	});
 
+	it("name the gap that a long rest leaves in a job with many holders", async () => {
+		const sump = (restMs: number) =>
+			`cluster.lead("sump", { allowManyHoldersAfterMs: 0 }).output(4, { restMs: ${restMs} });`;
+		assert.match(await notesOf(sump(300_000)), /the job sump .* may yield to a holder that rests/);
+		assert.equal(await notesOf(sump(5000)), "");
+	});
+
 	it("are empty for calls that end in time or begin together, and for workers that have chosen", async () => {
 		const code = `${often("queue.take({ timeoutMs: 300 })")}
 			for (let at = 0; at < 6; at++) cluster.ready();

@@ -16,11 +16,11 @@
  *    that all claims and safe amounts fit into the total (350e, 350f). Of all boards that have raised, the one with the
  *    latest copy has seen the claims of the others. So the loads fit.
  * 3. A claim outlasts its load. A board that cannot renew lowers to its safe amount (350g), while the cluster keeps its
- *    lease for the following time longer (350h). The board does not revoke it meanwhile (350m), nor at its next boot (350i).
+ *    lease for the response time longer (350h). The board does not revoke it meanwhile (350m), nor at its next boot (350i).
  * 4. A waiter of `share` counts if it is older (350j). A younger one does not start, because a claim is no number.
  *
  * When the total falls, the claims exceed it, so by 2 nobody who knows of that raises. The loads fit again after the
- * lease and the following time:
+ * lease and the response time:
  *
  * 5. A board relies on a renewal only once its copy has the revision of that answer (350k). So within the lease, it sees
  *    the new total or falls back by 3.
@@ -37,7 +37,7 @@
  * Loads and meters may fail:
  *
  * 9. A reading confirms an amount only within the tolerance (352). The end of a rest counts as a raise for 1 (352b).
- * 10. A load that reads higher for the following time loses its outputs (352c), also if it pauses in between (352d) or the
+ * 10. A load that reads higher for the response time loses its outputs (352c), also if it pauses in between (352d) or the
  *    program hangs meanwhile (352e). It then stays away for ten times as long or more (352f). Without a tolerance, a
  *    confirmation may be a mere upper bound, so it counts only if it clearly overloads a limit (352g).
  * 11. A board relies on a total only while it is fresh, and then falls back as in 3 (352h).
@@ -186,7 +186,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	private follow(nowMs: number): void {
 		const { allowance, place } = this;
 		const { lease } = place;
-		// Trust never ends in the past, because the following time counts from its end.
+		// Trust never ends in the past, because the response time counts from its end.
 		const endedMs = Math.min(this.trustedUntilMs, nowMs);
 		if (nowMs >= place.firstUntilMs) {
 			this.trustedUntilMs = endedMs;
@@ -235,7 +235,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		guarded(this.runtime, CALLBACK_START, "onAmount", () => this.terms.onAmount(amount), onEnd);
 	}
 
-	/** The following time is over. A share that is closed needs no confirmation, because its outputs go off anyway. */
+	/** The response time is over. A share that is closed needs no confirmation, because its outputs go off anyway. */
 	private drop(): void {
 		if (this.isLeaving) return this.load.cut();
 		const error = new Error(`${this.place.details} has lowered its amount, but confirm() has not reported it in time`);

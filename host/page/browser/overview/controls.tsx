@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { isSensor } from "../../../../core/application/page/entity";
 import type { BoardHealth, EntityRow, KeysReply } from "../../../entities/model";
-import { isInTrouble, isUnexpected, readingOf } from "./readings";
+import { isInTrouble, isUnexpected, readingOf, totalsOf } from "./readings";
 import { Receipt, useSaving } from "./saving";
 import { holderName, isMissing, jobProblem } from "./summary";
 
@@ -16,6 +16,7 @@ const FAILING = "Keeps failing to start";
 /** @returns the line below the name */
 function remarkOn(row: EntityRow, { isCurrent, jobs, readMs }: KeysReply, boards?: readonly BoardHealth[]): string {
 	if (!isCurrent) return readMs === 0 ? "" : `Last known: ${readingOf(row)}`;
+	if (row.type === "output") return totalsOf(row);
 	if (isUnexpected(row)) return `Unexpected value: ${readingOf(row)}`;
 	if (row.job === undefined) return "";
 	if (row.type === "switch" && row.value === row.off) return "Switched off";
@@ -23,7 +24,7 @@ function remarkOn(row: EntityRow, { isCurrent, jobs, readMs }: KeysReply, boards
 	const holder = jobs.find(({ name }) => name === row.job)?.holder;
 	if (holder === undefined) return "Stopped: no board is in charge";
 	if (isMissing(holder, boards)) return "Waiting for another board";
-	return `${row.type === "switch" && row.value === row.on ? "Running on" : "Controlled by"} ${holderName(holder, boards) || "a board"}`;
+	return `Controlled by ${holderName(holder, boards) || "a board"}`;
 }
 
 function Switch({ row: { name, off, on, value }, set }: Input<"switch" | "binary_sensor">) {

@@ -1,6 +1,7 @@
 /** Words the value of an entity, and tells whether it means trouble. */
 
 import { expectedInstead, isSensor } from "../../../../core/application/page/entity";
+import { outputReading } from "../../../../core/application/record/value";
 import { type EntityRow, visible } from "../../../entities/model";
 
 type Meaning = readonly [on: string, off: string, trouble?: "on" | "off"];
@@ -27,6 +28,8 @@ const MEANINGS: Readonly<Record<string, Meaning>> = {
 	window: ["Open", "Closed"],
 };
 
+const OUTPUT_STATES = { on: "Running", off: "Off", resting: "Resting", unknown: "Unknown" };
+
 const meaningOf = ({ device_class = "" }: EntityRow): Meaning => MEANINGS[device_class] ?? ["On", "Off"];
 
 /** @returns the value that means trouble, if the entity has one */
@@ -48,7 +51,16 @@ export function isUnexpected(row: EntityRow): boolean {
 	return row.value !== undefined && expectedInstead(row, row.value) !== undefined;
 }
 
+/** @returns the hours and the starts of an output */
+export function totalsOf({ value }: EntityRow): string {
+	const { hours, starts } = outputReading(value);
+	return hours === undefined
+		? "No record"
+		: `${hours.toFixed(2)} hours, ${starts} ${starts === 1 ? "start" : "starts"}`;
+}
+
 export function readingOf(row: EntityRow): string {
+	if (row.type === "output") return OUTPUT_STATES[outputReading(row.value, row.front).state];
 	if (row.value === undefined) return isSensor(row) ? "No reading" : "Not set";
 	const value = visible(row.value);
 	if (isUnexpected(row)) return `“${value}”`;

@@ -21,7 +21,7 @@ export function entitiesIn(path: string): Entity[] {
 }
 
 function valuesOf(entity: Entity): readonly string[] {
-	if (entity.type === "sensor") return [];
+	if (entity.type === "sensor" || entity.type === "output") return [];
 	if (entity.type === "select") return entity.options;
 	if (entity.type !== "number") return [entity.on, entity.off];
 	const { max, min } = entity;

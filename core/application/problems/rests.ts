@@ -1,0 +1,57 @@
+/** Finds an output that never runs, because its job is interrupted again and again before the rest is over. */
+import { EXCLUDING } from "../../client/keys";
+import { keyOf } from "../../client/recipes/names";
+import { ENDLESS_REST, type Finding } from "../../wire/problems";
+import type { Campaign } from "../campaign";
+import { textOf } from "../data";
+import type { Outputs, RestingOutput } from "../job/output";
+import { NO_STATE } from "../view";
+import { firstWaiter } from "./jobs";
+
+/** One takeover can cost two rests. It is a problem if the output has to wait for this much longer. */
+const GRACE_MS = 60_000;
+
+/** Waiters keep watch too, because the job may move each time. */
+class RestWatch {
+	private readonly prefix: Uint8Array;
+	private revision = NO_STATE;
+	private front = 0;
+	/** `Campaign.startedMs` at the last look. */
+	private startedMs = 0;
+	/** When the job has last moved, started or stopped. */
+	private changedMs: number;
+	/** When the output may last have been free to run. */
+	private freeMs: number;
+
+	constructor(name: Uint8Array, nowMs: number) {
+		this.prefix = keyOf(name, `/${EXCLUDING}00`);
+		this.changedMs = this.freeMs = nowMs;
+	}
+
+	isEndless({ runtime }: Outputs, { startedMs }: Campaign, output: RestingOutput): boolean {
+		const { nowMs } = runtime;
+		const view = runtime.view(this.prefix);
+		const isSame = view.revision === NO_STATE || view.isUnchanged?.(this.prefix, this.revision);
+		const front = isSame ? this.front : firstWaiter(view, this.prefix);
+		if (front !== this.front || startedMs !== this.startedMs) this.changedMs = nowMs;
+		this.front = front;
+		this.startedMs = startedMs;
+		this.revision = Math.max(this.revision, view.revision);
+		const state = output.record?.state;
+		const hasRested = state === "on" || state === "off" || (startedMs > 0 && !output.isResting);
+		if (hasRested || nowMs >= output.restEndMs(this.changedMs)) this.freeMs = nowMs;
+		return output.isWanted && nowMs > output.restEndMs(output.restEndMs(this.freeMs)) + GRACE_MS;
+	}
+}
+
+export function restProblem(job: Campaign, outputs: Outputs): Finding | undefined {
+	let isEndless = false;
+	for (let at = 0; at < outputs.all.length; at++) {
+		// Only an output with a rest pays for the field.
+		const output = outputs.all[at] as RestingOutput & { restWatch?: RestWatch };
+		if (output.restMs === 0) continue;
+		output.restWatch ??= new RestWatch(job.name, outputs.runtime.nowMs);
+		if (output.restWatch.isEndless(outputs, job, output)) isEndless = true;
+	}
+	return isEndless ? { code: "JOB_FAILS", name: textOf(job.name), text: ENDLESS_REST } : undefined;
+}

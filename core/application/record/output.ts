@@ -1,0 +1,90 @@
+/** An output with a record (record.ts). It waits for the record, shortens its rest by it, and counts its time and starts. */
+import type { Campaign } from "../campaign";
+import type { OutputDriver } from "../host";
+import { type OutputRecord, type Outputs, RestingOutput } from "../job/output";
+import type { OutputState } from "./value";
+import type { RecordWriter } from "./writer";
+
+export class RecordedOutput extends RestingOutput {
+	override readonly record: OutputRecord;
+	readonly job: Campaign;
+	private readonly writer: RecordWriter;
+	/** The pin's deadline; 0 while it is off. */
+	private onUntilMs = 0;
+	private countedMs = 0;
+	private isRetired = false;
+	private lastAim: OutputState = "unknown";
+
+	constructor(
+		job: Campaign,
+		pin: number,
+		offLevel: number,
+		restMs: number,
+		record: OutputRecord,
+		writer: RecordWriter,
+	) {
+		super(job.outputs as Outputs, pin, offLevel, restMs);
+		this.job = job;
+		this.record = record;
+		this.writer = writer;
+	}
+
+	/** False for a job with many holders, whose record only reports. */
+	get obeysRecord(): boolean {
+		return this.job.options.allowManyHoldersAfterMs === undefined;
+	}
+
+	/** True if the watch has seen all older waiters leave. */
+	get isFirst(): boolean {
+		const { front } = this.writer.watch;
+		return front > 0 && front === this.job.place.position;
+	}
+
+	get isPinOn(): boolean {
+		return this.outputs.runtime.nowMs < this.onUntilMs;
+	}
+
+	/** What the record should say. It is "on" also while the pin only waits for the record. */
+	get aim(): OutputState {
+		if (this.isOn || (this.isWanted && this.endMs === 0 && this.outputs.untilMs !== 0)) return "on";
+		return this.restMs > 0 && this.outputs.runtime.nowMs < this.restedMs ? "resting" : "off";
+	}
+
+	override get restedMs(): number {
+		if (this.endMs === 0 || !this.obeysRecord || !this.isFirst) return this.endMs;
+		return Math.min(this.endMs, this.restEndMs(this.writer.watch.offSinceMs));
+	}
+
+	protected override get mayStart(): boolean {
+		return !this.obeysRecord || (!this.isRetired && this.isFirst && this.writer.allowsOn);
+	}
+
+	/** The job is closed, and the record goes to the output of another. */
+	retire(): void {
+		this.isRetired = true;
+	}
+
+	override cut(driver: OutputDriver): void {
+		super.cut(driver);
+		this.count(0);
+	}
+
+	override drive(driver: OutputDriver, untilMs: number): boolean {
+		const isInTime = super.drive(driver, untilMs);
+		const { aim } = this;
+		this.count(this.isOn && isInTime ? untilMs : 0);
+		if (aim !== this.lastAim) this.outputs.runtime.host.wake();
+		this.lastAim = aim;
+		return isInTime;
+	}
+
+	/** If the program has hung, the pin went off at its deadline. @param untilMs its next deadline */
+	private count(untilMs: number): void {
+		const { onUntilMs, writer } = this;
+		const { nowMs } = this.outputs.runtime;
+		if (onUntilMs > 0) writer.unsavedMs += Math.min(nowMs, onUntilMs) - this.countedMs;
+		else if (nowMs < untilMs) writer.unsavedStarts++;
+		this.onUntilMs = nowMs < untilMs ? untilMs : 0;
+		this.countedMs = nowMs;
+	}
+}

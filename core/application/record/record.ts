@@ -1,0 +1,175 @@
+/**
+ * An output that keeps a record: one key says whether the output is on, and counts its starts and its time on. A new
+ * holder then waits only for the remainder of the rest:
+ *
+ *   record    off │ on                │ resting                      │ on
+ *   board 1         ╞═══ pin ═══╡ writes      ✗ dies
+ *   board 2                             ├─ sees it ─ rest ─────────┤   ╞═══ pin ═══
+ *
+ * Here "off" includes "resting". The numbers in brackets are mutants. While the record says "off", the pins of all boards
+ * that keep it are low, because:
+ *
+ * 1. A pin rises only when its board has seen that it is first in the queue (430), and that the record does not say "off"
+ *    (430b). No "off" of its own may be under way (430c). Each write expects one version of the record (430d), so
+ *    that danger ends with the next version. A missing record stops no pin, so none is created as "off" (430e).
+ * 2. A board writes "off" only while its pin is low. The write is applied only while that board is first in the queue
+ *    (431), or the queue is empty (431b). All earlier holders have stopped by then (../campaign.ts).
+ * 3. A waiter enrols to say that it follows these rules. It does so only after all older waiters (432), and no older one
+ *    can appear later. So one number, `enrolled`, names all of them.
+ *
+ * A board counts a rest from the time at which it saw "off" itself, by its own clock. So a late copy only lengthens a
+ * rest, and a boot means a whole one (433). The board begins again whenever a pin may have been high:
+ *
+ * 4. The record has said anything else, however briefly (433b).
+ * 5. The board has missed changes, as with a snapshot (433c).
+ * 6. A waiter that has not enrolled may have held the job (433d), however briefly (433e). Its program may lack the record.
+ *
+ * A job with `allowManyHoldersAfterMs` cannot follow rule 1 (434). So it neither enrols (434b) nor shortens a rest (434c).
+ */
+import { bytesOf } from "../../client/recipes/names";
+import type { Finding } from "../../wire/problems";
+import type { Campaign } from "../campaign";
+import { Cluster } from "../cluster";
+import { keyFrom, textOf } from "../data";
+import type { OutputMaker, OutputRecord, Outputs } from "../job/output";
+import { Place } from "../job/place";
+import { Allowance } from "../problems/allowance";
+import type { Activity, Runtime } from "../runtime";
+import { RecordedOutput } from "./output";
+import { type OutputState, presentState } from "./value";
+import { RecordWatch } from "./watch";
+import { RecordWriter } from "./writer";
+
+/** A running output saves its time this often. */
+const SAVE_MS = 60_000;
+/** Limits the writes that can wait. Each of the others follows an "off" or a change of the queue. */
+const BURST = 6;
+const PAUSE_MS = 20_000;
+
+class Recorder implements Activity, OutputMaker {
+	isOver = false;
+	readonly watch: RecordWatch;
+	private readonly runtime: Runtime;
+	private readonly writer: RecordWriter;
+	private readonly allowance = new Allowance(PAUSE_MS);
+	private output: RecordedOutput | undefined = undefined;
+	/** The queue position at which this board has last been first. */
+	private heldAt = 0;
+
+	constructor(runtime: Runtime, watch: RecordWatch) {
+		this.runtime = runtime;
+		this.watch = watch;
+		this.writer = new RecordWriter(runtime, watch);
+	}
+
+	get state(): OutputState {
+		const { output, runtime, watch } = this;
+		if (output?.isPinOn) return "on";
+		if (output?.job.token) return output.aim === "resting" ? "resting" : "off";
+		if (this.isOver || !runtime.calls.link.hasLeader || output?.isFirst) return "unknown";
+		return presentState(watch.value, watch.front);
+	}
+
+	get hours(): number | undefined {
+		return this.watch.value && this.watch.value.seconds / 3600;
+	}
+
+	get starts(): number | undefined {
+		return this.watch.value?.starts;
+	}
+
+	get isPassive(): boolean {
+		return true;
+	}
+
+	/** True if the key has a value of somebody else, which must not be overwritten. */
+	private get isTaken(): boolean {
+		return this.watch.modRevision > 0 && !this.watch.value;
+	}
+
+	problem(): Finding | undefined {
+		if (!this.isTaken) return this.writer.problem();
+		return {
+			code: "WRITE_REFUSED",
+			name: textOf(this.watch.key),
+			text: "the key has no record of an output; delete it",
+		};
+	}
+
+	makeOutput(outputs: Outputs, pin: number, offLevel: number, restMs: number): RecordedOutput {
+		const job = this.runtime.activities.find((one) => (one as Campaign).outputs === outputs) as Campaign | undefined;
+		const [key, name] = [textOf(this.watch.key), textOf(this.watch.prefix).slice(0, -1)];
+		if (this.isOver) throw new Error(`the record ${key} was closed with its Cluster; call outputRecord again`);
+		if (job?.place.constructor !== Place || textOf(job.name) !== name)
+			throw new TypeError(`the record ${key} fits only an output of lead("${name}")`);
+		if (this.output?.job.isOpen)
+			throw new Error(`pin ${this.output.pin} has the record ${key} already; give each output a record of its own`);
+		this.output?.retire();
+		this.output = new RecordedOutput(job, pin, offLevel, restMs, this, this.writer);
+		return this.output;
+	}
+
+	close(): void {
+		this.isOver = true;
+	}
+
+	turn(nowMs: number): number {
+		const { output, runtime, watch } = this;
+		// The job may have had its turn already.
+		if (watch.look(runtime.view(watch.prefix), nowMs)) runtime.host.wake();
+		if (output && runtime.isReady && !this.isOver && !this.isTaken && this.writer.settle()) this.save(output, nowMs);
+		return Infinity;
+	}
+
+	private save(output: RecordedOutput, nowMs: number): void {
+		const { allowance, writer } = this;
+		const { front, value } = this.watch;
+		if (output.isFirst) this.heldAt = front;
+		const state = this.stateToSave(output);
+		const enrols = this.mayEnrol(output);
+		const isNews = state !== undefined && state !== value?.state;
+		const isUrgent =
+			enrols || (output.isFirst && value?.holder !== front) || (state === "on" && (isNews || !writer.allowsOn));
+		const isDue = isNews || writer.unsavedStarts > 0 || writer.unsavedMs >= (output.isPinOn ? SAVE_MS : 1000);
+		if (!isUrgent && !(isDue && nowMs >= allowance.freeMs(BURST))) return;
+		if (writer.offer(output.job.place, state, enrols) && !isUrgent) allowance.spend(nowMs);
+	}
+
+	/** @returns undefined if this board has no say */
+	private stateToSave(output: RecordedOutput): OutputState | undefined {
+		const { front, value } = this.watch;
+		if (output.isFirst) return value ? output.aim : "unknown";
+		// A holder that has closed the job may have no successor to say so.
+		return front === 0 && value?.state === "on" && value.holder === this.heldAt && !output.isPinOn ? "off" : undefined;
+	}
+
+	private mayEnrol(output: RecordedOutput): boolean {
+		const { queue, value } = this.watch;
+		const { position } = output.job.place;
+		if (!value || position <= value.enrolled || !output.obeysRecord) return false;
+		const at = queue.indexOf(position);
+		return at === 0 || (at > 0 && queue[at - 1] <= value.enrolled);
+	}
+}
+
+/**
+ * Keeps the state, the hours and the starts of a job's output in one key (docs/record.md). Give the result to `output`
+ * as the option `record`. A board that gets the job then waits only for the remainder of `restMs`. A board without the
+ * output can use the result to read the record.
+ * @param key the name of the job, a slash, and a name of your choice. A second call with this key returns the same object
+ * @example
+ * import { outputRecord } from "balsa/recipes";
+ *
+ * const record = outputRecord(cluster, "cooling/record");
+ * cluster.lead("cooling").output(4, { restMs: 300_000, record }).write(1);
+ */
+export function outputRecord(cluster: Cluster, key: string): OutputRecord {
+	const runtime = Cluster.runtimeOf(cluster, "outputRecord", false);
+	if (!runtime.side.isMember) throw new TypeError("outputRecord works only on a member");
+	const slash = typeof key === "string" ? key.lastIndexOf("/") : 0;
+	if (slash < 1) throw new TypeError('outputRecord needs a key that begins with its job, such as "pump/record"');
+	const isSame = (one: Activity): one is Recorder =>
+		one instanceof Recorder && !one.isOver && textOf(one.watch.key) === key;
+	const watch = new RecordWatch(keyFrom(key, runtime.host.limits), bytesOf(key.slice(0, slash + 1)));
+	return runtime.activities.find(isSame) ?? runtime.begin(new Recorder(runtime, watch));
+}

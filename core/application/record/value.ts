@@ -1,0 +1,66 @@
+/**
+ * The value of an output's record (record.ts). It always has 64 bytes, so that a full store can overwrite it:
+ *
+ *   resting 0000000012 starts 0000003600 s 00000000002a 00000000002f
+ *   state                     time on      holder       enrolled
+ */
+
+export type OutputState = "on" | "off" | "resting" | "unknown";
+
+export interface RecordValue {
+	readonly state: OutputState;
+	readonly starts: number;
+	readonly seconds: number;
+	/** The queue position of the holder that has written the state. */
+	readonly holder: number;
+	/** Each waiter of the job up to this queue position keeps the record. */
+	readonly enrolled: number;
+}
+
+/** What people see of a record. Without a record, the figures are missing. */
+export interface OutputReading {
+	readonly state: OutputState;
+	readonly hours?: number;
+	readonly starts?: number;
+}
+
+const COUNT_MAX = 9_999_999_999;
+
+/** @returns undefined for a text that is no record */
+export function recordOf(text = ""): RecordValue | undefined {
+	const found = /^(on|off|resting|unknown) +(\d+) starts (\d+) s ([\da-f]+) ([\da-f]+)$/.exec(text);
+	if (!found) return undefined;
+	return {
+		state: found[1] as OutputState,
+		starts: Number(found[2]),
+		seconds: Number(found[3]),
+		holder: Number.parseInt(found[4], 16),
+		enrolled: Number.parseInt(found[5], 16),
+	};
+}
+
+export function recordText({ enrolled, holder, seconds, starts, state }: RecordValue): string {
+	const count = (number: number) => String(Math.min(number, COUNT_MAX)).padStart(10, "0");
+	const position = (number: number) => number.toString(16).padStart(12, "0");
+	return `${state.padEnd(7)} ${count(starts)} starts ${count(seconds)} s ${position(holder)} ${position(enrolled)}`;
+}
+
+export function isOff(state: OutputState | undefined): boolean {
+	return state === "off" || state === "resting";
+}
+
+/**
+ * A state counts only while its writer holds the job. "Off" also counts while nobody does.
+ * @param front the queue position of the job's oldest waiter; 0 if there is none
+ */
+export function presentState(value: RecordValue | undefined, front: number): OutputState {
+	if (front === 0) return isOff(value?.state) ? "off" : "unknown";
+	return value?.holder === front ? value.state : "unknown";
+}
+
+/** @param front as for `presentState` */
+export function outputReading(text: string | undefined, front = 0): OutputReading {
+	const value = recordOf(text);
+	const state = presentState(value, front);
+	return value ? { state, hours: Math.floor(value.seconds / 36) / 100, starts: value.starts } : { state };
+}

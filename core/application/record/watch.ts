@@ -1,0 +1,86 @@
+/** Follows an output's record and its job's queue, to know since when the output is certainly off (rules 4 to 6 of record.ts). */
+import { compare } from "../../bytes";
+import { EXCLUDING, isWaiter, SHARING, spelledLease, WAITER_BYTES } from "../../client/keys";
+import { keyOf } from "../../client/recipes/names";
+import { textOf } from "../data";
+import { type Entry, type Listener, NO_STATE, type View } from "../view";
+import { isOff, type RecordValue, recordOf } from "./value";
+
+export class RecordWatch implements Listener {
+	readonly key: Uint8Array;
+	/** The name of the job and a slash. */
+	readonly prefix: Uint8Array;
+	/** Undefined if the key is missing, or has a value that is no record. */
+	value: RecordValue | undefined = undefined;
+	/** Of the key; 0 if it is missing. */
+	modRevision = 0;
+	/** The positions of the job's waiters, the oldest first. */
+	queue: number[] = [];
+	/** By this board's clock; Infinity if the output may be on. */
+	offSinceMs = Infinity;
+	/** All fields are as of this revision. */
+	revision = NO_STATE;
+	private leaseChanges = 0;
+	private isOutdated = false;
+
+	constructor(key: Uint8Array, prefix: Uint8Array) {
+		this.key = key;
+		this.prefix = prefix;
+	}
+
+	/** The queue position of the holder; 0 if there is none. */
+	get front(): number {
+		return this.queue.length > 0 ? this.queue[0] : 0;
+	}
+
+	/** @returns true if the record or the queue may have changed */
+	look(view: View, nowMs: number): boolean {
+		const { changes, revision } = view;
+		if (revision === NO_STATE) return false;
+		// An overwritten waiter leaves the queue with its lease, and its key stays.
+		this.isOutdated = changes - revision !== this.leaseChanges;
+		if (revision !== this.revision && !view.replay(this.prefix, this.revision, this)) {
+			this.offSinceMs = Infinity;
+			this.isOutdated = true;
+		}
+		this.revision = revision;
+		this.leaseChanges = changes - revision;
+		if (!this.isOutdated) return false;
+		this.readQueue(view);
+		this.readRecord(view.get(this.key));
+		if (isOff(this.value?.state)) this.offSinceMs = Math.min(this.offSinceMs, nowMs);
+		return true;
+	}
+
+	/** Notes what may have come and gone between two looks. */
+	onEvent(key: Uint8Array, entry: Entry | undefined): void {
+		const isRecord = compare(key, 0, key.length, this.key, 0, this.key.length) === 0;
+		if (!isRecord && !this.isOfQueue(key)) return;
+		this.isOutdated = true;
+		if (!isRecord && entry) this.queue.push(entry.createRevision);
+		if (isRecord && !isOff(entry && recordOf(textOf(entry.value))?.state)) this.offSinceMs = Infinity;
+	}
+
+	private isOfQueue(key: Uint8Array): boolean {
+		return key.length === this.prefix.length - 1 + WAITER_BYTES && spelledLease(key) !== 0;
+	}
+
+	/** It needs the record as it was before, because `enrolled` says nothing of the waiters that had left by its write. */
+	private readQueue(view: View): void {
+		const before = this.queue;
+		this.queue = [];
+		for (const kind of [EXCLUDING, SHARING])
+			for (const entry of view.entries(keyOf(this.prefix, `${kind}00`)))
+				if (this.isOfQueue(entry.key) && isWaiter(entry, view)) this.queue.push(entry.createRevision);
+		this.queue.sort((a, b) => a - b);
+		const [enrolled, front] = [this.value?.enrolled ?? 0, this.front || Infinity];
+		if (before.some((position) => position > enrolled && position < front)) this.offSinceMs = Infinity;
+	}
+
+	private readRecord(entry: Entry | undefined): void {
+		this.value = entry && recordOf(textOf(entry.value));
+		this.modRevision = entry?.modRevision ?? 0;
+		// A record that was copied from another cluster must not enrol the waiters that are yet to come.
+		if (this.value && this.value.enrolled >= this.modRevision) this.value = { ...this.value, holder: 0, enrolled: 0 };
+	}
+}

@@ -1,0 +1,125 @@
+/** Writes an output's record. Each write adds the time and the starts that this board has counted, at most once. */
+import type { Call } from "../../client/call";
+import type { Client } from "../../client/client";
+import { EXCLUDING } from "../../client/keys";
+import { bytesOf, endOf, keyOf } from "../../client/recipes/names";
+import { TRANSACTION } from "../../command";
+import { TARGET_CREATE_REVISION, TARGET_MOD_REVISION } from "../../program";
+import { DONE, OUTCOME_UNKNOWN } from "../../reasons";
+import { Chore } from "../chore";
+import { textOf } from "../data";
+import { isPassing } from "../errors";
+import type { Place } from "../job/place";
+import type { Runtime } from "../runtime";
+import { Draft } from "../transaction";
+import { isOff, type OutputState, type RecordValue, recordText } from "./value";
+import type { RecordWatch } from "./watch";
+
+/** Each refused write is a log entry. */
+const REFUSED_MS = 30_000;
+const BLANK: RecordValue = Object.freeze({ state: "unknown", starts: 0, seconds: 0, holder: 0, enrolled: 0 });
+
+/** What all writes on top of one version of the record add to it. At most one of them is applied. */
+interface Addition {
+	readonly base: RecordValue;
+	readonly modRevision: number;
+	readonly seconds: number;
+	readonly starts: number;
+	mayBeApplied: boolean;
+}
+
+export class RecordWriter extends Chore {
+	/** What the output has counted, and the record lacks. */
+	unsavedMs = 0;
+	unsavedStarts = 0;
+	readonly watch: RecordWatch;
+	/** The version of the record on top of which this board has last tried to write, and the same for an "off". */
+	private triedRevision = 0;
+	private offRevision = 0;
+	/** The cluster's revision at the last answer. */
+	private answered = 0;
+	private addition: Addition | undefined = undefined;
+	private program: Uint8Array | undefined = undefined;
+
+	constructor(runtime: Runtime, watch: RecordWatch) {
+		super(runtime);
+		this.watch = watch;
+	}
+
+	protected get subject(): string {
+		return `outputRecord("${textOf(this.watch.key)}")`;
+	}
+
+	/** True if the record does not say "off", and no write of this board can still make it say so. */
+	get allowsOn(): boolean {
+		const { modRevision, value } = this.watch;
+		return !value || (!isOff(value.state) && modRevision > this.offRevision);
+	}
+
+	/** Takes the outcome of the last write from the record. @returns true if the next write may follow */
+	settle(): boolean {
+		const { addition, watch } = this;
+		if (this.isUnderWay || watch.revision < this.answered) return false;
+		// Another board may have found room for the record.
+		if (this.refusal !== DONE && watch.modRevision !== this.triedRevision) {
+			this.refusal = DONE;
+			this.dueMs = 0;
+		}
+		if (!addition || (addition.mayBeApplied && addition.modRevision === watch.modRevision)) return true;
+		const { base, mayBeApplied, seconds, starts } = addition;
+		const now = watch.value ?? BLANK;
+		// After a lost answer, the growth may also be another board's. Counting too little is the lesser error.
+		if (mayBeApplied && now.seconds >= base.seconds + seconds && now.starts >= base.starts + starts) {
+			this.unsavedMs -= 1000 * seconds;
+			this.unsavedStarts -= starts;
+		}
+		this.addition = undefined;
+		return true;
+	}
+
+	/**
+	 * @param state undefined leaves it. Otherwise `place` must be first in the queue, or the queue must be empty
+	 * @param enrols true enrols `place`
+	 * @returns false if the write must be offered again later
+	 */
+	offer(place: Place, state: OutputState | undefined, enrols: boolean): boolean {
+		this.attempt(this.runtime.nowMs);
+		if (!this.isUnderWay) return false;
+		const { front, key, modRevision, value: base = BLANK } = this.watch;
+		const seconds = Math.floor(this.unsavedMs / 1000);
+		this.addition ??= { base, modRevision, seconds, starts: this.unsavedStarts, mayBeApplied: false };
+		this.triedRevision = modRevision;
+		if (isOff(state)) this.offRevision = modRevision;
+		const text = recordText({
+			state: state ?? base.state,
+			starts: base.starts + this.addition.starts,
+			seconds: base.seconds + this.addition.seconds,
+			holder: state ? front : base.holder,
+			enrolled: enrols ? place.position : base.enrolled,
+		});
+		const draft = new Draft(this.runtime.host.limits).expect(key, TARGET_MOD_REVISION, modRevision);
+		if (state) this.fence(draft, place);
+		this.program = new Uint8Array(draft.set(key, bytesOf(text)).program);
+		return true;
+	}
+
+	/** Lets the write fail if another board may hold the job by then. */
+	private fence(draft: Draft, place: Place): void {
+		const { front, prefix, revision } = this.watch;
+		const waiters = keyOf(prefix, `${EXCLUDING}00`);
+		if (front === 0) draft.expectNoNewKey(waiters, endOf(waiters), revision);
+		else draft.expect(place.key, TARGET_CREATE_REVISION, front);
+	}
+
+	begin(client: Client, call: number): number {
+		const program = this.program as Uint8Array;
+		return client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0);
+	}
+
+	protected ended(reason: number, call: Call | null): void {
+		this.program = undefined;
+		if (reason === DONE && call) this.answered = call.revision;
+		if (reason === DONE ? call?.holds : reason === OUTCOME_UNKNOWN) (this.addition as Addition).mayBeApplied = true;
+		if (this.refusal !== DONE && !isPassing(reason)) this.dueMs += REFUSED_MS;
+	}
+}

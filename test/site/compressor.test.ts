@@ -1,0 +1,87 @@
+/** The manual's compressor on a Wi-Fi that keeps falling silent, as in home-assistant/core#61050. */
+import assert from "node:assert/strict";
+import { outputReading } from "../../core/application/record/value";
+import { Boards } from "../../host/testing/boards";
+import { askPage, tokensFor } from "../../host/testing/page";
+import type { Kit } from "./program";
+
+const MINUTE_MS = 60_000;
+const program = new URL("./site.program.js", import.meta.url);
+
+async function coldRoom(level: number, hasRecord: boolean, restMs = 5 * MINUTE_MS) {
+	const seen = { onMs: 0, problems: new Set<string>() };
+	const main = ({ cluster, faultContact, outputRecord, problems }: Kit) => {
+		const options = hasRecord ? { restMs, record: outputRecord(cluster, "cooling/record") } : { restMs };
+		cluster.lead("cooling").output(4, options).write(1);
+		faultContact(cluster, 5);
+		problems(cluster, (list) => {
+			for (const { code, name, text } of list) if (name) seen.problems.add(`${code} ${name}: ${text}`);
+		});
+	};
+	const boards = await Boards.start({
+		program,
+		key: false,
+		modules: { site: () => main },
+		wire: ({ chip }) => (chip.config["clusterLevel"] = String(level)),
+		model: (all, stepMs) => (seen.onMs += stepMs * all.high(4).length),
+	});
+	async function disturb(times: number): Promise<void> {
+		for (let done = 0; done < times; done++) {
+			boards.network.isolates = true;
+			await boards.advance(5000);
+			boards.network.isolates = false;
+			await boards.advance(0.8 * restMs - 5000);
+		}
+	}
+	return { boards, seen, disturb };
+}
+
+describe("a compressor whose Wi-Fi falls silent more often than it rests", function () {
+	this.timeout(300_000);
+
+	it("runs for a quarter of the hour with a record", async () => {
+		const { disturb, seen } = await coldRoom(6, true);
+		await disturb(15);
+		assert.ok(seen.onMs >= 15 * MINUTE_MS, `${seen.onMs} ms`);
+		assert.deepEqual([...seen.problems], []);
+	});
+
+	it("is a problem without a record, until it runs", async () => {
+		const { boards, disturb, seen } = await coldRoom(6, false, MINUTE_MS);
+		await disturb(3);
+		assert.equal(seen.problems.size, 0);
+		await disturb(1);
+		for (let round = 0; round < 4; round++, await disturb(1)) assert.deepEqual(boards.high(5), []);
+		assert.deepEqual([seen.onMs, ...seen.problems], [0, "JOB_FAILS cooling: each rest is interrupted"]);
+		await boards.until(() => seen.onMs > 0);
+		await boards.until(() => boards.high(5).length === 3, 10_000);
+	});
+
+	it("opens no contact below level 6", async () => {
+		const { boards, disturb, seen } = await coldRoom(5, false, MINUTE_MS);
+		await disturb(5);
+		assert.deepEqual([seen.onMs, boards.high(5).length], [0, 3]);
+	});
+});
+
+describe("a compressor on the boards' own page", () => {
+	it("runs only while its holder lives", async () => {
+		const main = ({ cluster, outputRecord, servePage }: Kit) => {
+			servePage(cluster, "cold", { "cooling/record": { type: "output" } });
+			if (cluster.id === 1)
+				cluster
+					.lead("cooling")
+					.output(4, { record: outputRecord(cluster, "cooling/record") })
+					.write(1);
+		};
+		const boards = await Boards.start({ program, modules: { site: () => main }, strict: true });
+		const [holder, other] = boards.all;
+		const [token] = await tokensFor(boards, other);
+		for (const state of ["on", "unknown"]) {
+			await boards.advance(15_000);
+			const [{ front, value }] = JSON.parse((await askPage(boards, other, "GET /state", { token })).text).entities;
+			assert.deepEqual(outputReading(value, front), { state, hours: 0, starts: 1 });
+			holder.cutPower();
+		}
+	});
+});
