@@ -270,7 +270,7 @@ describe("the package", () => {
 
 	it("passes the tests of the examples with recipes and with clients, for one seed", async () => {
 		const env = { ...process.env, BALSA_SEED: "1" };
-		for (const name of ["chargers", "door", "sensor", "sump"])
+		for (const name of ["chargers", "door", "sensor", "sump", "well"])
 			await run("node", [`node_modules/balsa/examples/${name}/main.test.mjs`], { cwd: folder, env });
 	});
 

@@ -28,6 +28,7 @@ import {
 	OPERATION_TIME,
 	OPERATION_TRANSFER,
 	OPERATION_UPDATE,
+	OPERATION_WIFI,
 	OPERATION_WRITE,
 	READ_REQUEST,
 	REQUEST_LIMIT,
@@ -87,6 +88,11 @@ export class Requests {
 	declare timeStampedMs?: number;
 	/** Belongs to calls/problem-relay.ts. */
 	declare relay?: Relay;
+	/**
+	 * Only on a board that drives its radio.
+	 * @internal
+	 */
+	declare wifi?: { followOrder(order: Uint8Array): number; listNetworks(): Uint8Array };
 	readonly reads: Queries;
 	readonly answers: Answers;
 	private readonly raft: Raft;
@@ -127,6 +133,7 @@ export class Requests {
 		else if (operation === OPERATION_DRAIN) answers.reply(this.raft.followDrainOrder(fields[REQUEST_LIMIT]));
 		else if (operation === OPERATION_UPDATE) answerFirmwareOrder(this.firmware, answers, bytes);
 		else if (operation === OPERATION_KEYS) answers.reply(this.changeKeys(bytes));
+		else if (operation === OPERATION_WIFI) this.changeNetworks(bytes);
 		else if (operation === OPERATION_TIME) answerTime(this, this.raft, answers, bytes);
 		else if (operation === OPERATION_PROBLEMS) answerProblems(this, this.raft, answers, bytes);
 		else answers.refuse(BAD_REQUEST);
@@ -209,6 +216,16 @@ export class Requests {
 		for (let slot = 0; slot < slots.count; slot++)
 			if (slot !== self && slots.ids[slot] !== 0) this.raft.wantAnswer(slot);
 		return DONE;
+	}
+
+	private changeNetworks(bytes: Uint8Array): void {
+		const { answers, wifi } = this;
+		const { length, offset } = answers.request;
+		if (wifi === undefined) return answers.refuse(BAD_REQUEST);
+		const reason = length === 0 ? DONE : wifi.followOrder(bytes.subarray(offset, offset + length));
+		const names = wifi.listNetworks();
+		answers.responder.page.set(names);
+		answers.reply(reason, names.length);
 	}
 
 	private administer(bytes: Uint8Array, operation: number): void {

@@ -62,6 +62,7 @@ export function isOfOneNode(operation: number): boolean {
 		operation === OPERATION_DRAIN ||
 		operation === OPERATION_KEYS ||
 		operation === OPERATION_UPDATE ||
+		operation === OPERATION_WIFI ||
 		operation === OPERATION_WATCH ||
 		isNodeRead(operation)
 	)
@@ -176,6 +177,11 @@ export const OPERATION_WATCH = 33;
 export const OPERATION_TIME = 34;
 /** Gives the leader a member's report, and asks for all reports (core/wire/problems.ts). The limit is the member's id. */
 export const OPERATION_PROBLEMS = 35;
+/**
+ * Asks the board that receives it for the names of its Wi-Fi networks. From level 6 on, the first string may be an order
+ * that changes them (firmware/board/networks.ts).
+ */
+export const OPERATION_WIFI = 29;
 
 /**
  * Columns of RESPONSE [kind, nonce high, nonce low, request, reason u16, leader u8, term u32,

@@ -10,6 +10,7 @@ import { readSecrets, type Secrets } from "../../core/journal/secret";
 import { isOfAnotherVersion, READY, STARTING, statusName, UNFORMATTED } from "../../core/journal/status";
 import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../core/limits";
 import type { Flash, Network, Trace } from "../../core/ports";
+import { DONE, reasonName } from "../../core/reasons";
 import { Bystander } from "../../core/replica/bystander";
 import type { Member } from "../../core/replica/member";
 import type { NodePorts } from "../../core/replica/node-ports";
@@ -27,6 +28,7 @@ import {
 	macAddress,
 	milliseconds,
 	multicastJoin,
+	radioChannel,
 	random32,
 } from "../../platform/moddable/natives";
 import { DeviceNetwork } from "../../platform/moddable/network";
@@ -44,15 +46,17 @@ import { expectsDatagrams, heardLine, hearsNobody, progressOf } from "./heard";
 import { drawCluster, formatCluster, formatMac, parseAddress, parseMac } from "./identity";
 import { followReturn, journalOwner, refusalStatus, statusWords } from "./journal-owner";
 import { keysLine, parseKey, writeKey } from "./key";
+import { followOrder, stayTogether } from "./networks";
 import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, Panel } from "./panel";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery";
+import { checkedLine } from "./serial/checked-line";
 import type { Actions } from "./serial/console";
 import { Serial } from "./serial/serial";
 import { ADMITTED, admissionName, NEW_BOARD, Settings } from "./settings";
 import { SparePath } from "./spare-path";
 import { sendSyslog } from "./syslog";
 import { Task } from "./task";
-import { messageOf } from "./text";
+import { bytesOf, messageOf } from "./text";
 
 /** How often the board looks at console, button and mDNS. The UART's buffer of 1,024 bytes fills in 89 ms at the earliest. */
 const STEP_MS = 20;
@@ -176,6 +180,7 @@ export class Board implements Actions {
 
 	protected startRadio(): void {
 		this.station = new Station(this.settings.ssid, this.settings.password, this.settings.fixedAddress);
+		this.station.use(this.settings.networks);
 		if (!this.station.isAwake) this.log("the radio sleeps between beacons, so datagrams may be late");
 	}
 
@@ -251,6 +256,7 @@ export class Board implements Actions {
 
 	private noteState({ journalStatus, member }: Replica): void {
 		this.journalStatus = journalStatus;
+		if (member !== null && this.station !== null) member.requests.wifi = this;
 		this.trace.ids = member?.raft.slots.ids ?? null;
 		if (journalStatus === STARTING) this.state = "starting";
 		else if (member === null) this.state = `answers its status only: ${statusWords(journalStatus)}`;
@@ -287,6 +293,7 @@ export class Board implements Actions {
 		// The SDK's engine would copy a literal "" each time.
 		if (address) this.discovery.step(member, nowMs);
 		if (address && nowMs >= this.listenMs) this.rejoinIfAlone(member, nowMs);
+		if (this.station?.other) stayTogether(this, member, this.spare, nowMs);
 		if (leader === 0) this.panel?.show(LIGHT_NO_LEADER, nowMs);
 		else this.panel?.show(leader === member.journal.id ? LIGHT_LEADER : LIGHT_FOLLOWER, nowMs);
 	}
@@ -353,7 +360,7 @@ export class Board implements Actions {
 		const radio = this.station;
 		return [
 			`board      ${this.mac}, started by ${this.crashes.reason}, ${this.crashes.count} crashes in a row before`,
-			`network    ${this.settings.ssid || "none"}, connection ${radio?.connection ?? 0}, address ${radio?.address || "none"}`,
+			`network    ${this.networkNames.join(" or ") || "none"}, connection ${radio?.connection ?? 0}, address ${radio?.address || "none"}`,
 			`           failed attempts ${radio?.reconnector.failures ?? 0}, losses ${radio?.reconnector.losses ?? 0}`,
 			`port       ${this.settings.port}`,
 			`journal    ${this.journalLine()}`,
@@ -372,6 +379,33 @@ export class Board implements Actions {
 	setNetwork(ssid: string, password: string): void {
 		this.settings.setNetwork(ssid, password);
 		this.station?.join(ssid, password);
+	}
+
+	/** The one that the board has joined comes first. */
+	private get networkNames(): string[] {
+		const { networks } = this.station?.joinedAddress ? this.station : this.settings;
+		return networks.filter((_, at) => at % 2 === 0);
+	}
+
+	listNetworks(): Uint8Array {
+		return bytesOf(checkedLine(this.networkNames));
+	}
+
+	followOrder(order: Uint8Array): number {
+		return followOrder(this, order);
+	}
+
+	passOn(order: Uint8Array): string[] {
+		const raft = this.node?.member?.raft;
+		if (!raft) return [];
+		const reason = this.followOrder(order);
+		if (reason !== DONE) throw new Error(reasonName(reason));
+		const taken = (this.spare?.peers.passOn(order) ?? 0) | (1 << raft.self);
+		return [`taken ${taken}`, `slots ${raft.configuration.ids.slice(0, raft.configuration.count).join()}`];
+	}
+
+	get wantedChannel(): number {
+		return String(config["sparePath"]) === "1" && this.station && !this.spareObstacle() ? radioChannel() : 0;
 	}
 
 	setSyslog(server: string): void {

@@ -4,6 +4,7 @@ import { Medium } from "../../core/journal/medium/medium";
 import { changeSecrets, keyFileVersion, readSecrets, SECRET_BYTES, type Secret } from "../../core/journal/secret";
 import type { Flash } from "../../core/ports";
 import { journalOwner } from "./journal-owner";
+import { fromHex } from "./text";
 
 /** Room to read a record of keys back. */
 const SCRATCH_BYTES = 128;
@@ -18,9 +19,7 @@ export function parseKey(text: string): Secret {
 	const [, id = "1", digits] = /^(?:([0-9]{1,3}) )?([0-9a-fA-F]{64})$/.exec(text) ?? [];
 	if (digits === undefined || Number(id) < 1 || Number(id) > 255)
 		throw new Error("a key is the line of a secret file: an id from 1 to 255 or none, and 64 hexadecimal digits");
-	const bytes = new Uint8Array(SECRET_BYTES);
-	for (let at = 0; at < SECRET_BYTES; at++) bytes[at] = Number.parseInt(digits.slice(2 * at, 2 * at + 2), 16);
-	return { id: Number(id), bytes };
+	return { id: Number(id), bytes: fromHex(digits) };
 }
 
 /** @returns the key's id, and 16 bits by which a person can tell whether two boards have the same key */

@@ -16,6 +16,8 @@ export interface TextStore {
 const VERSION = "version";
 const SSID = "ssid";
 const PASSWORD = "password";
+/** Only while the board has two networks: both, in one value that a power cut cannot divide. */
+const NETWORKS = "networks";
 const ADDRESS = "address";
 const PORT = "port";
 const MAC = "mac";
@@ -24,6 +26,9 @@ const RECOVERY = "recovery";
 const ADOPTION = "adoption";
 const SYSLOG = "syslog";
 const SPARE = "spare";
+
+/** The purpose of the sealed notes that change the networks (networks.ts). */
+export const WIFI_PURPOSE = "wifi";
 
 // Results of `Settings.admit`: whether this board may run the node in its flash.
 
@@ -122,9 +127,30 @@ export class Settings {
 		return this.store.read(PASSWORD);
 	}
 
+	/** Replaces all networks. */
 	setNetwork(ssid: string, password: string): void {
 		this.write(SSID, ssid);
 		this.write(PASSWORD, password);
+		this.update(NETWORKS, "");
+	}
+
+	/** The name and password of the first network, and then those of the second one if there is one (networks.ts). */
+	get networks(): string[] {
+		const { password, ssid } = this;
+		const both = this.store.read(NETWORKS).split(" ").map(decodeURIComponent);
+		// An earlier release changes only the name and the password, and means to replace all networks.
+		return both.length === 4 && ssid && both.includes(ssid) && both.includes(password) ? both : [ssid, password];
+	}
+
+	/** The first network must be one that the board has. Then a power cut leaves the old list or the new one. */
+	setNetworks(networks: readonly string[]): void {
+		this.update(SSID, networks[0]);
+		this.update(PASSWORD, networks[1]);
+		this.update(NETWORKS, networks.length > 2 ? networks.map(encodeURIComponent).join(" ") : "");
+	}
+
+	private update(key: string, value: string): void {
+		if (this.store.read(key) !== value) this.write(key, value);
 	}
 
 	/** Address, mask, gateway and perhaps a name server, with spaces between them; "" if the router gives them. */

@@ -16,7 +16,7 @@ import { NOT_FOR_NODE } from "../../core/secure/network";
 import { BODY_OFFSET, CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame";
 import { espNowOpen, espNowReceive, milliseconds, radioChannel } from "../../platform/moddable/natives";
 import { DeviceNetwork } from "../../platform/moddable/network";
-import { ANSWER, PROBE, ROUND_MS, SparePeers } from "./spare-peers";
+import { ANSWER, OFFER, PROBE, ROUND_MS, SparePeers, TAKEN } from "./spare-peers";
 import { MAC_BYTES, SpareQueue } from "./spare-queue";
 
 /** More than two heartbeats, and a third of the shortest election timeout. */
@@ -99,7 +99,7 @@ export class SparePath extends DeviceNetwork {
 		if (!member) return false;
 		let isCarried = false;
 		for (let slot = 0; slot < member.raft.slots.count; slot++)
-			if (isMemberAt(member, slot, buffer[RECEIVER_AT], address, port) && milliseconds() >= this.silentMs[slot]) {
+			if (isMemberAt(member, slot, buffer[RECEIVER_AT], address, port) && this.isSilent(slot)) {
 				this.peers.send(slot, buffer, length);
 				if (this.peers.reaches(slot)) isCarried = true;
 			}
@@ -141,7 +141,7 @@ export class SparePath extends DeviceNetwork {
 		if (length === HINT_BYTES) this.noteHint(member, buffer);
 		if (length < BODY_OFFSET) return NOT_FOR_NODE;
 		const isForNode = buffer[RECEIVER_AT] === member.journal.id;
-		if (buffer[0] === PROBE || buffer[0] === ANSWER) {
+		if (buffer[0] === PROBE || buffer[0] === ANSWER || buffer[0] === OFFER || buffer[0] === TAKEN) {
 			if (isForNode) this.peers.receive(member, node.status.sealed.keys, buffer, length);
 			return NOT_FOR_NODE;
 		}
@@ -158,6 +158,11 @@ export class SparePath extends DeviceNetwork {
 	/** A frame of ESP-NOW must not make the driver throttle a source of UDP. */
 	override unproven(): void {
 		if (this.wasUdp) super.unproven();
+	}
+
+	/** @returns true if UDP has brought nothing lately from the member in `slot` */
+	isSilent(slot: number): boolean {
+		return milliseconds() >= this.silentMs[slot];
 	}
 
 	/** @returns true if UDP has brought a datagram of any member since about that time */

@@ -6,10 +6,14 @@
  *   kind | key id | UDP port 2 | sender 3 | receiver 3 | nonce 8 | MAC 6 | IPv4 address 4, or 0 | tag 8
  *
  * The tag has the key of HELLOs, whose first byte is another. So neither can pass for the other.
+ *
+ * A board that has got an order of `balsa wifi` by cable adds an OFFER to each answer, until the member confirms it with
+ * TAKEN. Both have the sealed order in place of the two addresses. The nonce keeps an old offer from being replayed.
  */
 import { compare, copy, fill } from "../../core/bytes";
 import { NOBODY } from "../../core/configuration";
 import { SEAL_TAG_BYTES } from "../../core/ports";
+import { DONE } from "../../core/reasons";
 import { endpointOf } from "../../core/replica/effects/addresses";
 import type { Member } from "../../core/replica/member";
 import { CURRENT, type Keys, NO_KEY } from "../../core/secure/keys";
@@ -19,6 +23,8 @@ import { MAC_BYTES, type SpareQueue } from "./spare-queue";
 
 export const PROBE = 0xb1;
 export const ANSWER = 0xb2;
+export const OFFER = 0xb4;
+export const TAKEN = 0xb5;
 const KEY_AT = 1;
 const PORT_AT = 2;
 const NONCE_AT = 10;
@@ -37,6 +43,8 @@ const REACHED_ROUNDS = 28;
 const UNJOINED_PROBE_ROUNDS = 4;
 /** Bounds the answers to replays of a member's probe. */
 const ANSWERS_PER_ROUND = 4;
+/** An offer ends so many rounds after the command has last asked about it. */
+const OFFER_ROUNDS = 8;
 
 // The table begins with the nonce. Then it has a row for each slot, which begins with the MAC address.
 /** The id of the member that has answered from that address, or 0. */
@@ -70,6 +78,8 @@ export class SparePeers {
 	private readonly queue: SpareQueue;
 	private readonly table: Uint8Array;
 	private readonly frame = new Uint8Array(PROBE_BYTES);
+	/** `taken` has a bit for each slot. */
+	declare private offer?: { readonly order: Uint8Array; taken: number; rounds: number } | undefined;
 
 	constructor(queue: SpareQueue, slots: number, port: number) {
 		this.queue = queue;
@@ -104,12 +114,25 @@ export class SparePeers {
 		if (this.table[row + ID] !== 0) this.queue.send(slot, this.table, row, frame, length);
 	}
 
+	/** Begins or continues to offer an order. @returns a bit for the slot of each member that has taken it */
+	passOn(order: Uint8Array): number {
+		const taken = (this.offers(order, 0, order.length) && this.offer?.taken) || 0;
+		this.offer = { order, taken, rounds: OFFER_ROUNDS };
+		return taken;
+	}
+
+	private offers(bytes: Uint8Array, at: number, end: number): boolean {
+		const order = this.offer?.order;
+		return order !== undefined && compare(bytes, at, end - at, order, 0, order.length) === 0;
+	}
+
 	/** Probes the members that are due. Call it once in ROUND_MS. */
 	beginRound(member: Member, keys: Keys): void {
 		const { frame, table } = this;
 		const { configuration, self, slots } = member.raft;
 		const rounds = this.address === 0 ? UNJOINED_PROBE_ROUNDS : PROBE_ROUNDS;
 		this.drawNonce();
+		if (this.offer && --this.offer.rounds === 0) this.offer = undefined;
 		for (let slot = 0; slot < slots.ids.length; slot++) {
 			const row = rowOf(slot);
 			if (table[row + ID] !== slots.ids[slot]) fill(table, row, ROW_BYTES, 0);
@@ -126,22 +149,44 @@ export class SparePeers {
 		for (let at = 0; at < NONCE_BYTES; at += 4) writeNumber(this.table, at, 4, random32());
 	}
 
-	/** Handles a frame that begins with PROBE or ANSWER, and names this node's id as its receiver. */
+	/** Handles a frame that is of one of the four kinds, and names this node's id as its receiver. */
 	receive(member: Member, keys: Keys, bytes: Uint8Array, length: number): void {
-		const { frame, table } = this;
-		if (length !== PROBE_BYTES || readNumber(bytes, RECEIVER_AT + 1, 2) !== member.journal.incarnation) return;
+		const { frame, offer, table } = this;
+		const kind = bytes[0];
+		const end = length - SEAL_TAG_BYTES;
+		if (kind < OFFER ? length !== PROBE_BYTES : length < PROBE_BYTES) return;
+		if (readNumber(bytes, RECEIVER_AT + 1, 2) !== member.journal.incarnation) return;
 		const slot = member.raft.slots.find(bytes[SENDER_AT], readNumber(bytes, SENDER_AT + 1, 2));
 		const key = keys.find(bytes[KEY_AT]);
 		if (slot === NOBODY || key === NO_KEY) return;
-		const isWanted =
-			bytes[0] === PROBE
-				? table[rowOf(slot) + ANSWERS] < ANSWERS_PER_ROUND
+		if (kind !== ANSWER && table[rowOf(slot) + ANSWERS] >= ANSWERS_PER_ROUND) return;
+		const isFresh =
+			kind === TAKEN
+				? this.offers(bytes, MAC_AT, end)
 				: compare(bytes, NONCE_AT, NONCE_BYTES, table, 0, NONCE_BYTES) === 0;
-		if (!isWanted || keys.check(key, bytes, length, frame) === 0) return;
-		if (bytes[0] === ANSWER) return this.learn(member, slot, bytes);
+		if ((kind !== PROBE && !isFresh) || keys.check(key, bytes, length, frame) === 0) return;
+		if (kind === ANSWER) return this.learn(member, slot, bytes);
 		table[rowOf(slot) + ANSWERS]++;
 		copy(frame, NONCE_AT, bytes, NONCE_AT, NONCE_BYTES);
-		if (this.write(ANSWER, member, keys, slot)) this.queue.send(slot, bytes, MAC_AT, frame, PROBE_BYTES);
+		if (!this.write(ANSWER, member, keys, slot)) return;
+		if (kind === PROBE) {
+			this.queue.send(slot, bytes, MAC_AT, frame, PROBE_BYTES);
+			if (offer && (offer.taken & (1 << slot)) === 0) this.sendOrder(OFFER, keys, slot, offer.order);
+		} else if (kind === OFFER) {
+			const order = bytes.slice(MAC_AT, end);
+			if (member.requests.wifi?.followOrder(order) === DONE) this.sendOrder(TAKEN, keys, slot, order);
+		} else if (offer) offer.taken |= 1 << slot;
+	}
+
+	/** Sends an order behind the head of the answer in `frame`. */
+	private sendOrder(kind: number, { cipher, group }: Keys, slot: number, order: Uint8Array): void {
+		const end = MAC_AT + order.length;
+		const bytes = new Uint8Array(end + SEAL_TAG_BYTES);
+		bytes.set(this.frame);
+		bytes.set(order, MAC_AT);
+		bytes[0] = kind;
+		cipher.authenticate(group[CURRENT], bytes, 0, end, bytes, end, SEAL_TAG_BYTES);
+		this.send(slot, bytes, bytes.length);
 	}
 
 	private learn(member: Member, slot: number, answer: Uint8Array): void {

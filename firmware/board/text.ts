@@ -16,6 +16,12 @@ export function bytesOf(text: string): Uint8Array {
 	return bytes;
 }
 
+export function fromHex(digits: string): Uint8Array {
+	const bytes = new Uint8Array(digits.length >> 1);
+	for (let at = 0; at < bytes.length; at++) bytes[at] = Number.parseInt(digits.slice(2 * at, 2 * at + 2), 16);
+	return bytes;
+}
+
 /** @param bytes one character for each byte of UTF-8 @returns the text that they stand for */
 export function decode(bytes: string): string {
 	let text = "";

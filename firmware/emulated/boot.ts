@@ -2,6 +2,7 @@
  * Boots an emulated member. Its journal comes from the host: from the launcher, from `balsa recover`, or from a release whose
  * boards had no settings. So at each power-on it first gets what a person types on a chip after writing a journal to it.
  */
+import config from "mc/config";
 import type { Identity } from "../../core/journal/identity";
 import { RESET_POWER_ON } from "../../core/text/resets";
 import { DeviceFlash } from "../../platform/moddable/flash";
@@ -14,6 +15,7 @@ import { NEW_BOARD, Settings } from "../board/settings";
 
 /** The switch's router takes any name. */
 const SSID = "balsa";
+const ROUTER_CHANNEL = 6;
 
 /** @returns null if the journal is blank, and undefined if it cannot be read */
 function owner(): Identity | null | undefined {
@@ -33,6 +35,7 @@ function prepareSettings(): void {
 	const mac = `5254000000${id.toString(16).padStart(2, "0")}`;
 	const isNew = settings.admit(null, mac) === NEW_BOARD;
 	if (isNew && settings.ssid === "") settings.setNetwork(SSID, "");
+	if (isNew && config["sparePath"] === "1") settings.setSpareChannel(ROUTER_CHANNEL);
 	// The board stays the member of its address if it gets the journal of another.
 	if (journal && (isNew || (journal.id === id && resetReason() === RESET_POWER_ON)))
 		settings.bind({ ...journal, id }, mac);

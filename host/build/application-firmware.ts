@@ -8,7 +8,7 @@ import { onDevice } from "./emulated/device";
 import { keptImage } from "./emulated/kept-image";
 import { bundleProgram } from "./emulated/program";
 import { defaultCreation } from "./moddable/manifest";
-import { clusterLevelIn, targetIn } from "./project";
+import { clusterLevelIn, hasSparePath, targetIn } from "./project";
 import { boardPage } from "./site-files";
 import type { NativeModule } from "./toolchain/bundle";
 import { inFolder } from "./toolchain/bytecode";
@@ -52,7 +52,9 @@ export async function buildApplication(path: string, options: ApplicationOptions
 		isInterpreted,
 	};
 	const hasPage = code.includes('$provided["balsa/page"]');
-	const device = { balsa, hasPage, clusterLevel: profile === "client" ? undefined : clusterLevelIn(dirname(program)) };
+	const folder = dirname(program);
+	const ofMember = profile !== "client" && { clusterLevel: clusterLevelIn(folder), sparePath: hasSparePath(folder) };
+	const device = { balsa, hasPage, ...ofMember };
 	const page = hasPage && boardPage();
 	// A new comment changes no code, but the lines that a stack names.
 	const lines = code.split("\n").map((_, at) => origin(at + 1));

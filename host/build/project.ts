@@ -45,6 +45,13 @@ export function clusterLevelIn(folder: string): number | undefined {
 	throw refusal(folder, `must give "clusterLevel" as a whole number from 1 to ${HIGHEST_LEVEL}`);
 }
 
+/** @returns true if a new cluster of the project's boards gets the spare path @throws Refusal BAD_PROGRAM */
+export function hasSparePath(folder: string): boolean {
+	const { sparePath = 0 } = Object(manifestWith("sparePath", folder)["config"]);
+	if (/^[01]$/.test(sparePath)) return String(sparePath) === "1";
+	throw refusal(folder, 'must give "sparePath" as "1" for on, or "0" for off');
+}
+
 /** A test has no SDK to look a target up in, but most targets have their chip in their name. */
 function chipInName(target: string): string | undefined {
 	if (target === "esp32" || target === "esp32/nodemcu") return "esp32";

@@ -4,6 +4,7 @@ import { Argument, type Command, InvalidArgumentError } from "commander";
 import { control } from "../connect/control";
 import { MILLIVOLTS_MAX, PINS } from "../emulator/flash-file";
 import type { ControlRequest } from "../emulator/requests";
+import type { RouterOptions } from "../emulator/switch/routers";
 import { usage } from "../terminal/exit";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
@@ -189,8 +190,13 @@ export function addNetCommands(balsa: Command, output: Output): void {
 		.description(
 			"Switch the boards' Wi-Fi router off or on. Without it, only the spare path connects them (docs/radio.md).",
 		)
+		.option("--ssid <name>", "a further router with this name; the first router takes all other names")
+		.option("--password <text>", "the only password that the router takes; at first it takes any")
+		.option("--channel <number>", "the router's channel, at first 6", integer(1, 13))
 		.addHelpText("after", example("net router off", "net router on"))
-		.action((power: string) => run(output, { command: "net", action: "router", on: power === "on" }));
+		.action((power: string, options: RouterOptions) =>
+			run(output, { command: "net", action: "router", on: power === "on", ...options }),
+		);
 	net
 		.command("record")
 		.argument("<file>", "file for the frames, for Wireshark (pcap)")

@@ -11,6 +11,7 @@ import { addAdoptCommand } from "./boards/adopt-command";
 import { addEsp32Commands } from "./boards/esp32-commands";
 import { addNewCommand } from "./boards/new-command";
 import { addUpdateCommand } from "./boards/update-command";
+import { addWifiCommands } from "./boards/wifi-command";
 import { addNetCommands, addNodeCommands } from "./cluster-commands";
 import { addCompletionCommand } from "./completion";
 import { addGatewayCommand } from "./gateway-command";
@@ -113,6 +114,7 @@ export function program(output: Output, input: Input): Command {
 	addNetCommands(balsa, output);
 	addEsp32Commands(balsa, output);
 	addAdoptCommand(balsa, output);
+	addWifiCommands(balsa, output);
 	addFormatCommand(balsa, output);
 	addProvisionCommand(balsa, output);
 	addSecretCommands(balsa, output);

@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import { OPENINGS_LEVEL } from "../../core/level";
 import { DONE, UNREACHABLE } from "../../core/reasons";
 import type { BalsaClient } from "../../platform/node/client/client";
+import { imageNotes } from "../admin/image-note";
 import { levelNotes } from "../admin/level-note";
 import { pathNotes, takesNothing } from "../admin/path-notes";
 import { spareNotes } from "../admin/spare-report";
@@ -54,6 +55,12 @@ async function status(client: BalsaClient, target: Target, options: JsonOptions,
 	// The level at which `balsa start` founds a cluster is no sign of an unfinished update.
 	const enough = target.control === undefined ? Infinity : OPENINGS_LEVEL;
 	const advice = options.json ? [] : await levelNotes(client, found.peers, undefined, enough);
+	// The question needs a key, and would wake a quiesced cluster.
+	const awake = found.rows.filter(
+		({ answer: { status } }) => status?.["keyId"] && status["bootEpoch"] && !status["quiet"],
+	);
+	const ids = awake.map(({ member }) => member.id);
+	if (!options.json) advice.push(...(await imageNotes(client, ids, options.timeout)));
 	output.out(`${options.json ? jsonOf(found, problems) : textOf(found, problems, advice)}\n`);
 	if (found.rows.every(({ answer }) => answer.reason !== DONE)) throw failureOf(UNREACHABLE);
 	const worst = problems.find(({ isOfCluster }) => isOfCluster);

@@ -77,7 +77,7 @@ async function withTarget<Result>(
 }
 
 /** @returns the ids of all members, in ascending order; the client then knows their addresses @throws CommandFailure */
-export async function meetMembers(client: BalsaClient, options: ConnectionOptions): Promise<number[]> {
+export async function meetMembers(client: BalsaClient, options: Pick<ConnectionOptions, "timeout">): Promise<number[]> {
 	const answer = await client.members(options.timeout);
 	if (answer.membership === undefined) throw failureOf(answer.reason);
 	client.connection.introduce(answer);

@@ -30,7 +30,7 @@ export type ControlRequest =
 	| { command: "net"; action: "delay"; milliseconds: number; jitter?: number; from?: number; to?: number }
 	| { command: "net"; action: "mtu"; id: number; bytes: number }
 	| { command: "net"; action: "swap"; id: number; other: number }
-	| { command: "net"; action: "router"; on: boolean }
+	| { command: "net"; action: "router"; on: boolean; ssid?: string; password?: string; channel?: number }
 	| { command: "net"; action: "record"; path: string }
 	| { command: "net"; action: "heal" | "stop-recording" }
 	| { command: "tap"; after: number }
@@ -81,7 +81,7 @@ const FIELDS: Readonly<Record<string, readonly string[]>> = Object.freeze({
 	"net delay": ["milliseconds", "jitter?", "from?", "to?"],
 	"net mtu": ["id", "bytes"],
 	"net swap": ["id", "other"],
-	"net router": ["on"],
+	"net router": ["on", "ssid?", "password?", "channel?"],
 	"net record": ["path"],
 	"net stop-recording": [],
 	"net heal": [],
@@ -105,6 +105,9 @@ const CHECKS: Readonly<Record<string, (value: unknown) => boolean>> = Object.fre
 	after: (value) => isInteger(value, 0, Number.MAX_SAFE_INTEGER),
 	percent: (value) => typeof value === "number" && value >= 0 && value <= 100,
 	on: (value) => typeof value === "boolean",
+	ssid: (value) => typeof value === "string" && value.length > 0,
+	password: (value) => typeof value === "string",
+	channel: (value) => isInteger(value, 1, 13),
 	oneWay: (value) => typeof value === "boolean",
 	witness: (value) => typeof value === "boolean",
 	path: (value) => typeof value === "string" && value.length > 0,
@@ -260,7 +263,8 @@ function carryOutNet(cluster: Controlled, request: ControlRequest & { command: "
 		case "swap":
 			return swapAddresses(cluster, request.id, request.other);
 		case "router":
-			ethernet.setRouter(request.on);
+			ethernet.setRouter(request.on, request);
+			if (request.ssid !== undefined) return `the router ${request.ssid} is ${request.on ? "on" : "off"}`;
 			return request.on
 				? "the router is on"
 				: "the router is off: only the spare path connects boards, and no command reaches them";

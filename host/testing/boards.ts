@@ -6,7 +6,7 @@ import { DRIFT_PER_MILLE } from "../../core/configuration";
 import { PROBLEMS_LEVEL } from "../../core/level";
 import { PROFILE_A, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { Random } from "../../sim/random";
-import { clusterLevelIn, targetIn } from "../build/project";
+import { clusterLevelIn, hasSparePath, targetIn } from "../build/project";
 import { type Bench, Board, NoCluster } from "./board";
 import { type ClientsOptions, checkClients, enrol, FIRST_CLIENT } from "./clients";
 import { TICK_MS } from "./esp32/air";
@@ -24,9 +24,9 @@ import { promises, reported, settled, watchingPromises } from "./promises";
 import { freeBytesOf } from "./usage/memory";
 import { Usage } from "./usage/usage";
 
-const SSID = "test";
 const CLUSTER = "5d1c0a7be2f94c36";
 const KEY = "ab".repeat(32);
+const ROUTER_CHANNEL = 6;
 const WAIT_MS = 60_000;
 /** How often the model runs and the rule is asked. The rule is also asked after each write to a pin. */
 const RULE_MS = 100;
@@ -64,7 +64,8 @@ export interface BoardsOptions {
 	readonly radio?: "simple" | "realistic";
 	/**
 	 * Gives the members the spare path over ESP-NOW, as `balsa adopt --spare-channel` does, with this meeting channel from
-	 * 1 to 11. The radio is then realistic by default. The router begins on channel 6.
+	 * 1 to 11. The radio is then realistic by default. The router begins on channel 6, which is also the default if the
+	 * manifest beside the program has `sparePath`.
 	 */
 	readonly spareChannel?: number;
 	/**
@@ -162,8 +163,15 @@ function firmwareOf(program: Program, profile: LibraryName, { date }: BoardsOpti
 	return { profile, program, chipName, isClockUnset, freeBytes: freeBytesOf(program.path, profile) };
 }
 
+function spareChannelOf({ key, program, spareChannel }: BoardsOptions): number | undefined {
+	if (spareChannel !== undefined || key === false) return spareChannel;
+	return hasSparePath(dirname(programPath(program))) ? ROUTER_CHANNEL : undefined;
+}
+
 /** Checks the options for the radio. @returns true if they ask for the realistic one */
-export function isRealistic({ key, radio, spareChannel }: BoardsOptions): boolean {
+export function isRealistic(options: BoardsOptions): boolean {
+	const { key, radio } = options;
+	const spareChannel = spareChannelOf(options);
 	if (![undefined, "simple", "realistic"].includes(radio))
 		throw new RangeError('the option radio must be "simple" or "realistic"');
 	if (spareChannel === undefined) return radio === "realistic";
@@ -244,7 +252,9 @@ export class Boards {
 		checkRange(seed, "seed", 0, Number.MAX_SAFE_INTEGER);
 		if (!["A", "M", "F"].includes(profile)) throw new RangeError("the option profile must be A, M or F");
 		const random = new Random(seed);
-		const network = Object.assign(new TestNetwork(random), { ssid: SSID, password: "", startMs });
+		const network = Object.assign(new TestNetwork(random), { password: "", startMs });
+		network.ssid = network.name;
+		const spareChannel = spareChannelOf(options);
 		if (isRealistic(options)) network.timing = REALISTIC;
 		this.usage = new Usage(
 			(text) => this.#warn(text),
@@ -276,7 +286,7 @@ export class Boards {
 		const members = ids.map((id) => `${id}=${network.subnet}.${10 + id}`).join();
 		// The default never rises, because a higher level may change the result of an existing test.
 		const clusterLevel = String(clusterLevelIn(dirname(program.path)) ?? PROBLEMS_LEVEL);
-		const config = { ssid: SSID, cluster: CLUSTER, clusterLevel, members, key: key ? KEY : "" };
+		const config = { ssid: network.name, cluster: CLUSTER, clusterLevel, members, key: key ? KEY : "" };
 		this.#options = options;
 		this.#programs = programs;
 		this.#random = random;
@@ -284,7 +294,7 @@ export class Boards {
 		this.all = network.members = ids.map((id) => {
 			const chip = new Chip(network, id, random.next(), profile === "F" ? PROFILE_F_PARTITION_BYTES : undefined);
 			chip.config = { ...config, node: String(id) };
-			if (options.spareChannel) chip.nvs.set("spare", String(options.spareChannel));
+			if (spareChannel) chip.nvs.set("spare", String(spareChannel));
 			chip.clockRate = 1 + random.between(-DRIFT_PER_MILLE, DRIFT_PER_MILLE) / 1000;
 			return new Board(id, chip, bench);
 		});
@@ -318,7 +328,7 @@ export class Boards {
 			throw new TypeError(
 				"clients need the key-value store; with your own state machine, leave out the option clients",
 			);
-		const site = { ssid: SSID, cluster: CLUSTER, key: KEY, members: this.all, profile };
+		const site = { ssid: this.network.name, cluster: CLUSTER, key: KEY, members: this.all, profile };
 		await this.wait(member.cluster.ready());
 		for (const board of this.clients) await this.wait(enrol(board, clients, site));
 		for (const board of this.clients) board.powerOn();
@@ -367,7 +377,7 @@ export class Boards {
 		const { network } = this;
 		if (channel !== undefined) checkRange(channel, "channel", 1, 13);
 		const dropsAll = !isOn || (channel ?? network.channel) !== network.channel;
-		network.setRouter(isOn ? SSID : "", channel);
+		network.setRouter(isOn ? network.name : "", channel);
 		if (dropsAll && network.timing.noticeMs === null) for (const board of network.boards) board.disconnect();
 	}
 

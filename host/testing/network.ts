@@ -11,6 +11,8 @@ export function isJoined({ chip }: Board): boolean {
 }
 
 export class TestNetwork extends Air {
+	/** The name of the router whenever it is on. */
+	name = "test";
 	/** The members, and behind them the boards that are only clients. */
 	boards: readonly Board[] = [];
 	members: readonly Board[] = [];

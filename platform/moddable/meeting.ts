@@ -20,6 +20,12 @@ export interface Hints {
 	isAway: boolean;
 }
 
+/** A station with two networks of different names. A scan looks for one name. */
+interface Names {
+	/** Turns to the other network. */
+	swap(): void;
+}
+
 const CHANNELS = 13;
 /** Longer than the time between two beacons, because a board may only listen on some channels. */
 const SCAN_MS = 120;
@@ -38,6 +44,8 @@ const FAULTS_MAX = 10;
 /** Each attempt makes the board deaf, so it tries ever more seldom to join a router that refuses it. */
 const RETRY_MS_MIN = 2000;
 const RETRY_MS_MAX = 30_000;
+/** The time in which a new network reaches all boards by the spare path. A board that left sooner would be alone. */
+const SPREAD_MS = 15_000;
 
 export class Meeting {
 	/** True when the station should try to join: `bssid` if `seenChannel` is above 0, else by the SDK's search. */
@@ -62,6 +70,13 @@ export class Meeting {
 	private scanMs = 0;
 	private hintedScanMs = 0;
 	private joinMs = 0;
+	/** Only with two networks: `joinMs` of the other one, and from when on regular scans look for it. */
+	declare private otherJoinMs?: number;
+	declare private swapMs?: number;
+	/** Only with two networks: the channel to scan at once, or 0. A hint does not say which name it means. */
+	declare private nextChannel?: number;
+	/** Only with two networks: where the board waited before its last scan. The others are still there. */
+	declare private formerChannel?: number;
 
 	constructor(meetingChannel: number, hints: Hints) {
 		this.meetingChannel = this.lastChannel = meetingChannel;
@@ -72,6 +87,31 @@ export class Meeting {
 		this.lastChannel = radioChannel() || this.lastChannel;
 		this.joinMs = 0;
 		this.restart(false);
+	}
+
+	/** @internal */
+	noteOther(nowMs: number): void {
+		this.otherJoinMs = 0;
+		this.swapMs = nowMs + SPREAD_MS;
+	}
+
+	/**
+	 * Each network has its own backoff, so that one with a wrong password does not hold up the other.
+	 * @internal
+	 */
+	noteSwap(): void {
+		const { joinMs } = this;
+		this.joinMs = this.otherJoinMs ?? 0;
+		this.otherJoinMs = joinMs;
+	}
+
+	/**
+	 * Stays on the channel of the last router, and scans it at once.
+	 * @internal
+	 */
+	lookHere(): void {
+		this.mayJoin = false;
+		this.nextChannel = this.seenChannel = this.lastChannel;
 	}
 
 	/** @param failures the attempts that have failed before this one */
@@ -91,16 +131,19 @@ export class Meeting {
 	 * Call it often while the station is neither joined nor joining. It allocates nothing.
 	 * @param ssid "" to stay on the meeting channel without looking for a router
 	 */
-	step(nowMs: number, ssid: string): void {
-		if (this.scannedChannel > 0 && !this.endScan(nowMs)) return;
+	step(nowMs: number, ssid: string, names?: Names): void {
+		const wasScanning = this.scannedChannel > 0;
+		if (wasScanning && !this.endScan(nowMs, names)) return;
 		this.tune();
+		// The name may have changed.
+		if (wasScanning && names) return;
 		if (this.hintsLeft > 0) this.announce(nowMs);
-		else if (ssid && !this.mayJoin) this.beginScan(nowMs, ssid);
+		else if (ssid && !this.mayJoin) this.beginScan(nowMs, ssid, names);
 	}
 
 	/** A board that sees a router, but cannot join it, waits on the router's channel. Those that have joined are there. */
 	private tune(): void {
-		const channel = (this.hintsLeft === 0 && this.seenChannel) || this.meetingChannel;
+		const channel = (this.hintsLeft === 0 ? this.seenChannel : this.formerChannel) || this.meetingChannel;
 		if (radioChannel() !== channel) radioSetChannel(channel);
 		this.hints.isAway = false;
 	}
@@ -112,8 +155,8 @@ export class Meeting {
 		else this.mayJoin = nowMs >= this.joinMs;
 	}
 
-	private beginScan(nowMs: number, ssid: string): void {
-		const channel = this.chooseChannel(nowMs);
+	private beginScan(nowMs: number, ssid: string, names?: Names): void {
+		const channel = this.chooseChannel(nowMs, names);
 		if (channel === 0) return;
 		if (!radioScan(ssid, channel, SCAN_MS)) return this.noteFault();
 		this.scannedChannel = channel;
@@ -122,10 +165,16 @@ export class Meeting {
 	}
 
 	/** A hint never replaces a regular scan, or forged hints could hide the router. @returns 0 if no scan is due */
-	private chooseChannel(nowMs: number): number {
+	private chooseChannel(nowMs: number, names?: Names): number {
+		const { nextChannel } = this;
+		if (nextChannel) {
+			this.nextChannel = 0;
+			return nextChannel;
+		}
 		const hinted = nowMs >= this.hintedScanMs ? this.hints.takeHint() : 0;
 		if (hinted > 0) {
 			this.hintedScanMs = nowMs + SCAN_INTERVAL_MS;
+			if (names) this.nextChannel = hinted;
 			return hinted;
 		}
 		if (nowMs < this.scanMs) return 0;
@@ -135,14 +184,19 @@ export class Meeting {
 	}
 
 	/** @returns false while the scan runs */
-	private endScan(nowMs: number): boolean {
+	private endScan(nowMs: number, names?: Names): boolean {
 		const channel = radioScanResult(this.bssid);
 		if (channel < 0 && nowMs < this.dueMs) return false;
 		if (channel < 0) this.noteFault();
 		else this.faults = 0;
+		if (names || this.formerChannel) this.formerChannel = this.seenChannel;
 		if (channel > 0) this.noteRouter(nowMs, channel);
 		else if (this.scannedChannel === this.seenChannel && ++this.misses >= MISSES_MAX) this.seenChannel = 0;
 		this.scannedChannel = 0;
+		if (!names) return true;
+		if (this.mayJoin || this.hintsLeft > 0) this.nextChannel = 0;
+		// The names change after every other regular scan. The number of channels is odd, so each gets both names.
+		else if (this.nextChannel || (this.turn % 2 === 0 && nowMs >= (this.swapMs ?? 0))) names.swap();
 		return true;
 	}
 

@@ -14,6 +14,17 @@ const IDLE_MS = 3_600_000;
 /** The SDK has no event for the end of a short scan, nor for a failure of `joinAt`. */
 const POLL_MS = 20;
 
+/** The network that the station is not trying now. The last three fields belong to firmware/board/networks.ts. */
+interface Other {
+	ssid: string;
+	password: string;
+	/** True if the settings have the two networks in the present order. */
+	isSaved: boolean;
+	/** How often the board has looked for its leader in vain, and when it does so next, or 0. */
+	tries: number;
+	tryMs: number;
+}
+
 export class Station implements Radio {
 	readonly reconnector: Reconnector;
 	/** False if the modem sleeps between beacons, which delays datagrams. */
@@ -27,6 +38,8 @@ export class Station implements Radio {
 	/** These two take no memory on a board that calls neither `meet` nor `joinAt`. */
 	declare private meeting?: Meeting;
 	declare private bssid?: Uint8Array;
+	/** @internal */
+	declare other?: Other | undefined;
 
 	/**
 	 * Starts the IP stack and the radio, which every other use of the network needs.
@@ -63,10 +76,61 @@ export class Station implements Radio {
 
 	/** Changes to another network, or to none with "". The same one again changes nothing. */
 	join(ssid: string, password: string): void {
+		if (this.other) this.other = undefined;
 		if (ssid === this.ssid && password === this.password) return;
 		this.ssid = ssid;
 		this.password = password;
 		this.rejoin();
+	}
+
+	/**
+	 * The name and password of the present network, and then those of the other one if there is one.
+	 * @internal
+	 */
+	get networks(): string[] {
+		const { other, password, ssid } = this;
+		return other ? [ssid, password, other.ssid, other.password] : [ssid, password];
+	}
+
+	/**
+	 * As `join`, for a list like `networks`. The station tries two networks in turn.
+	 * @internal
+	 */
+	use(networks: readonly string[]): void {
+		const { meeting, other } = this;
+		const channel = meeting?.seenChannel ?? 0;
+		this.join(networks[0], networks[1]);
+		// If the station was trying the other network, it goes on with short scans. The SDK's search would make it deaf.
+		if (meeting && other) {
+			meeting.mayJoin = false;
+			meeting.seenChannel = channel;
+		}
+		if (networks.length === 2) return;
+		this.other = { ssid: networks[2], password: networks[3], isSaved: false, tries: 0, tryMs: 0 };
+		meeting?.noteOther(milliseconds());
+	}
+
+	/** @internal */
+	swap(): void {
+		const { other, password, ssid } = this;
+		if (!other) return;
+		this.ssid = other.ssid;
+		this.password = other.password;
+		other.ssid = ssid;
+		other.password = password;
+		other.isSaved = false;
+		this.meeting?.noteSwap();
+	}
+
+	/**
+	 * Leaves the network for the other one, and returns if that fails.
+	 * @param staysOnChannel true keeps the spare path going
+	 * @internal
+	 */
+	tryOther(staysOnChannel: boolean): void {
+		this.swap();
+		this.rejoin();
+		if (staysOnChannel) this.meeting?.lookHere();
 	}
 
 	/** Leaves the network, and joins it again. */
@@ -126,12 +190,19 @@ export class Station implements Radio {
 	}
 
 	private step(): void {
-		const { meeting, reconnector, ssid } = this;
+		const { meeting, other, reconnector } = this;
+		const { failures } = reconnector;
 		const nowMs = milliseconds();
-		let waitMs = ssid ? reconnector.step(nowMs, meeting?.mayJoin) : IDLE_MS;
+		let waitMs = this.ssid ? reconnector.step(nowMs, meeting?.mayJoin) : IDLE_MS;
+		if (other && reconnector.failures > failures) {
+			// Short scans change between two names by themselves.
+			if (!meeting?.seenChannel || other.ssid === this.ssid) this.swap();
+			// After a boot, the SDK searches once for each network.
+			if (failures === 0 && meeting?.seenChannel === 0) meeting.restart(true);
+		}
 		if (reconnector.isJoined) meeting?.noteJoined();
 		else if (meeting || this.bssid) waitMs = POLL_MS;
-		if (reconnector.isPausing) meeting?.step(nowMs, ssid);
+		if (reconnector.isPausing) meeting?.step(nowMs, this.ssid, other && other.ssid !== this.ssid ? this : undefined);
 		// The SDK's engine would copy the literal "" in each poll.
 		if (reconnector.isJoined || this.joinedAddress) this.noteAddress();
 		Timer.schedule(this.timer, waitMs, waitMs);

@@ -11,7 +11,15 @@ import { addTools, BALSA, installPackage, PROJECTS, writeProject } from "../../s
 
 const MORE_ON_C6_BYTES = 43_776;
 /** By project: the pins that its program switches on. */
-const PINS = { "new-javascript": [4], "new-typescript": [4], chargers: [5, 4], door: [4], greenhouse: [5], sump: [4] };
+const PINS = {
+	"new-javascript": [4],
+	"new-typescript": [4],
+	chargers: [5, 4],
+	door: [4],
+	greenhouse: [5],
+	sump: [4],
+	well: [4],
+};
 /** By example whose work the command does not show: what its board prints. Those with only the library need a journal. */
 const PRINTS = {
 	sensor: { line: /^chip: writes 1/m },
@@ -62,7 +70,7 @@ describe("the image for a chip", () => {
 			const { freeBytes, outputs, shrinksBytesPerHour }: Memory = JSON.parse(stdout);
 			assert.deepEqual([outputs, shrinksBytesPerHour], [pins, 0]);
 			// The page and the alerts are not for a C3.
-			if (name === "sump") return assert.ok(freeBytes > 32_768, stdout);
+			if (name === "sump" || name === "well") return assert.ok(freeBytes > 32_768, stdout);
 			const freeOnC3 = freeBytes - (targetIn(project)?.chip === "esp32c6" ? MORE_ON_C6_BYTES : 0);
 			assert.ok(freeOnC3 > 8192 && freeOnC3 < 32_768, stdout);
 		});

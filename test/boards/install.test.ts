@@ -118,7 +118,7 @@ describe("an installed Balsa", () => {
 		const before = changesOf(join(empty, "node_modules/balsa"));
 		await typeBlock(empty, "balsa new");
 		assert.deepEqual(changesOf(join(empty, "node_modules/balsa")), before);
-		assert.match(await typeBlock(project, "npm test"), /pass 4\n. fail 0/);
+		assert.match(await typeBlock(project, "npm test"), /pass 5\n. fail 0/);
 
 		const main = join(project, "main.js");
 		const sound = readFileSync(main, "utf8");
@@ -132,7 +132,7 @@ describe("an installed Balsa", () => {
 		writeFileSync(join(earlier, "identity.json"), "{}");
 		await withBoards(project, blockWith("balsa start")[0], environment, async (type, started) => {
 			assert.ok(started.output.includes(`Your earlier cluster keeps its keys in ${earlier}.`), started.output);
-			const [elect, off, auto, kill, start] = blockWith("balsa elect");
+			const [elect, off, auto, kill, start, page] = blockWith("balsa elect");
 			const pumps = () => pumpsIn(started.output);
 			await started.until(() => pumps().length === 1);
 			const [, id] = /^board (\d)\t/.exec(await type(elect)) ?? assert.fail("no board leads");
@@ -143,6 +143,7 @@ describe("an installed Balsa", () => {
 			await type(kill.replace("2", id));
 			await started.until(() => pumps().length === 1 && pumps()[0] !== id);
 			await type(start.replace("2", id));
+			assert.match(await type(page), /http:\/\/127\.0\.0\.1:/);
 		});
 		// The project has its compiler.
 		const lacking = { stderr: /NO_TOOLS: (?!.*tsc).*\$MODDABLE/s };

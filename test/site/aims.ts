@@ -14,6 +14,7 @@ function aim(draw: (dice: Dice) => Partial<Plan>): (seed: number) => Plan {
 		...{ pump: { seconds: 5, restMs: 0 }, sump: undefined, queue: undefined, alarms: undefined, chargers: undefined },
 		...{ hasHeaters: false, hasReadings: false, hasContact: false, hasPage: false, hasAlerts: false, isRestless: true },
 		hasRecords: false,
+		hasNewRouter: false,
 		faults: new Dice(seed, "faults").shuffle([...HARD_FAULTS]),
 		...draw(new Dice(seed, "aim")),
 	});

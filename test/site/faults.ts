@@ -176,7 +176,8 @@ async function setRole(
 const replacement: SiteFault = async (stage, dice, world) => {
 	const [board, via] = await victims(stage, dice, world);
 	const { chip, id } = board;
-	const { cluster, key, ssid } = chip.config;
+	const { cluster, key } = chip.config;
+	const { password, ssid } = stage.boards.network;
 	// Any number will do that is higher than the last one.
 	const incarnation = board.boots + 1;
 	stage.record(`board ${id} is replaced by a blank one`);
@@ -186,7 +187,7 @@ const replacement: SiteFault = async (stage, dice, world) => {
 	chip.flash.bytes.fill(0xff);
 	for (const name of chip.nvs.keys()) if (name !== "spare") chip.nvs.delete(name);
 	const { config } = chip;
-	chip.config = { ssid };
+	chip.config = { ssid, password };
 	board.powerOn();
 	for (const line of [`join ${cluster} ${id}.${incarnation}`, ...(key ? [`key ${key}`] : []), "restart"]) {
 		await stage.pass(2000);

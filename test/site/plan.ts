@@ -166,6 +166,8 @@ export function drawPlan(seed: number, allowed: readonly Cause[]) {
 		dividesBySetting: dice("setting").chance(300) && causes.includes("fatal setting"),
 		/** If true, the outputs of the pump and the sump keep records, except on old boards. */
 		hasRecords: dice("records").chance(500),
+		/** It takes effect at a site with a key and the highest level. */
+		hasNewRouter: dice("new router").chance(150),
 		faults: drawFaults(dice("faults"), isLong),
 	};
 }

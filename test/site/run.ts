@@ -1,4 +1,5 @@
 /** Runs one site on the boards of `balsa/testing`, and checks its promises at every step. */
+import { SITE_LEVEL } from "../../core/level";
 import type { Board } from "../../host/testing/board";
 import { Boards, type BoardsOptions, type Programs, programsOf } from "../../host/testing/boards";
 import { seconds } from "../../host/testing/faults/duration";
@@ -8,6 +9,7 @@ import { checkOut } from "../release/builds";
 import { countKeys, fillStore } from "./computer";
 import { FAULTS } from "./faults";
 import { Broken, Judge } from "./judge";
+import { newRouter } from "./new-router";
 import { Dice, type Plan } from "./plan";
 import { type Kit, main } from "./program";
 import { NO_PUMP, PROMISES } from "./promises";
@@ -98,6 +100,7 @@ async function play(world: World, stage: Stage, judges: readonly Judge[]): Promi
 	await install(world, stage.boards);
 	world.isLively = true;
 	await stage.pass(world.dice.below(8000));
+	if (plan.hasNewRouter && plan.hasKey && plan.level >= SITE_LEVEL) await newRouter(stage, plan);
 	for (const [at, name] of plan.faults.entries()) await FAULTS[name](stage, new Dice(plan.seed, `fault ${at}`), world);
 	if (!plan.faults.some((name) => name === "death" || name === "removal")) stage.repair();
 	await stage.pass(10_000);

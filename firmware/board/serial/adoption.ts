@@ -26,7 +26,7 @@ import {
 	PREPARING,
 	parseSpareChannel,
 } from "../settings";
-import { messageOf } from "../text";
+import { fromHex, messageOf } from "../text";
 import { checkedLine, checkedWords } from "./checked-line";
 
 export interface Adoptee extends Seat {
@@ -37,6 +37,10 @@ export interface Adoptee extends Seat {
 	setNetwork(ssid: string, password: string): void;
 	setSpareChannel(channel: number): void;
 	restartSoon(): void;
+	/** The radio's channel if the build asks for the spare path and can have it, else 0. */
+	readonly wantedChannel?: number;
+	/** Follows an order of `balsa wifi`, and offers it to the others. @returns who has it; nothing while no node runs */
+	passOn?(order: Uint8Array): string[];
 }
 
 /** @returns the admission's name or DAMAGED; then cluster id, node id, keys and incarnation, if there is a journal */
@@ -105,6 +109,7 @@ export function* respond(board: Adoptee, line: string): Slices<string> {
 		if (mac !== "" && mac !== board.mac) throw new Error(`this is the board ${board.mac}, not ${mac}`);
 		board.settings.checkVersion();
 		checkJournalVersion(board.flash);
+		let more: string[] = [];
 		if (command === "wifi") {
 			checkNetwork(rest[0], rest[1]);
 			board.setNetwork(rest[0], rest[1]);
@@ -112,10 +117,12 @@ export function* respond(board: Adoptee, line: string): Slices<string> {
 		else if (command === "join") yield* between(0, 1, join(board, rest));
 		else if (command === "commit") commit(board, rest[0]);
 		else if (command === "spare") setSpare(board, parseSpareChannel(rest[0]));
+		else if (command === "channel") more = [`channel ${board.wantedChannel}`];
+		else if (command === "offer" && board.passOn) more = board.passOn(fromHex(rest[0]));
 		else if (command !== "state") throw new Error(`this firmware has no request ${command}`);
 		const { address, leader, settings } = board;
 		const network = [settings.ssid, address, String(settings.port)];
-		return checkedLine([number, "done", board.mac, ...network, String(leader), ...journalWords(board)]);
+		return checkedLine([number, "done", board.mac, ...network, String(leader), ...journalWords(board), ...more]);
 	} catch (error) {
 		return checkedLine([number, "refused", messageOf(error)]);
 	}

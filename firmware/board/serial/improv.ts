@@ -107,7 +107,7 @@ export class Improv {
 			this.sendState(COMMAND_NETWORK);
 		} else if (nowMs >= trial.endMs) {
 			this.trial = null;
-			station?.join(settings.ssid, settings.password);
+			station?.use(settings.networks);
 			send(TYPE_ERROR, ERROR_CANNOT_CONNECT);
 			send(TYPE_STATE, STATE_READY);
 		}

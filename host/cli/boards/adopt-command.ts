@@ -208,7 +208,7 @@ export function addAdoptCommand(balsa: Command, output: Output): void {
 		.addOption(
 			new Option(
 				"--spare-channel <channel>",
-				"keep the cluster running without the router, by ESP-NOW on this channel: 1 to 11, best the router's own, or off. No real radio has run this yet",
+				"keep the cluster running without the router, by ESP-NOW on this channel: 1 to 11, best the router's own, or off. If the manifest has sparePath, the default is the router's channel, or the cluster's for a later board. No real radio has run this yet",
 			)
 				.argParser(channelOrOff)
 				.conflicts("client"),

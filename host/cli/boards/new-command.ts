@@ -1,4 +1,4 @@
-/** The command new: writes a project with the pump of examples/pump. */
+/** The command new: writes a project with the pump of examples/pump, or the whole site of examples/well. */
 import { spawnSync } from "node:child_process";
 import { existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
@@ -17,9 +17,24 @@ const ENTITIES = "entities.json";
 const TEST = "node --test main.test.mjs";
 const PAGE_HINT =
 	'// On a C6 or S3, the boards can serve a page for a phone, with `servePage` of "balsa/page" (docs/view.md).\n';
+const ROUTER_TEST = `
+it("keeps the pump running while the router is off for two minutes", async () => {
+	const rule = (boards) => (boards.notes.mustPump ? onePump(boards) : neverTwoPumps(boards));
+	const boards = await Boards.start({ program, boards: 3, rule });
+	await boards.until(onePump);
+	await boards.advance(10_000);
+	boards.notes.mustPump = true;
+	boards.setWifi(false);
+	await boards.advance(120_000);
+	boards.setWifi(true);
+	await boards.advance(15_000);
+});
+`;
 
-function read(file: string): string {
-	return readFileSync(join(ROOT, "examples/pump", file), "utf8");
+type Example = "pump" | "well";
+
+function read(from: Example, file: string): string {
+	return readFileSync(join(ROOT, "examples", from, file), "utf8");
 }
 
 function json(value: object): string {
@@ -27,18 +42,17 @@ function json(value: object): string {
 }
 
 /** @returns by name, the files that make the application. The project must have none of them yet */
-function applicationFiles(name: string, main: string): Record<string, string> {
-	const include = ["./node_modules/balsa/manifest-application.json"];
+function applicationFiles(name: string, main: string, from: Example): Record<string, string> {
+	const manifest = JSON.parse(read(from, "manifest.json").replaceAll("../../", "./node_modules/balsa/"));
 	return {
-		// The pump is also strict TypeScript. Its test stays JavaScript, which Node.js 20 runs as it is.
-		[main]: `${read("main.js")}\n${PAGE_HINT}`,
-		"main.test.mjs": read("main.test.mjs").replaceAll("main.js", main),
+		// Each program is also strict TypeScript. Its test stays JavaScript, which Node.js 20 runs as it is.
+		[main]: read(from, "main.js") + (from === "pump" ? `\n${PAGE_HINT}` : ""),
+		"main.test.mjs": read(from, "main.test.mjs").replaceAll("main.js", main) + ROUTER_TEST,
 		"manifest.json": json({
-			...JSON.parse(read("manifest.json")),
+			...manifest,
 			build: { NAME: name },
-			include,
 			// No board of a new project has an older release.
-			config: { clusterLevel: String(HIGHEST_LEVEL) },
+			config: { clusterLevel: String(HIGHEST_LEVEL), sparePath: "1" },
 			balsa: { target: TARGET },
 		}),
 	};
@@ -74,7 +88,7 @@ function pack(folder: string): void {
 	if (status !== 0) throw refused(`NOT_PACKED: npm could not make ${PACKAGE}:\n${error?.message ?? stderr.trimEnd()}`);
 }
 
-function write(given: string, main: string, output: Output): void {
+function write(given: string, main: string, from: Example, output: Output): void {
 	if (given === "") throw usage("name a folder, or . for this one");
 	const folder = resolve(given);
 	// A link that leads nowhere counts too.
@@ -84,7 +98,7 @@ function write(given: string, main: string, output: Output): void {
 			.toLowerCase()
 			.match(/[a-z0-9]+/g)
 			?.join("-") ?? "pump";
-	const application = applicationFiles(name, main);
+	const application = applicationFiles(name, main, from);
 	try {
 		mkdirSync(folder, { recursive: true });
 	} catch (error) {
@@ -109,7 +123,7 @@ function write(given: string, main: string, output: Output): void {
 		: ["npm install", "npm test", "npm start"];
 	output.out(`wrote ${files.map(([file]) => file).join(", ")}. Next, in ${folder}:\n  ${steps.join("\n  ")}\n`);
 	if (has(ENTITIES)) return;
-	writeFileSync(join(folder, ENTITIES), read(ENTITIES), { flag: "wx" });
+	writeFileSync(join(folder, ENTITIES), read(from, ENTITIES), { flag: "wx" });
 	output.out(
 		`${ENTITIES} gives the pump a switch. To see it, run in a second terminal:\n  npx balsa view --allow-writes\n`,
 	);
@@ -120,9 +134,10 @@ export function addNewCommand(balsa: Command, output: Output): void {
 		.command("new")
 		.argument("<folder>", "the project's folder; it is created if it does not exist")
 		.option("--typescript", "write the program as main.ts; `npm test` then also checks its types")
+		.option("--site", "add an alarm, the boards' own page and messages to a phone; it needs an ESP32-C6 or S3")
 		.description("Write a project: a program for the boards, its manifest and its test. No file is overwritten.")
-		.addHelpText("after", example("new pump", "new pump --typescript"))
-		.action((folder: string, options: { typescript?: boolean }) =>
-			write(folder, options.typescript ? "main.ts" : "main.js", output),
+		.addHelpText("after", example("new pump", "new pump --site", "new pump --typescript"))
+		.action((folder: string, options: { site?: boolean; typescript?: boolean }) =>
+			write(folder, options.typescript ? "main.ts" : "main.js", options.site ? "well" : "pump", output),
 		);
 }

@@ -38,8 +38,9 @@ import {
 import { type Faults, Link, type LinkCounters, NO_FAULTS, type Time } from "./link";
 import { type Outside, OutsideTable } from "./outside";
 import { PagePorts } from "./page-ports";
-import { DEAF, isRadioFrame, parseRadioFrame, type RadioOutcome, radioReport } from "./radio";
+import { DEAF, isRadioFrame, parseRadioFrame, type RadioOutcome, radioReport, type Wanted, wantedIn } from "./radio";
 import { Recording } from "./recording";
+import { type RouterOptions, Routers } from "./routers";
 
 const LOOPBACK = "127.0.0.1";
 const RECORDING_BYTES_MAX = 256 * 1024 * 1024;
@@ -88,6 +89,7 @@ interface Member {
 	address: number;
 	/** The channel on which its radio listens, or DEAF; undefined for a firmware without a radio. */
 	channel?: number;
+	wanted?: Wanted;
 }
 
 export class Switch {
@@ -104,7 +106,7 @@ export class Switch {
 	readonly #options: SwitchOptions;
 	#recording: Recording | undefined;
 	#isOpen = true;
-	#hasRouter = true;
+	readonly #routers = new Routers();
 
 	private constructor(options: SwitchOptions) {
 		this.#outside = new OutsideTable(options.outsideMax);
@@ -201,9 +203,9 @@ export class Switch {
 		if (count === 0) throw new Error(`there is no link from ${from} to ${to}`);
 	}
 
-	/** Switches the router on or off, and tells the boards' radios. */
-	setRouter(isOn: boolean): void {
-		this.#hasRouter = isOn;
+	/** Switches a router on or off, and tells the boards' radios. */
+	setRouter(isOn: boolean, options: RouterOptions = {}): void {
+		this.#routers.set(isOn, options);
 		for (const member of this.#members.values()) if (member.channel !== undefined) this.#report(member, "none");
 	}
 
@@ -294,7 +296,10 @@ export class Switch {
 	#radiate(sender: Member, frame: Buffer): void {
 		const { channel, hasPayload } = parseRadioFrame(frame);
 		sender.channel = channel;
-		if (!hasPayload) return this.#report(sender, "none");
+		if (!hasPayload) {
+			sender.wanted = wantedIn(frame);
+			return this.#report(sender, "none");
+		}
 		this.#recording?.add(frame, performance.timeOrigin + performance.now());
 		let isHeard = false;
 		for (const member of this.#members.values()) {
@@ -305,13 +310,12 @@ export class Switch {
 		this.#report(sender, isHeard || isBroadcast(frame) ? "acknowledged" : "lost");
 	}
 
-	#report({ board, id }: Member, outcome: RadioOutcome): void {
-		board.send(id, radioReport(id, outcome, this.#hasRouter));
+	#report({ board, id, wanted }: Member, outcome: RadioOutcome): void {
+		board.send(id, radioReport(id, outcome, this.#routers.find(wanted)?.channel ?? DEAF));
 	}
 
 	#route(from: number, frame: Buffer): void {
 		this.#recording?.add(frame, performance.timeOrigin + performance.now());
-		if (!this.#hasRouter) return;
 		if (!isBroadcast(frame)) {
 			const to = this.#endpointAt(destinationOf(frame));
 			if (to === undefined || to === from) this.counters.unknown += 1;
@@ -324,7 +328,15 @@ export class Switch {
 			this.#transmit(from, target, frame);
 	}
 
+	/** Members reach each other through one router. The computer reaches them through any. */
+	#shareRouter(from: number, to: number): boolean {
+		const [one, other] = [this.#members.get(from), this.#members.get(to)];
+		const router = this.#routers.find((one ?? other)?.wanted);
+		return router !== undefined && router === this.#routers.find((other ?? one)?.wanted);
+	}
+
 	#transmit(from: number, to: number, frame: Buffer): void {
+		if (!this.#shareRouter(from, to)) return;
 		const link = this.#link(from, to);
 		const arrives = link.send(() => {
 			if (this.#isOpen && this.#links.has(linkKeyOf(from, to))) this.#deliver(from, to, frame);

@@ -1,4 +1,4 @@
-/** What simulated chips share: the time, and one Wi-Fi network. */
+/** What simulated chips share: the time, and the Wi-Fi router. */
 import { Random } from "../../../sim/random";
 import { SIMPLE } from "./timing";
 
@@ -25,6 +25,8 @@ export interface Antenna {
 	hearFrame(fromMac: string, bytes: Uint8Array): void;
 }
 
+export type Router = Pick<Air, "ssid" | "password" | "subnet" | "channel" | "bssid" | "routerBoots">;
+
 export const TICK_MS = 10;
 
 export class Air {
@@ -45,6 +47,8 @@ export class Air {
 	bssid = "f09fc2000001";
 	/** Counts the restarts of the access point, in each of which it forgets its stations. */
 	routerBoots = 0;
+	/** A second router. Its stations do not reach those of the first one, so it needs another subnet. */
+	second: Router | null = null;
 	/** The MAC addresses of the chips that reach each other chip, but not the access point. */
 	readonly outOfRange = new Set<string>();
 	timing = SIMPLE;

@@ -1,6 +1,6 @@
 /** What the Wi-Fi driver of a simulated chip does about its access point: it scans, joins, and notices a loss. */
 import { CONNECTED, CONNECTING, IDLE } from "../../../platform/moddable/backoff";
-import type { Air } from "./air";
+import type { Air, Router } from "./air";
 
 const ASSOCIATED = 400;
 /** A scan of all channels spends a twentieth of its time on each of the first ones, and ends on the last. */
@@ -22,6 +22,8 @@ export class Association {
 	lateMs = 0;
 	/** The scans of this boot. */
 	readonly scans = { short: 0, full: 0 };
+	/** The router that the last scan or join has looked for. */
+	router: Router;
 	private activity: Activity | null = null;
 	private dueMs = Infinity;
 	/** `Air.routerBoots` when the station associated. */
@@ -33,7 +35,7 @@ export class Association {
 	private readonly onChanged: () => void;
 
 	constructor(air: Air, mac: string, onChanged: () => void) {
-		this.air = air;
+		this.air = this.router = air;
 		this.mac = mac;
 		this.onChanged = onChanged;
 	}
@@ -41,7 +43,9 @@ export class Association {
 	/** False if the access point is gone, even before the station has noticed. */
 	get isServed(): boolean {
 		const { air } = this;
-		return air.timing.noticeMs === null || (this.routerBoots === air.routerBoots && !air.outOfRange.has(this.mac));
+		return (
+			air.timing.noticeMs === null || (this.routerBoots === this.router.routerBoots && !air.outOfRange.has(this.mac))
+		);
 	}
 
 	get hasWork(): boolean {
@@ -78,15 +82,20 @@ export class Association {
 		this.onChanged();
 	}
 
-	private sees(ssid: string, channel = this.air.channel): boolean {
+	private lookFor(ssid: string): Router {
 		const { air } = this;
-		return ssid === air.ssid && channel === air.channel && !air.outOfRange.has(this.mac);
+		return (this.router = air.second?.ssid === ssid ? air.second : air);
+	}
+
+	private sees(ssid: string, channel = this.router.channel): boolean {
+		const { air, router } = this;
+		return ssid === router.ssid && channel === router.channel && !air.outOfRange.has(this.mac);
 	}
 
 	/** @returns true if the access point was there when the scan came to its channel */
 	private *scanAll(ssid: string): Activity<boolean> {
 		const { fullScanMs, noticeMs } = this.air.timing;
-		const beforeMs = noticeMs === null ? fullScanMs : (fullScanMs * this.air.channel) / SCAN_SHARES;
+		const beforeMs = noticeMs === null ? fullScanMs : (fullScanMs * this.router.channel) / SCAN_SHARES;
 		this.scans.full++;
 		yield beforeMs;
 		const isSeen = this.sees(ssid);
@@ -96,6 +105,7 @@ export class Association {
 	}
 
 	private *scanOne(ssid: string, channel: number, durationMs: number): Activity {
+		this.lookFor(ssid);
 		const wasThere = this.sees(ssid, channel);
 		this.scans.short++;
 		this.scanResult = -1;
@@ -109,17 +119,18 @@ export class Association {
 	/** @param channel where to look first, or 0 @param bssid of the only access point that will do, or "" */
 	private *join(ssid: string, password: string, channel = 0, bssid = ""): Activity {
 		const { air } = this;
-		const isWanted = () => bssid === "" || bssid === air.bssid;
+		const router = this.lookFor(ssid);
+		const isWanted = () => bssid === "" || bssid === router.bssid;
 		this.isDeaf = true;
 		this.isJoining = channel > 0;
 		const isFound = ((this.sees(ssid, channel) && isWanted()) || (yield* this.scanAll(ssid))) && isWanted();
 		if (isFound) {
-			this.channel = air.channel;
+			this.channel = router.channel;
 			yield air.timing.associateMs;
 		}
 		this.isDeaf = this.isJoining = false;
-		if (!isFound || !this.sees(ssid, this.channel) || password !== air.password) return this.report(IDLE);
-		this.routerBoots = air.routerBoots;
+		if (!isFound || !this.sees(ssid, this.channel) || password !== router.password) return this.report(IDLE);
+		this.routerBoots = router.routerBoots;
 		this.report(ASSOCIATED);
 		if (!this.hasFixedAddress) {
 			while (!air.hasDhcp && this.isServed) yield 1000;
@@ -142,7 +153,7 @@ export class Association {
 			return true;
 		};
 		const withBssid = (channel: number, bssid: Uint8Array) => {
-			if (channel > 0) bssid.set(Buffer.from(this.air.bssid, "hex"));
+			if (channel > 0) bssid.set(Buffer.from(this.router.bssid, "hex"));
 			return channel;
 		};
 		return {

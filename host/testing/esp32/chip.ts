@@ -1,6 +1,7 @@
 /** A simulated ESP32 that runs the real firmware. Its power can fail in the middle of any write to flash or settings. */
 
 import type { Poster } from "../../../core/application/alerts/post";
+import { FIRMWARE_RUNNING } from "../../../core/ports";
 import { RESET_DEEP_SLEEP, RESET_POWER_ON, RESET_SOFTWARE } from "../../../core/text/resets";
 import type { AbortHook } from "../../../firmware/board/abort";
 import type * as Natives from "../../../platform/moddable/natives";
@@ -36,6 +37,8 @@ export class Chip {
 	name = "esp32c3";
 	/** The values of the build. */
 	config: Record<string, string> = {};
+	/** The id of the image that runs. */
+	image = 0;
 	/** Of the firmware that the next boot starts. */
 	profile: FirmwareName = "M";
 	/** Starts the firmware. */
@@ -274,7 +277,7 @@ export class Chip {
 			config: this.config,
 			crypto: NODE_CIPHER,
 			// A chip with one application: it has no second slot, and no trial.
-			update: { state: () => 0, limitTrial: () => {} },
+			update: { state: (which: number) => (which === FIRMWARE_RUNNING ? this.image : 0), limitTrial: () => {} },
 			digital: Digital,
 			"key-value": { open: ({ path }: { path: string }) => (path === NAMESPACE ? storage : undefined) },
 			timer: this.timers,

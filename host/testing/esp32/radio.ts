@@ -85,7 +85,7 @@ export class Radio {
 
 	private noteConnection(): void {
 		this.isForgotten = false;
-		this.address = this.connection === CONNECTED ? this.fixed || `${this.air.subnet}.${this.host}` : "";
+		this.address = this.connection === CONNECTED ? this.fixed || `${this.association.router.subnet}.${this.host}` : "";
 		if (this.address !== "") this.own = addressNumber(this.address);
 		this.onChanged();
 	}
@@ -94,7 +94,7 @@ export class Radio {
 		if (this.address === "" || this.isForgotten) return;
 		const { own } = this;
 		if (datagram.from === own || (datagram.to !== own && datagram.to !== MDNS_GROUP)) return;
-		if (!this.association.isServed) return;
+		if (!this.association.isServed || (this.air.second && datagram.from >>> 8 !== own >>> 8)) return;
 		// The receive rings of the real drivers hold about this many datagrams.
 		this.node.offer(datagram, 150);
 		this.multicast.offer(datagram, 7);

@@ -1,4 +1,4 @@
-/** How long a simulated radio takes. docs/radio.md names the source of each realistic figure. */
+/** How long a simulated radio takes. docs/internals/spare-path.md names the source of each realistic figure. */
 
 export interface Timing {
 	/** A scan of all channels. The SDK begins each attempt to join with one. */

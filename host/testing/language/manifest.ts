@@ -10,6 +10,7 @@ const OF_IO = /^\s*\/\/ .*simulated\/modules\/(analog|i2c|provider|pwm|serial|sm
 /** The settings that Balsa reads from a manifest, each with the form of its value. */
 const SETTINGS = [
 	{ section: "config", name: "clusterLevel", form: /^\d+$/ },
+	{ section: "config", name: "sparePath", form: /^1$/ },
 	{ section: "balsa", name: "target", form: /^esp32/ },
 ];
 /** A name with at most so many wrong, missing or extra letters is taken for a misspelling. */

@@ -8,7 +8,7 @@ export function pollRadio(): void;
 export function stationOpen(onChanged: () => void): void;
 /** @returns 200 idle, 300 connecting, 500 with an address */
 export function stationConnection(): number;
-export function stationConnect(): void;
+export function stationConnect(ssid: string, password: string): void;
 export function stationDisconnect(): void;
 /** Replaces the address that the router gives. All three are in dotted form. */
 export function stationSetAddress(address: string, mask: string, gateway: string): void;

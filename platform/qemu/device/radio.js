@@ -2,7 +2,7 @@
 export function pollRadio() @ "station_poll";
 export function stationOpen(onChanged) @ "station_open";
 export function stationConnection() @ "station_connection";
-export function stationConnect() @ "station_connect";
+export function stationConnect(ssid, password) @ "station_connect";
 export function stationDisconnect() @ "station_disconnect";
 export function stationSetAddress(address, mask, gateway) @ "station_setAddress";
 

@@ -6,8 +6,8 @@
  *       └────── the scan's time ──────> ^ ^── a search in vain ──┘                             │
  *                                       └────────────── the router has been off for a time ────┘
  *
- * The router accepts every name and password, and lets a station join at once. The other times are those of the simulated
- * radio (docs/radio.md).
+ * A router lets a station join at once, and one that refuses the password seems to be off. The other times are those of the
+ * simulated radio (docs/radio.md).
  */
 #include "xsmc.h"
 #include "xsHost.h"
@@ -41,6 +41,8 @@ static struct {
 	uint8_t channel, routerChannel;
 	bool hasReport, hasFound;
 	int connection;
+	/* What the station looks for, as the switch reads it. */
+	struct { uint8_t ssid[32], password[64], isScan; } wanted;
 	struct Wake onChanged;
 	esp_event_handler_t onEvent;
 	esp_now_recv_cb_t onFrame;
@@ -53,14 +55,15 @@ static unsigned wakeCount;
 static esp_err_t transmit(const uint8_t* mac, const uint8_t* payload, size_t length)
 {
 	bool listens = station.activity == IDLE || station.activity == JOINED;
-	struct pbuf* buffer = pbuf_alloc(PBUF_RAW, (u16_t)(ETH_PAD_SIZE + HEAD_BYTES + length), PBUF_RAM);
+	size_t bodyBytes = length > 0 ? length : sizeof station.wanted;
+	struct pbuf* buffer = pbuf_alloc(PBUF_RAW, (u16_t)(ETH_PAD_SIZE + HEAD_BYTES + bodyBytes), PBUF_RAM);
 	if (!buffer) return ESP_ERR_ESPNOW_NO_MEM;
 	uint8_t* frame = (uint8_t*)buffer->payload + ETH_PAD_SIZE;
 	const uint8_t head[] = { TYPE >> 8, TYPE & 0xff, NO_OUTCOME, listens ? station.channel : DEAF, length >> 8, length & 0xff };
 	memcpy(frame, mac, MAC_BYTES);
 	memcpy(frame + MAC_BYTES, netif_default->hwaddr, MAC_BYTES);
 	memcpy(frame + TYPE_AT, head, sizeof head);
-	if (length > 0) memcpy(frame + HEAD_BYTES, payload, length);
+	memcpy(frame + HEAD_BYTES, length > 0 ? payload : (const uint8_t*)&station.wanted, bodyBytes);
 	err_t error = netif_default->linkoutput(netif_default, buffer);
 	pbuf_free(buffer);
 	return error == ERR_OK ? ESP_OK : ESP_ERR_ESPNOW_NO_MEM;
@@ -71,9 +74,17 @@ static void begin(int activity, uint8_t channel)
 	station.activity = activity;
 	station.channel = channel;
 	station.sinceMs = sys_now();
+	station.wanted.isScan = activity == SCANNING;
+	/* The last report may be about another network. */
+	if (station.hasReport && (activity == SCANNING || activity == JOINING)) station.routerChannel = DEAF;
 	(void)transmit(EVERYBODY, NULL, 0);
 	if (activity == JOINED) netif_set_up(netif_default);
 	else netif_set_down(netif_default);
+}
+
+static void setText(uint8_t* field, size_t size, const char* text)
+{
+	for (size_t at = 0; at < size; at++) field[at] = *text ? (uint8_t)*text++ : 0;
 }
 
 static void post(int32_t event)
@@ -178,6 +189,8 @@ void station_connection(xsMachine* the) { xsmcSetInteger(xsResult, station.conne
 void station_connect(xsMachine* the)
 {
 	if (station.connection == SDK_CONNECTING) xsUnknownError("already connecting");
+	setText(station.wanted.ssid, sizeof station.wanted.ssid, xsmcToString(xsArg(0)));
+	setText(station.wanted.password, sizeof station.wanted.password, xsmcToString(xsArg(1)));
 	if (esp_wifi_connect() != ESP_OK) xsUnknownError("connect failed");
 	station.connection = SDK_CONNECTING;
 }
@@ -235,6 +248,7 @@ esp_err_t esp_wifi_scan_start(const wifi_scan_config_t* config, bool blocks)
 	if (blocks || station.activity != IDLE) return ESP_FAIL;
 	station.scanMs = config->scan_time.active.max + RETUNE_MS;
 	station.hasFound = false;
+	setText(station.wanted.ssid, sizeof station.wanted.ssid, (const char*)config->ssid);
 	begin(SCANNING, config->channel);
 	return ESP_OK;
 }
@@ -243,7 +257,7 @@ esp_err_t esp_wifi_scan_get_ap_records(uint16_t* count, wifi_ap_record_t* record
 {
 	*count = station.hasFound;
 	memcpy(records->bssid, BSSID, MAC_BYTES);
-	records->primary = station.routerChannel;
+	records->primary = station.channel;
 	return esp_wifi_clear_ap_list();
 }
 
@@ -255,7 +269,9 @@ esp_err_t esp_wifi_clear_ap_list(void)
 
 esp_err_t esp_wifi_set_config(int interface, wifi_config_t* config)
 {
-	(void)interface, (void)config;
+	(void)interface;
+	memcpy(station.wanted.ssid, config->sta.ssid, sizeof station.wanted.ssid);
+	memcpy(station.wanted.password, config->sta.password, sizeof station.wanted.password);
 	return ESP_OK;
 }
 

@@ -1,4 +1,4 @@
-/** The SDK's module `embedded:network/interface/wifi`. The switch's router takes any name and password. */
+/** The SDK's module `embedded:network/interface/wifi`. */
 import { address } from "../board";
 import { stationConnect, stationConnection, stationDisconnect, stationOpen, stationSetAddress } from "./radio";
 
@@ -19,8 +19,8 @@ export default class WiFi {
 		return stationConnection() === CONNECTED ? this.own : undefined;
 	}
 
-	connect(): void {
-		stationConnect();
+	connect(options: { SSID: string; password?: string }): void {
+		stationConnect(options.SSID, options.password ?? "");
 	}
 
 	disconnect(): void {

@@ -1,8 +1,9 @@
-/** `npm run check -- router`: prints the figures of docs/radio.md, and fails if the pump stops too often. */
+/** `npm run check -- router`: prints the figures of docs/internals/spare-path.md, and fails if the pump stops too often. */
 import { Option } from "commander";
 import { npmCommand } from "../../../host/terminal/npm-command";
 import { HOUR_MS, seconds } from "../../../host/testing/faults/duration";
 import { blockage, otherChannel, outage, powerCut, randomFault, type Setup } from "./outages";
+import { bothRouters, oneCable, prepared, wrongPassword } from "./replacement";
 
 type Times = Readonly<Record<string, number>>;
 
@@ -24,6 +25,12 @@ const CASES: Readonly<Record<string, Case>> = {
 	blockage: { seeds: 20, unstopped: 0.95, run: blockage },
 	hour: { seeds: 3, run: (setup) => outage(setup, undefined, HOUR_MS) },
 	"power-cut": { seeds: 50, run: powerCut },
+	"new-router": { seeds: 10, unstopped: 0.8, run: prepared },
+	"new-router-no-spare": { seeds: 10, run: (setup) => prepared({ ...setup, hasSpare: false }) },
+	"new-password": { seeds: 10, unstopped: 0.8, run: (setup) => prepared(setup, "test") },
+	"one-cable": { seeds: 10, unstopped: 0.8, run: oneCable },
+	"wrong-password": { seeds: 10, unstopped: 0.8, run: wrongPassword },
+	"both-routers": { seeds: 10, run: bothRouters },
 	faults: { seeds: 1000, run: randomFault },
 };
 

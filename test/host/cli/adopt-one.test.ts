@@ -1,43 +1,20 @@
 /** `balsa adopt --add` and `--replace`, with an application's firmware (profile A) and a key, on simulated chips. */
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
-import { createSocket, type Socket } from "node:dgram";
-import { once } from "node:events";
+import type { Socket } from "node:dgram";
 import { existsSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Cluster } from "../../../core/application/cluster";
 import { DEFAULT_PORT } from "../../../firmware/board/identity";
 import { adopt, keyWord } from "../../../host/cli/boards/adopt/adopt";
-import type { Air, Datagram } from "../../../host/testing/esp32/air";
 import { compileFirmware } from "../../../host/testing/esp32/firmware";
-import { addressName, addressNumber } from "../../../platform/node/drivers/network";
 import { readSecretFile } from "../../../platform/node/files/secret-file";
+import { bridge } from "../../../scripts/harness/esp32/bridge";
 import { Desk } from "../../../scripts/harness/esp32/desk";
 import { describeXs } from "../../xs-tools";
 import { runCommand } from "./in-process";
 
 /** The last one is only a client. */
 const CHIPS = 6;
-
-/** Gives each chip a socket at its own address, which is one of the loopback network. So commands reach the chips. */
-async function bridge(air: Air): Promise<Socket[]> {
-	air.subnet = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
-	const sockets = Array.from({ length: CHIPS }, async (_, at) => {
-		const own = addressNumber(`${air.subnet}.${11 + at}`);
-		const askers = new Set<string>();
-		const socket = createSocket("udp4", (bytes, { address, port }) => {
-			askers.add(`${addressNumber(address)} ${port}`);
-			air.send({ from: addressNumber(address), fromPort: port, to: own, toPort: DEFAULT_PORT, bytes });
-		});
-		const hear = ({ bytes, from, to, toPort }: Datagram) => {
-			if (from === own && askers.has(`${to} ${toPort}`)) socket.send(bytes, toPort, addressName(to));
-		};
-		air.devices.push({ run: () => {}, hear });
-		await once(socket.bind(DEFAULT_PORT, addressName(own)), "listening");
-		return socket;
-	});
-	return Promise.all(sockets);
-}
 
 /** Writes the board's id and sleeps, also if the write has failed. */
 function sense(cluster: Cluster): void {

@@ -44,6 +44,15 @@ describe("balsa new", () => {
 			assert.equal(devDependencies[tool], JSON.parse(read("package.json", ROOT)).devDependencies[tool]);
 	});
 
+	it("gives each project the spare path, and a whole site its manifests", async () => {
+		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
+		await runCommand(["new", folder, "--site"]);
+		const { config, include } = JSON.parse(read("manifest.json"));
+		const manifests = ["application", "alerts", "page"].map((name) => `./node_modules/balsa/manifest-${name}.json`);
+		assert.deepEqual([config.sparePath, include], ["1", manifests]);
+		assert.match(read("main.test.mjs"), /well is dry.*router is off/s);
+	});
+
 	it("writes no main.ts beside a main.js", async () => {
 		writeFileSync(join(folder, "main.js"), "existing");
 		assert.match((await runCommand(["new", folder, "--typescript"])).error, /EXISTS: .* has main.js already/);

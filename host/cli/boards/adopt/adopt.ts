@@ -15,7 +15,7 @@ import { BoardLine, type BoardState, type Patience } from "./board-line";
 export interface SetUp extends Patience {
 	/** null if the boards keep the network that they have. */
 	readonly network: { readonly ssid: string; readonly password: string } | null;
-	/** The meeting channel of the spare path, or "off". Without it, the boards keep their setting. */
+	/** The meeting channel of the spare path, or "off". Without it, a new member follows its build. */
 	readonly spareChannel?: string | undefined;
 	/** Gets progress, line by line. */
 	readonly report: (line: string) => void;
@@ -32,6 +32,9 @@ export interface Adoption extends SetUp {
 
 /** A board in these states has promised nothing. */
 export const FREE = ["NEW_BOARD", "PREPARING", "PREPARED"];
+
+/** Every country allows the channels up to this one. */
+const MEETING_CHANNEL_MAX = 11;
 
 export function keyWord({ bytes, id }: Secret): string {
 	return `${id} ${hexOf(bytes)}`;
@@ -64,6 +67,16 @@ function checkMembers(boards: readonly BoardState[], cluster: string, secretFile
 
 export const ERASE =
 	"Erasing loses the board's journal, key and settings, or another firmware's data. `python -m esptool read-flash 0 ALL board.bin` saves them. Then run `balsa esp32 flash --erase`, and this command again (docs/esp32.md)";
+
+const ONE_BY_ONE =
+	"That is expected until most members have power and this network, so go on with the other boards (docs/network.md#a-new-router-or-password)";
+const GUEST_NETWORK = "guest network may keep the boards apart: run this command again with another --ssid";
+
+/** @param isWhole true if all members are known to be plugged in */
+function adviceWithoutLeader(isWhole: boolean, plugged: number): string {
+	if (isWhole) return `A ${GUEST_NETWORK}`;
+	return plugged === 1 ? ONE_BY_ONE : `${ONE_BY_ONE}. If there are no others, a ${GUEST_NETWORK}`;
+}
 
 export function checkNetworks(boards: readonly BoardState[], { network }: SetUp): void {
 	refuseAny(
@@ -99,8 +112,32 @@ export async function joinNetwork(lines: readonly BoardLine[], { network, report
 }
 
 /** Call it when the boards have their key. A running member restarts if its setting changes. */
-export async function setSparePath(lines: readonly BoardLine[], { spareChannel }: SetUp): Promise<void> {
+export async function setSparePath(lines: readonly BoardLine[], spareChannel?: string): Promise<void> {
 	if (spareChannel !== undefined) await all(lines.map((line) => line.ask("spare", spareChannel)));
+}
+
+/** @returns the router's channel if the build of a prepared board asks for the spare path, else 0 */
+export async function wantedChannel(line: BoardLine): Promise<number> {
+	try {
+		return (await line.ask("channel")).channel;
+	} catch (error) {
+		if (String(error).includes("has no request")) return 0;
+		throw error;
+	}
+}
+
+/** @returns the meeting channel for a new cluster, if its boards want one */
+async function meetingChannel(lines: readonly BoardLine[], { report }: SetUp): Promise<string | undefined> {
+	for (const line of lines) {
+		const router = await wantedChannel(line);
+		if (router === 0) continue;
+		const channel = Math.min(router, MEETING_CHANNEL_MAX);
+		report(`switching the spare path on, with meeting channel ${channel}`);
+		if (channel < router)
+			report(`note: the router is on channel ${router}; better set it to ${channel} (docs/radio.md)`);
+		return String(channel);
+	}
+	return undefined;
 }
 
 /** @returns the id of the new cluster */
@@ -136,14 +173,15 @@ export async function adopt(adoption: Adoption): Promise<BoardState[]> {
 		const committed = await survey(lines, adoption);
 		const joined = await joinNetwork(lines, adoption);
 		const cluster = committed ?? (await prepare(lines, joined, adoption));
-		await setSparePath(lines, adoption);
+		const isNew = committed === undefined;
+		await setSparePath(lines, adoption.spareChannel ?? (isNew ? await meetingChannel(lines, adoption) : undefined));
 		await all(lines.map((line) => line.ask("commit", cluster)));
 		adoption.report("waiting until each board knows a leader");
 		const boards = await all(lines.map((line) => line.until(serves)));
 		refuseAny(
 			"NO_LEADER",
 			boards.filter((board) => !serves(board)),
-			"set up, but without a leader. A guest network may keep the boards apart: run this command again with another --ssid",
+			`set up, but without a leader. ${adviceWithoutLeader(isNew, lines.length)}`,
 		);
 		return boards;
 	} finally {

@@ -25,6 +25,10 @@ export interface BoardState {
 	readonly incarnation: number;
 	/** As `keyName` gives them. */
 	readonly keys: readonly string[];
+	/** After the request `channel`: the router's channel if the build asks for the spare path, else 0. */
+	readonly channel: number;
+	/** After the request `offer`: each member's id, and whether it has taken the order. Empty while no node runs. */
+	readonly takers: ReadonlyMap<number, boolean>;
 }
 
 export interface Patience {
@@ -73,11 +77,11 @@ export class BoardLine {
 		);
 	}
 
-	/** @returns the first state that is as wanted, or the last one when the time is over */
-	async until(isWanted: (state: BoardState) => boolean): Promise<BoardState> {
+	/** Repeats a request. @returns the first state that is as wanted, or the last one when the time is over */
+	async until(isWanted: (state: BoardState) => boolean, request = ["state"]): Promise<BoardState> {
 		const endMs = performance.now() + this.patience.timeoutMs;
 		for (;;) {
-			const state = await this.ask("state");
+			const state = await this.ask(...request);
 			if (isWanted(state) || performance.now() >= endMs) return state;
 			await sleep(this.patience.retryMs);
 		}
@@ -110,6 +114,10 @@ export class BoardLine {
 		if (outcome !== "done") throw refused(`BOARD_REFUSES: ${path}: ${words[0]}. Fix that, and run this command again`);
 		const [mac, ssid, address, port, leader, admission, cluster = "", id = 0, ...rest] = words;
 		const valuesOf = (name: string) => rest.filter((word) => word.startsWith(`${name} `));
+		const wordOf = (name: string) => valuesOf(name)[0]?.split(" ")[1] ?? "0";
+		const slots = wordOf("slots").split(",").map(Number);
+		const takers = new Map(slots.map((one, slot) => [one, (Number(wordOf("taken")) & (1 << slot)) !== 0]));
+		takers.delete(0);
 		this.mac = mac;
 		return {
 			path,
@@ -121,8 +129,10 @@ export class BoardLine {
 			admission,
 			cluster,
 			id: Number(id),
-			incarnation: Number(valuesOf("incarnation")[0]?.split(" ")[1] ?? 0),
+			incarnation: Number(wordOf("incarnation")),
 			keys: valuesOf("key"),
+			channel: Number(wordOf("channel")),
+			takers,
 		};
 	}
 }

@@ -16,10 +16,13 @@ import {
 import { clusterIdText } from "../../../../platform/node/drivers/cluster-id";
 import { addressNumber } from "../../../../platform/node/drivers/network";
 import { Administration } from "../../../admin/administration";
+import { imageNotes } from "../../../admin/image-note";
+import { spareReportOf } from "../../../admin/spare-report";
+import { meetMembers } from "../../../connect/connection";
 import type { Target } from "../../../connect/target";
 import { CommandFailure, refused } from "../../../terminal/exit";
 import type { MemberName } from "../../../terminal/parse";
-import { checkNetworks, ERASE, FREE, joinNetwork, keyWord, type SetUp, setSparePath } from "./adopt";
+import { checkNetworks, ERASE, FREE, joinNetwork, keyWord, type SetUp, setSparePath, wantedChannel } from "./adopt";
 import { BoardLine, type BoardState } from "./board-line";
 
 export interface Arrival extends SetUp {
@@ -31,6 +34,9 @@ export interface Arrival extends SetUp {
 	/** True if the board takes the place of the member with that id. */
 	readonly replaces: boolean;
 }
+
+/** Time limit of a question to a member that may be dead. */
+const ASK_MS = 3000;
 
 /** Each change has a time limit of its own. */
 type Administer = () => Administration;
@@ -84,6 +90,12 @@ async function promote(place: Newcomer, administer: Administer, { replaces }: Ar
 	});
 }
 
+/** @returns the meeting channel of the members, if they have the spare path */
+async function clusterChannel(client: BalsaClient, ids: readonly number[]): Promise<string | undefined> {
+	const metrics = await Promise.all(ids.map((id) => client.metrics(id, ASK_MS)));
+	return metrics.map((one) => spareReportOf(one?.samples ?? [])?.channel.toString()).find(Boolean);
+}
+
 /**
  * @returns the board, when it is a member
  * @throws CommandFailure by name; a second run continues from any state that this one leaves
@@ -92,6 +104,7 @@ export async function adoptNewcomer(arrival: Arrival): Promise<BoardState> {
 	const { port, report, secret, target, timeoutMs } = arrival;
 	const client = await BalsaClient.open({ ...target, ...(secret && { key: secret }), timeoutMs });
 	const administer = () => new Administration(client, { timeoutMs, stage: report });
+	const members = () => meetMembers(client, { timeout: timeoutMs });
 	const line = new BoardLine(port, arrival);
 	try {
 		report("asking the board for its state, and the cluster for its members");
@@ -100,9 +113,13 @@ export async function adoptNewcomer(arrival: Arrival): Promise<BoardState> {
 		checkNetworks([found], arrival);
 		const [joined] = await joinNetwork([line], arrival);
 		if (!isStarted) await enrol(line, joined, administer, arrival);
-		await setSparePath([line], arrival);
+		const follows = arrival.spareChannel === undefined && !isStarted && (await wantedChannel(line)) > 0;
+		const others = follows ? (await members()).filter((id) => id !== arrival.member.id) : [];
+		await setSparePath([line], arrival.spareChannel ?? (await clusterChannel(client, others)));
 		const board = { ...(await line.ask("commit", clusterIdText(target))), address: joined.address };
 		await promote(placeOf(board), administer, arrival);
+		// The board is a member now, so a failure to compare the images is no failure of the command.
+		for (const note of await imageNotes(client, await members().catch(() => []), ASK_MS)) report(`note: ${note}`);
 		return board;
 	} finally {
 		line.close();

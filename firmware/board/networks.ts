@@ -1,0 +1,87 @@
+/**
+ * A member's second Wi-Fi network. The first one is where the board was last together with its cluster. No order changes
+ * that one, so a wrong password locks nobody out.
+ *
+ * An order of `balsa wifi` is a sealed note. "NAME\nPASSWORD" sets the second network, and "NAME" removes it.
+ */
+import { NOBODY } from "../../core/configuration";
+import { SITE_LEVEL } from "../../core/level";
+import { BAD_REQUEST, DONE, FORBIDDEN, LEVEL_NOT_SPOKEN, NO_SPACE } from "../../core/reasons";
+import type { Member } from "../../core/replica/member";
+import type { Replica } from "../../core/replica/replica";
+import { NO_KEY } from "../../core/secure/keys";
+import { openNote } from "../../core/secure/sealed-note";
+import { random32 } from "../../platform/moddable/natives";
+import type { Station } from "../../platform/moddable/station";
+import { type Settings, WIFI_PURPOSE } from "./settings";
+import type { SparePath } from "./spare-path";
+import { decode } from "./text";
+
+/** A board that misses its leader for one to two times this long tries its other network. An election takes less. */
+const APART_MS = 15_000;
+/** That time doubles with each try, because a lone board needs its network for the page and the alerts. */
+const DOUBLINGS_MAX = 4;
+
+interface Owner {
+	readonly node: Replica | null;
+	readonly settings: Settings;
+	readonly station: Station | null;
+}
+
+/** @returns false if the settings are full */
+function save(settings: Settings, networks: readonly string[]): boolean {
+	try {
+		settings.setNetworks(networks);
+		return true;
+	} catch {
+		return false;
+	}
+}
+
+/** Follows an order. A second copy of it changes nothing. @returns DONE, or the reason why nothing has changed */
+export function followOrder({ node, settings, station }: Owner, sealed: Uint8Array): number {
+	const keys = node?.status.sealed?.keys;
+	if (!keys || !station || !node.member) return BAD_REQUEST;
+	if (node.member.raft.configuration.level < SITE_LEVEL) return LEVEL_NOT_SPOKEN;
+	const key = keys.find(sealed[0]);
+	const bytes = key !== NO_KEY && openNote(keys.cipher, keys.secrets[key], WIFI_PURPOSE, sealed);
+	if (!bytes) return FORBIDDEN;
+	let text = "";
+	for (let at = 0; at < bytes.length; at++) text += String.fromCharCode(bytes[at]);
+	const order = decode(text).split("\n");
+	let networks = station.joinedAddress ? station.networks : settings.networks;
+	if (order.length === 1) networks = networks.slice(0, order[0] === networks[2] ? 2 : 4);
+	else if (networks[0] === "") networks = order;
+	else if (order[0] !== networks[0] || order[1] !== networks[1]) networks = networks.slice(0, 2).concat(order);
+	if (!save(settings, networks)) return NO_SPACE;
+	station.use(networks);
+	return DONE;
+}
+
+/**
+ * Brings the boards together while both routers run: the leader stays, and the others look for it. The random wait keeps
+ * two boards without a leader from changing places forever. In steady state it allocates nothing.
+ */
+export function stayTogether(
+	{ settings, station }: Owner,
+	{ raft }: Member,
+	spare: SparePath | null,
+	nowMs: number,
+): void {
+	const other = station?.other;
+	if (!station || !other) return;
+	const hasLeader = raft.leader !== NOBODY;
+	if (!station.joinedAddress) other.tryMs = 0;
+	else if (hasLeader && (raft.leader === raft.self || raft.isQuiesced || !spare?.isSilent(raft.leader))) {
+		if (!other.isSaved) save(settings, station.networks);
+		other.isSaved = true;
+		other.tries = other.tryMs = 0;
+	} else if (other.tryMs === 0) {
+		const waitMs = APART_MS << Math.min(other.tries, DOUBLINGS_MAX);
+		other.tryMs = nowMs + waitMs + (random32() % waitMs);
+	} else if (nowMs >= other.tryMs) {
+		other.tries++;
+		// A leader that only the spare path reaches is on this channel.
+		station.tryOther(hasLeader);
+	}
+}

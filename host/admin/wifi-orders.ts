@@ -1,0 +1,22 @@
+/** The orders that change a member's second Wi-Fi network (firmware/board/networks.ts). */
+import { randomInt } from "node:crypto";
+import type { Secret } from "../../core/journal/secret";
+import { sealNote } from "../../core/secure/sealed-note";
+import { OPERATION_WIFI } from "../../core/wire/client-messages";
+import { checkedWords } from "../../firmware/board/serial/checked-line";
+import { WIFI_PURPOSE } from "../../firmware/board/settings";
+import type { BalsaClient } from "../../platform/node/client/client";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
+
+/** @param words a name and a password to add that network, or only a name to remove it */
+export function sealOrder(secret: Secret, ...words: string[]): Uint8Array {
+	return sealNote(NODE_CIPHER, secret, WIFI_PURPOSE, () => randomInt(256), Buffer.from(words.join("\n"))) as Uint8Array;
+}
+
+/** @param order empty to change nothing @returns the names of the member's networks afterwards */
+export async function sendOrder({ connection }: BalsaClient, id: number, order: Uint8Array, timeoutMs: number) {
+	const { reason, value } = await connection.call(timeoutMs, (client, call) =>
+		client.ask(call, client.question(OPERATION_WIFI).withFirst(order, 0, order.length), client.members.placeOf(id)),
+	);
+	return { id, reason, names: checkedWords(Buffer.from(value).toString("latin1")) };
+}

@@ -1,0 +1,97 @@
+/** `balsa wifi`, and `balsa adopt` for a new project, on simulated chips. */
+import assert from "node:assert/strict";
+import type { Socket } from "node:dgram";
+import { adopt } from "../../../host/cli/boards/adopt/adopt";
+import { bridge } from "../../../scripts/harness/esp32/bridge";
+import { Desk } from "../../../scripts/harness/esp32/desk";
+import { describeXs } from "../../xs-tools";
+import { runCommand } from "./in-process";
+
+const LONGEST = { ssid: "é".repeat(16), password: "€".repeat(21) };
+
+// Only Linux has more than one loopback address.
+(process.platform === "linux" ? describeXs : describe.skip)("the Wi-Fi of a new project's boards", () => {
+	let desk: Desk;
+	let sockets: Socket[];
+	let cluster: string[];
+
+	const balsa = (...words: string[]) => runCommand([...words, ...cluster]);
+	const settings = (key: string) => desk.cables.map(({ chip }) => chip.nvs.get(key));
+	const forAll = (text: string) => [1, 2, 3].map((id) => `member ${id}: ${text}\n`).join("");
+
+	before(async () => {
+		desk = await Desk.open(3);
+		sockets = await bridge(desk.air);
+		desk.air.setRouter("barn", 9);
+		for (const { chip } of desk.cables) Object.assign(chip.config, { clusterLevel: "6", sparePath: "1" });
+		const { ports, secretFile } = desk.adoption;
+		const boards = await adopt({ ...desk.adoption, network: desk.air, ports: ports.slice(0, 2) });
+		const members = boards.map(({ address, port }) => `${address}:${port}`).join();
+		cluster = ["--cluster", members, "--cluster-id", boards[0].cluster, "--secret-file", secretFile];
+	});
+	after(() => {
+		desk.close();
+		for (const socket of sockets) socket.close();
+	});
+
+	it("meets on the router's first channel, also for a later board, whose other image gets a note", async () => {
+		desk.air.channel = 3;
+		for (const [at, { chip }] of desk.cables.entries()) {
+			chip.image = at < 2 ? 0xaa : 0xbb;
+			chip.disconnect();
+		}
+		const added = await balsa(
+			"adopt",
+			desk.cables[2].path,
+			"--add",
+			"3",
+			"--ssid",
+			"barn",
+			"--password",
+			desk.air.password,
+		);
+		assert.deepEqual(settings("spare"), ["9", "9", "9"]);
+		for (const { code, error, out } of [added, await balsa("status")]) {
+			assert.match(error + out, /different images: 0*aa on member 1 and 2, 0*bb on member 3/);
+			assert.equal(code, 0);
+		}
+	});
+
+	it("gets a second network and loses it again, but never the one in use", async () => {
+		for (const wrong of [[], ["--password", "short"], ["--password", "a line end\r"]])
+			assert.equal((await balsa("wifi", "add", "farm", ...wrong)).code, 2);
+		const { out } = await balsa("wifi", "add", LONGEST.ssid, "--password", LONGEST.password);
+		assert.equal(out, forAll(`uses "barn", and also has "${LONGEST.ssid}"`));
+		assert.match((await balsa("wifi", "remove", "barn")).error, /IN_USE/);
+		assert.match((await balsa("wifi", "add", "barn", "--password", "mistyped")).out, /another password for it/);
+		assert.equal((await balsa("wifi", "remove", "barn")).out, forAll('uses "barn"'));
+	});
+
+	it("takes a new router through one cable", async () => {
+		Object.assign(desk.air, LONGEST, { channel: 12 });
+		for (const { chip } of desk.cables) chip.boot();
+		const { out } = await balsa(
+			"wifi",
+			"add",
+			LONGEST.ssid,
+			"--password",
+			LONGEST.password,
+			"--cable",
+			desk.cables[1].path,
+		);
+		assert.equal(out, forAll(`has "${LONGEST.ssid}"`));
+		desk.air.advance(90_000);
+		assert.equal((await balsa("wifi", "list")).out, forAll(`uses "${LONGEST.ssid}", and also has "barn"`));
+	});
+
+	it("names a board that has missed a change, and does not blame a guest network for a lone one", async () => {
+		desk.cables[2].chip.cutPower();
+		desk.air.advance(10_000);
+		const { code, out } = await balsa("wifi", "remove", "barn", "--timeout", "1500");
+		assert.deepEqual([code, out.split("\n")[2]], [1, "member 3: no answer"]);
+		desk.cables[1].chip.cutPower();
+		desk.air.advance(10_000);
+		const lone = { ...desk.adoption, network: LONGEST, ports: [desk.cables[0].path], timeoutMs: 1500 };
+		await assert.rejects(adopt(lone), /NO_LEADER(?!.*guest).*go on with the other boards/);
+	});
+});
