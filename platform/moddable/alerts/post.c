@@ -1,6 +1,6 @@
 /*
  * Sends one post at a time with ESP-IDF's HTTP client. Each post has a task of its own, below the priority of XS, so a
- * handshake never holds up the member. Between two posts, only one word of RAM is in use.
+ * handshake never holds up the member. Between two posts, only two words of RAM are in use.
  */
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -28,6 +28,11 @@
 esp_transport_handle_t esp_transport_ssl_init(void);
 void esp_transport_ssl_crt_bundle_attach(esp_transport_handle_t transport, esp_err_t (*attach)(void *configuration));
 esp_err_t esp_crt_bundle_attach(void *configuration);
+typedef int Verify(void *context, void *certificate, int depth, uint32_t *flags);
+Verify esp_crt_verify_callback;
+void mbedtls_ssl_conf_verify(void *configuration, Verify *verify, void *context);
+/* MBEDTLS_X509_BADCERT_NOT_TRUSTED */
+#define NOT_TRUSTED 0x08u
 
 /* As in core/application/alerts/post.ts. */
 enum { UNDER_WAY, NO_URL, NO_MEMORY, NO_CONNECTION, NO_TLS, NO_STATUS };
@@ -48,6 +53,39 @@ struct Post {
 };
 
 static atomic_int gOutcome = NO_STATUS;
+/* True if `verify` has skipped the issuer of the next certificate. */
+static int gLacksIssuer;
+
+/*
+ * mbed TLS calls this for each certificate from the end of the chain to the server's, which has depth 0. ESP-IDF looks up
+ * only the issuer of the last one. That fails if a known root comes cross-signed by a retired one:
+ *
+ *   server <- intermediate <- known root <- (retired root)
+ *
+ * So a certificate without a known issuer is skipped, and the next one must have the signature of a known root itself.
+ * ESP-IDF's own option CROSS_SIGNED_VERIFY leaks memory in each handshake up to 6.0.2 (espressif/esp-idf#18550).
+ */
+static int verify(void *context, void *certificate, int depth, uint32_t *flags)
+{
+	int error;
+
+	if (gLacksIssuer)
+		*flags |= NOT_TRUSTED;
+	error = esp_crt_verify_callback(context, certificate, depth, flags);
+	gLacksIssuer = error && depth > 0;
+	if (!gLacksIssuer)
+		return error;
+	*flags = 0;
+	return 0;
+}
+
+static esp_err_t attachRoots(void *configuration)
+{
+	esp_err_t error = esp_crt_bundle_attach(configuration);
+
+	mbedtls_ssl_conf_verify(configuration, verify, NULL);
+	return error;
+}
 
 /*
  * Reads only the status. `esp_http_client_fetch_headers` would keep a header of any length in the heap, and would go on
@@ -98,7 +136,7 @@ static void run(void *argument)
 
 	if (client) {
 		if (!isPlain)
-			esp_transport_ssl_crt_bundle_attach(transport, esp_crt_bundle_attach);
+			esp_transport_ssl_crt_bundle_attach(transport, attachRoots);
 		outcome = exchange(client, transport, post);
 		(void)esp_http_client_cleanup(client);
 	}
