@@ -241,6 +241,15 @@ describe("architecture", () => {
 		assert.deepEqual(cyclesOf(IMPORTS.map(neighboursOf)), []);
 	});
 
+	it("an error on a board has its name as a field, because assigning it throws where built-ins are frozen", () => {
+		const assignsName = (path: string) =>
+			/extends \w*Error \{(\n(\t.*)?)*?\n\t+this\.name = /.test(readFileSync(join(ROOT, path), "utf8"));
+		assert.deepEqual(
+			SOURCES.filter((path) => /^(core|firmware|platform\/moddable)\//.test(path) && assignsName(path)),
+			[],
+		);
+	});
+
 	it("no folder has more than about 20 loose source files", () => {
 		const folders = SOURCES.map(dirname);
 		const crowded = new Set(folders.filter((folder) => folders.filter((other) => other === folder).length > 22));

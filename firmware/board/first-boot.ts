@@ -15,9 +15,10 @@ export interface FirstBoot {
 
 /** A value of the build is not a string. */
 export class BadBuildValue extends Error {
+	override name = "BadBuildValue";
+
 	constructor(name: string) {
 		super(`the build's value of ${name} is not text`);
-		this.name = "BadBuildValue";
 	}
 }
 

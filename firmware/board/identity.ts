@@ -13,10 +13,7 @@ export const DEFAULT_PORT = 7000;
 
 /** The text is not an identity. The message is for the person who wrote it. */
 export class BadIdentity extends Error {
-	constructor(message: string) {
-		super(message);
-		this.name = "BadIdentity";
-	}
+	override name = "BadIdentity";
 }
 
 export interface Member {

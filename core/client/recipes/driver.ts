@@ -62,13 +62,13 @@ export function checkDriver(driver: Driver): void {
 
 /** The error of a recipe that cannot do its work. */
 export class RecipeFailure extends Error {
+	override name = "RecipeFailure";
 	/** A number of core/reasons.ts. After OUTCOME_UNKNOWN, the change may have happened. */
 	readonly reason: number;
 
 	/** @param problem which argument is wrong */
 	constructor(reason: number, problem = "") {
 		super(problem === "" ? reasonName(reason) : `${reasonName(reason)}: ${problem}`);
-		this.name = "RecipeFailure";
 		this.reason = reason;
 	}
 }
