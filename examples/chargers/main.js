@@ -9,7 +9,7 @@ const TOLERANCE = 1;
 
 export default function main() {
 	const { Analog, Digital, PWM } = device.io;
-	const plug = new Digital({ pin: 0, mode: Digital.InputPullUp });
+	const plug = new Digital({ pin: 6, mode: Digital.InputPullUp });
 	const clamp = new Analog({ pin: 1 });
 	const pilot = new PWM({ pin: 5, hz: 1000, resolution: 10 });
 	const cluster = new Cluster();

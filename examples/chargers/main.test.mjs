@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { Boards, tryFaults } from "balsa/testing";
 
-const [PLUG, CLAMP, CONTACTOR, PILOT] = [0, 1, 4, 5];
+const [PLUG, CLAMP, CONTACTOR, PILOT] = [6, 1, 4, 5];
 const FOLLOW_STEPS = 40;
 const METER_MS = 10_000;
 /** The contactor's rest, and the time for the meter and the other cars. */

@@ -9,7 +9,7 @@ const OPEN_MS = 500;
 const WAIT_SECONDS = 15;
 
 export default function main() {
-	const button = new Digital({ pin: 0, mode: Digital.InputPullUp });
+	const button = new Digital({ pin: 5, mode: Digital.InputPullUp });
 	const opener = new Digital({ pin: 4, mode: Digital.Output });
 	const cluster = new Cluster();
 	const requests = new Queue(cluster, "door/requests");

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { Boards, tryFaults } from "balsa/testing";
 
-const [BUTTON, OPENER] = [0, 4];
+const [BUTTON, OPENER] = [5, 4];
 const program = new URL("./main.js", import.meta.url);
 
 /** Presses a button about every third second, and lets it go a second later. */

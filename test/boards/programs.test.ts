@@ -97,7 +97,7 @@ describe("the examples on emulated boards", () => {
 		await untilValue("sensors/1", (value) => Number(value) > 0);
 		assert.match(await balsa("node renew 99"), /NO_SUCH_MEMBER/);
 
-		await balsa("node pin 2 0 0");
+		await balsa("node pin 2 5 0");
 		await untilValue("door/entries", (value) => value === "1");
 		assert.match(launcher.output, /board \d: pin 4 is 1/);
 
@@ -110,7 +110,7 @@ describe("the examples on emulated boards", () => {
 
 		renameSync(cluster, `${cluster}-old`);
 		await start("--app", DOOR, "--restore", backup);
-		await balsa("node pin 1 0 0");
+		await balsa("node pin 1 5 0");
 		await untilValue("door/entries", (value) => value === "2");
 		await balsa("node renew 3");
 		assert.match(await balsa(`member replace 3 3 --timeout ${PATIENCE_MS}`), /3\.2 has replaced 3\.1/);
@@ -127,7 +127,7 @@ describe("the examples on emulated boards", () => {
 		// The client shares the time of day with the members, which needs level 4.
 		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ include: IO, config: { clusterLevel: "4" } }));
 		await start("--app", chargers, "--client", napper);
-		for (const id of [1, 2, 3]) await balsa(`node pin ${id} 0 0`);
+		for (const id of [1, 2, 3]) await balsa(`node pin ${id} 6 0`);
 		const limitOf = (id: number) => {
 			const duty = [...launcher.output.matchAll(new RegExp(` board ${id}: pin 5 is ([\\d.]+)\n`, "g"))].at(-1)?.[1];
 			return high(3).includes(id) ? Math.round(60 * Number(duty)) : 0;
@@ -138,7 +138,7 @@ describe("the examples on emulated boards", () => {
 			await balsa(`put fuse/total/${phase} ${total}`);
 		await launcher.until(() => `${[1, 2, 3].map(limitOf)}` === "7,7,15");
 		await balsa("node analog 2 1 0");
-		await balsa("node pin 2 0 1");
+		await balsa("node pin 2 6 1");
 		await launcher.until(() => `${[1, 2, 3].map(limitOf)}` === "8,0,15");
 
 		await launcher.until(/board 99: boot 2\n/);
