@@ -2,6 +2,7 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type Build, configure, JOBS, run } from "./build";
+import { findSmallHeap } from "./heap";
 import { type Order, prepare } from "./prepare";
 
 /** The makefile's rule for a module in TypeScript, with the output and the source. */
@@ -25,7 +26,8 @@ function compileTypeScript({ bytecode, environment, makefile }: Build): void {
 /** Replaces all that `folder` has. The output of the tools is in its build.log. @throws as `prepare` */
 export async function checkModules(sdk: string, scratch: string, folder: string, order: Order): Promise<void> {
 	rmSync(folder, { recursive: true, force: true });
-	const { manifest, variables } = await prepare(sdk, scratch, folder, order);
+	const { chip, manifest, variables } = await prepare(sdk, scratch, folder, order);
+	for (const line of findSmallHeap(order, chip)) order.warn(line);
 	const build = configure(sdk, scratch, manifest, folder, order.target, variables.SDKCONFIGPATH, order.environment);
 	const header = join(build.sdkconfig, "../build/config");
 	mkdirSync(header, { recursive: true });

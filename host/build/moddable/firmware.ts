@@ -7,7 +7,8 @@ import { basename, join } from "node:path";
 import { BuildFailed, environmentOf, errorsOf, run, workIn } from "./build";
 import { chipOf } from "./chips";
 import { findDevice } from "./findings";
-import { judgeImage } from "./image";
+import { findSmallHeap } from "./heap";
+import { heapBytesOf, judgeImage } from "./image";
 import { type Order, prepare } from "./prepare";
 
 interface ImageOrder extends Order {
@@ -40,7 +41,7 @@ function collect(built: string, folder: string): string[] {
 }
 
 /** @param work the folder of mcconfig's makefile */
-function judge(chip: string, work: string, folder: string): Image {
+function judge(chip: string, work: string, folder: string, order: Order): Image {
 	const project = join(work, `xsProj-${chip}`);
 	const read = (file: string) => {
 		if (existsSync(join(project, file))) return readFileSync(join(project, file));
@@ -55,6 +56,7 @@ function judge(chip: string, work: string, folder: string): Image {
 	const makefile = readFileSync(join(work, "makefile"), "utf8");
 	const problems = findDevice(makefile, read("sdkconfig").toString(), chipOf(chip).hasMoreRam);
 	if (problems.length > 0) throw new BuildFailed(`BAD_IMAGE: ${problems.join("; ")}.`);
+	for (const line of findSmallHeap(order, chip, heapBytesOf(chip, read("build/xs_esp32.elf")))) order.warn(line);
 	return { chip, files: collect(join(project, "build"), folder), lines };
 }
 
@@ -73,7 +75,7 @@ export async function buildImage(sdk: string, scratch: string, folder: string, o
 		const { chip, manifest, variables } = await prepare(sdk, scratch, output, order);
 		const options = ["-m", "-t", "build", "-p", target, "-o", output, manifest, ...values];
 		printed = run("mcconfig", options, { ...environmentOf(sdk, environment), ...variables }, output);
-		return judge(chip, workIn(output, target), folder);
+		return judge(chip, workIn(output, target), folder, order);
 	} catch (error) {
 		if (!(error instanceof BuildFailed)) throw error;
 		// Only the output says why a file is missing although mcconfig has reported success.

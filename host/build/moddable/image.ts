@@ -48,6 +48,13 @@ function checkImage(chip: string, { elf, image, partitionTable }: Built): number
 	return id;
 }
 
+/** @returns undefined for the first ESP32, whose heap has many ranges */
+export function heapBytesOf(chip: string, elf: Buffer): number | undefined {
+	const heapStart = sectionsOf(elf).find(({ name }) => name === ".dram0.heap_start")?.address;
+	const { heapEnd } = chipOf(chip);
+	return heapStart === undefined || heapEnd === undefined ? undefined : heapEnd - heapStart;
+}
+
 /** @returns lines about flash and RAM @throws BuildFailed for an image that a board would not start */
 export function judgeImage(chip: string, built: Built): string[] {
 	const id = checkImage(chip, built);
@@ -60,9 +67,7 @@ export function judgeImage(chip: string, built: Built): string[] {
 		`image       ${used} of ${room} bytes, ${room - used} left, number ${imageName(id)}`,
 		`static RAM  ${code + data + bss} bytes: code ${code}, data ${data}, bss ${bss}`,
 	];
-	const heapStart = sections.find(({ name }) => name === ".dram0.heap_start")?.address;
-	const { heapEnd } = chipOf(chip);
-	if (heapStart !== undefined && heapEnd !== undefined)
-		lines.push(`heap        ${heapEnd - heapStart} bytes, for XS, Wi-Fi and all tasks`);
+	const heapBytes = heapBytesOf(chip, built.elf);
+	if (heapBytes !== undefined) lines.push(`heap        ${heapBytes} bytes, for XS, Wi-Fi and all tasks`);
 	return lines;
 }

@@ -45,6 +45,12 @@ export interface Creation {
 	readonly heap: { readonly initial: number };
 	readonly chunk: { readonly initial: number };
 	readonly stack: number;
+	readonly nativeStack?: number;
+}
+
+/** @returns the machine stack of the task that runs XS. The default is `kStack` of the SDK */
+export function machineStackBytes({ nativeStack }: Creation): number {
+	return nativeStack || 10_240;
 }
 
 /**

@@ -4,11 +4,15 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { errorsOf } from "../../../../host/build/moddable/build";
+import { chipOf } from "../../../../host/build/moddable/chips";
 import { extrasOf } from "../../../../host/build/moddable/extras";
+import { findSmallHeap, freeHeapBytes } from "../../../../host/build/moddable/heap";
 import { readManifest } from "../../../../host/build/moddable/manifest";
 import { mergeSdkconfig } from "../../../../host/build/moddable/sdkconfig";
 import { ROOT } from "../../../../host/paths";
 import { Boards } from "../../../../host/testing/boards";
+
+const SUMP = join(ROOT, "examples/sump/manifest.json");
 
 describe("a program with balsa/alerts", () => {
 	let folder = "";
@@ -36,6 +40,22 @@ describe("a program with balsa/alerts", () => {
 		const extras = extrasOf(manifest("application", "alerts"), "esp32", "8");
 		for (const chip of ["esp32", "esp32c3"])
 			assert.throws(() => mergeSdkconfig({ chip, hasUsb: false, sdkconfig: "" }, 8, false, extras), /SMALL_CHIP/);
+	});
+
+	it("is warned if the heap of its chip cannot hold a post", () => {
+		const warning = (path: string, chip: string, heapBytes?: number) =>
+			findSmallHeap({ manifest: path, target: `esp32/${chip}` }, chip, heapBytes).join();
+		// With the code of Wi-Fi in RAM.
+		assert.match(warning(SUMP, "esp32s3", 349_844), /^SMALL_HEAP: an esp32s3 .* Lower heap.initial/);
+		assert.match(warning(manifest("application-m", "alerts"), "esp32s3"), /^SMALL_HEAP/);
+		assert.equal(warning(SUMP, "esp32s3"), "");
+		assert.equal(warning(manifest("application-f", "alerts"), "esp32c6"), "");
+		assert.equal(warning(manifest("application-m"), "esp32s3"), "");
+	});
+
+	it("leaves a C6 45,000 bytes for packets beside a post and four replies of the page, as the sump", () => {
+		const free = freeHeapBytes(Number(chipOf("esp32c6").usualHeapBytes), readManifest(SUMP, "esp32/esp32c6").creation);
+		assert.ok(free - 38_000 - 13_000 >= 45_000, `${free}`);
 	});
 
 	it("alone gets the settings, the C and the modules, all of them preloaded", () => {

@@ -27,9 +27,9 @@ describe("the settings of ESP-IDF for a target", () => {
 			assert.deepEqual(findDevice(MAKEFILE, mergeSdkconfig({ chip, hasUsb: false, sdkconfig })), []);
 	});
 
-	it("leave the code of Wi-Fi in flash on a C3, which needs the RAM", () => {
+	it("leave the code of Wi-Fi in flash on each chip, to save RAM", () => {
 		const inFlash = (chip: string) => mergeSdkconfig({ chip, hasUsb: false, sdkconfig: "" }).match(/IRAM_OPT=n/g);
-		assert.deepEqual([inFlash("esp32c3")?.length, inFlash("esp32c6")], [2, null]);
+		for (const chip of ["esp32", "esp32c3", "esp32c6", "esp32s3"]) assert.equal(inFlash(chip)?.length, 2, chip);
 	});
 
 	it("turn off the second radio of a C6, which would let Wi-Fi sleep", () =>
