@@ -9,6 +9,7 @@ import { snapshotSectors } from "../../core/journal/medium/layout";
 import { READY } from "../../core/journal/status";
 import { Superblock } from "../../core/journal/superblock";
 import type { Limits } from "../../core/limits";
+import type { Entropy } from "../../core/ports";
 import type { NodePorts } from "../../core/replica/node-ports";
 import type { Replica } from "../../core/replica/replica";
 import { between, type Slices } from "../../core/slices";
@@ -21,6 +22,7 @@ import { parseIdentity } from "../board/identity";
 import { checkJournalVersion, followReturn, journalOwner, WIPING } from "../board/journal-owner";
 import { NEW_BOARD } from "../board/settings";
 import { messageOf } from "../board/text";
+import { entropyOfBoot } from "./boot-entropy";
 import { CHIP, marked, memberSupervisor, timeSocketOf } from "./chip";
 import { consolePinNote } from "./console-pins";
 import { firmwareBeside } from "./firmware";
@@ -43,7 +45,7 @@ export class ApplicationBoard extends Board implements Host {
 	/** A board takes another id only with a restart. */
 	id = this.storedId();
 	readonly clock = new DeviceClock();
-	readonly entropy = new DeviceEntropy();
+	readonly entropy: Entropy;
 	readonly runtime = new Runtime(this);
 	readonly firmware = firmwareBeside(this.runtime, Timer);
 	/** The name in mDNS of the boards that serve the page. Only page.ts sets it. */
@@ -56,6 +58,7 @@ export class ApplicationBoard extends Board implements Host {
 	constructor(kind: typeof Replica, limits: Limits, options: ClusterOptions) {
 		super(kind, limits, memberSupervisor());
 		this.options = options;
+		this.entropy = options.radio === undefined ? new DeviceEntropy() : entropyOfBoot(this.crashes);
 	}
 
 	get note(): NonNullable<Host["note"]> {
@@ -118,7 +121,8 @@ export class ApplicationBoard extends Board implements Host {
 		// The journal of a larger profile would open, and its log would give this node another state than the others.
 		if (isFormatted && superblock.snapshotSectors !== snapshotSectors(ports.flash, this.limits))
 			throw new Error(`OTHER_LIMITS: the journal is of another profile; build with its manifest. ${WIPING}`);
-		const shared = { network: this.runtime.share(ports.network), firmware: this.firmware, program: this.crashes };
+		const { entropy, firmware } = this;
+		const shared = { network: this.runtime.share(ports.network), entropy, firmware, program: this.crashes };
 		return new this.kind({ ...ports, ...shared, jobs: this.runtime }, this.limits, this.options.machine);
 	}
 

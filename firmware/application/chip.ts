@@ -10,6 +10,9 @@ import { type AbortHook, printAbort, printLine, restartNow } from "../board/abor
 import type { TextStore } from "../board/settings";
 import { type Platform, Supervisor } from "./supervisor";
 
+const DEAD_STRIP =
+	"dead strip: the build left out a built-in function that no module names. Write view.getInt16, not view[name] (docs/javascript.md)";
+
 /** Modules are frozen into flash, so these are globals. */
 interface Globals extends AbortHook {
 	balsaSupervisor?: Supervisor;
@@ -67,8 +70,9 @@ function onAbort(reason: string, thrown: unknown): boolean {
 	globals.abort = restartNow;
 	if (reason === "unhandled rejection") supervisor?.onRejection(thrown);
 	else if (reason !== "unhandled exception" || !supervisor?.survives(thrown)) {
-		printAbort(supervisor ?? CHIP, reason, thrown);
-		if (reason !== "unhandled exception") supervisor?.onCrash(reason);
+		const explained = reason === "dead strip" ? DEAD_STRIP : reason;
+		printAbort(supervisor ?? CHIP, explained, thrown);
+		if (reason !== "unhandled exception") supervisor?.onCrash(explained);
 		if (supervisor === undefined) restartNow();
 		else supervisor.recover();
 	}

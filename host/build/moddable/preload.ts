@@ -9,7 +9,7 @@ type Modules = Readonly<Record<string, string | readonly string[]>>;
 
 interface Manifest {
 	readonly modules: Modules;
-	readonly platforms?: { readonly esp32: { readonly modules: Modules } };
+	readonly platforms?: { readonly esp32?: { readonly modules: Modules } };
 	readonly preload: readonly string[];
 }
 
@@ -27,7 +27,7 @@ function read(manifest: string): Manifest {
 /** @returns the modules to preload: every module that the manifest's patterns match now, in order */
 export function modulesOf(manifest: string): string[] {
 	const { modules, platforms } = read(manifest);
-	const own = { ...modules, ...platforms?.esp32.modules };
+	const own = { ...modules, ...platforms?.esp32?.modules };
 	const found = new Set<string>();
 	for (const [name, target] of Object.entries(own)) {
 		if (name === "~") continue;

@@ -34,6 +34,21 @@ async function start(main: Main, isClient = false) {
 	return { boards, board: boards.clients[0] ?? boards.all[0], state };
 }
 
+describe("a member whose program brings the network", () => {
+	it("draws other random numbers in each boot, although its hardware repeats them", async () => {
+		const { board, boards } = await start(({ Cluster }) => new Cluster({ radio: { address: "10.0.0.7" } }));
+		Object.assign(board.chip, { random: { next: () => 7 } });
+		const [ofNode, ofCalls] = [new Set(), new Set()];
+		for (let boot = 0; boot < 5; boot++) {
+			await boards.advance(3000);
+			ofNode.add(board.inside(({ host }) => host.node?.status.ports.entropy.random32()));
+			ofCalls.add(board.inside(({ host }) => host.entropy.random32()));
+			board.powerOn();
+		}
+		assert.deepEqual([ofNode.size, ofCalls.size], [5, 5]);
+	});
+});
+
 describe("a member whose program fails", () => {
 	const EARLY: Record<string, Main> = {
 		throws: fail,
@@ -52,6 +67,16 @@ describe("a member whose program fails", () => {
 			state.main = idle;
 			await boards.until(() => count(board, /node running/) > 0, 5 * MINUTE);
 		});
+
+	it("says what a dead strip is, and what to do", async () => {
+		const { board, boards } = await start(({ Cluster, Timer }) => [new Cluster(), Timer.set(fail, 5000)]);
+		const abort = board.chip.abort.bind(board.chip);
+		board.chip.abort = (globals, ...rest) => abort({ abort: () => globals.abort?.("dead strip", undefined) }, ...rest);
+		await boards.advance(9000);
+		const explained = /dead strip: .* no module names\. Write .*javascript\.md\)/;
+		assert.match(String(failureOf(board)?.error), explained);
+		assert.ok(count(board, explained) > 0);
+	});
 
 	it("never runs its node without a program that brings the radio", async () => {
 		const { board, boards, state } = await start(({ Cluster }) => new Cluster({ radio: { address: "" } }));
