@@ -67,6 +67,7 @@ describe("the image for a chip", () => {
 				writeFileSync(main, readFileSync(main, "utf8").replace("restMs: 30_000", "restMs: 2000"));
 			const { status, stderr, stdout } = memory(project, "--json");
 			assert.equal(status, 0, stderr);
+			assert.doesNotMatch(stderr, /STACK_TIGHT/);
 			const { freeBytes, outputs, shrinksBytesPerHour }: Memory = JSON.parse(stdout);
 			assert.deepEqual([outputs, shrinksBytesPerHour], [pins, 0]);
 			// The page and the alerts are not for a C3.

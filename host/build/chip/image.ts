@@ -17,6 +17,7 @@ import { type Target, targetIn } from "../project";
 import { bundle, NATIVE_MODULES, type NativeModule } from "../toolchain/bundle";
 import { compileBytecode } from "../toolchain/bytecode";
 import type { Report } from "../toolchain/engine";
+import { CORTEX_M, type Processor } from "../toolchain/processors";
 import { loadedBy, type Module, translate } from "./modules";
 
 const HARDWARE = join(ROOT, "platform/simulated/modules");
@@ -36,6 +37,12 @@ const NATIVES: readonly NativeModule[] = [
 const LOOP_STACK_SLOTS = 64;
 /** A chip gets more names as it needs them. Each takes slots too, so those run out first. */
 const NAMES = 8192;
+
+const WITH_STACK_PROBE: Processor = {
+	...CORTEX_M,
+	drivers: [...CORTEX_M.drivers, join(QEMU, "chip/stack.c")],
+	link: [...CORTEX_M.link, "-Wl,--wrap=fxCheckCStack,--wrap=fxRunPromiseJobs"],
+};
 
 const quoted = JSON.stringify;
 
@@ -130,5 +137,5 @@ export async function buildChipImage(path: string, plan: Plan, folder: string, r
 		stackSlots: stack + LOOP_STACK_SLOTS,
 		names: NAMES,
 	};
-	return linkBoard({ bytecode, natives, sources }, { memory, report }, folder);
+	return linkBoard({ bytecode, natives, sources }, { memory, processor: WITH_STACK_PROBE, report }, folder);
 }

@@ -15,6 +15,7 @@ import { BOARD_MEMORY, type Creation, checkMemory } from "../toolchain/memory";
 import { CORTEX_M } from "../toolchain/processors";
 import { adopted, journalOf } from "./adoption";
 import { buildChipImage } from "./image";
+import { judgeStack, STACK_REPORTS, type Stack } from "./stack";
 
 /** For simulated devices, and for the member that serves a client board. */
 const ROOM = { slots: 4096, chunkBytes: 131_072 };
@@ -36,7 +37,7 @@ interface MemoryOptions {
 	readonly report?: Report;
 }
 
-export interface Memory {
+export interface Memory extends Stack {
 	/** Of simulated time. A client board's run ends when it sleeps. */
 	readonly seconds: number;
 	/** The least that was free in each of the two pools, and their sum. */
@@ -69,7 +70,7 @@ function rowsOf(output: string, kind: string): number[][] {
 	return Array.from(output.matchAll(new RegExp(`^chip: ${kind} (.*)`, "gm")), ([, row]) => row.split(" ").map(Number));
 }
 
-function memoryOf(output: string, minutes: number): Memory {
+function memoryOf(output: string, minutes: number): Omit<Memory, keyof Stack> {
 	const rows = rowsOf(output, "period");
 	const [freeSlotBytes, freeChunkBytes] = [1, 2].map((at) => Math.min(...rows.map((row) => row[at])));
 	const hasSlept = rows.length < minutes * PERIODS_PER_MINUTE;
@@ -97,14 +98,12 @@ function failureOf(output: string, isTimedOut: boolean): Refusal {
 	return new Refusal("CRASHED", `the program ${what} within ${seconds} s. Correct it. The board printed:\n  ${last}`);
 }
 
-/** @throws Refusal unless the run comes to its end */
-async function outputOf(elf: string, flash: string): Promise<string> {
+async function outputOf(elf: string, flash: string): Promise<{ output: string; isTimedOut: boolean }> {
 	// The result of `run` has only the end of a long output.
 	let output = "";
 	const options = { timeoutMs: SILENCE_MS, isForSilence: true, onOutput: (text: string) => (output += text) };
 	const { isTimedOut } = await run(CORTEX_M.emulator, boardParameters({ elf, flash, exitOnReset: true }), options);
-	if (!/^chip: end/m.test(output)) throw failureOf(output, isTimedOut);
-	return output;
+	return { output, isTimedOut };
 }
 
 /** A build refuses such pools too. @throws Refusal BAD_MANIFEST */
@@ -127,7 +126,7 @@ function checkPools({ chunk, heap }: Creation, chip: string): void {
 /**
  * @param path of the project's manifest
  * @returns the figures, and all that the board has printed
- * @throws Refusal OUT_OF_MEMORY, CRASHED, and those of a wrong manifest or program
+ * @throws Refusal OUT_OF_MEMORY, STACK_OVERFLOW, CRASHED, and those of a wrong manifest or program
  */
 export function measureMemory(path: string, options: MemoryOptions): Promise<Memory & { output: string }> {
 	const { journal, minutes, report = () => {} } = options;
@@ -147,7 +146,8 @@ export function measureMemory(path: string, options: MemoryOptions): Promise<Mem
 		const elf = await buildChipImage(path, plan, realpathSync(folder), report);
 		const flash = join(folder, "flash");
 		writeFlash(flash, journalOf(profile, journal?.hasKey ?? true));
-		const output = await outputOf(elf, flash);
-		return { ...memoryOf(output, minutes), output };
+		const { isTimedOut, output } = await outputOf(elf, flash);
+		if (!/^chip: end/m.test(output)) throw failureOf(output.replace(STACK_REPORTS, ""), isTimedOut);
+		return { ...memoryOf(output, minutes), ...judgeStack(output, creation, target?.chip), output };
 	});
 }

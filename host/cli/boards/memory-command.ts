@@ -17,12 +17,15 @@ function linesOf({
 	outputs,
 	seconds,
 	shrinksBytesPerHour,
+	stackBytes,
+	stackBytesMax,
 }: Memory): string[] {
 	return [
 		`ran         ${seconds} simulated seconds`,
 		`outputs     ${outputs.length === 0 ? "no pin" : outputs.map((pin) => `pin ${pin}`).join(", ")} went on`,
 		`free        ${freeBytes} bytes at least: ${freeSlotBytes} for objects, ${freeChunkBytes} for strings, arrays and buffers`,
 		`trend       ${shrinksBytesPerHour === 0 ? "steady" : `shrinks by ${shrinksBytesPerHour} bytes an hour`}`,
+		`stack       about ${stackBytes} of ${stackBytesMax} bytes in the deepest call`,
 	];
 }
 
@@ -35,8 +38,9 @@ async function measure({ json, minutes }: { json?: boolean; minutes: number }, o
 	// The parser and the bundler are optional dependencies.
 	const { measureMemory } = await import("../../build/chip/memory");
 	const report = (line: string) => line.startsWith("compiled") && output.error(line);
-	const { output: _, ...memory } = await measureMemory(manifest, { minutes, report });
+	const { output: _, stackWarning, ...memory } = await measureMemory(manifest, { minutes, report });
 	output.out(`${json ? JSON.stringify(memory) : linesOf(memory).join("\n")}\n`);
+	if (stackWarning !== undefined) output.error(stackWarning);
 	if (memory.shrinksBytesPerHour === 0) return;
 	const hours = Math.ceil(memory.freeBytes / memory.shrinksBytesPerHour);
 	output.error(

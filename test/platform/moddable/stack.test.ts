@@ -1,7 +1,9 @@
 /** The stacks of an ESP32's script. `npm run footprint -- --stack` prints the figures. */
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { RISCV } from "../../../host/build/toolchain/processors";
 import { ROOT } from "../../../host/paths";
 import { measureStack } from "../../../scripts/measure/esp32/stack/measure";
 import { describeRiscv } from "../../xs-tools";
@@ -31,5 +33,11 @@ describeRiscv("the whole firmware of an ESP32 on RV32IMC, with a user's callback
 			const { creation } = JSON.parse(readFileSync(join(ROOT, MANIFESTS[use.profile]), "utf8"));
 			assert.ok(use.stackSlots <= creation.stack, JSON.stringify(use));
 		}
+	});
+
+	it("is measured with a jmp_buf as large as that of Espressif's newlib", () => {
+		const input = '#include <setjmp.h>\n_Static_assert(sizeof(jmp_buf) == 304, "");';
+		const { status, stderr } = spawnSync(`${RISCV.tools}gcc`, [...RISCV.flags, "-fsyntax-only", "-xc", "-"], { input });
+		assert.equal(status, 0, String(stderr));
 	});
 });
