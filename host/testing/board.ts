@@ -13,7 +13,9 @@ import type { Random } from "../../sim/random";
 import { TICK_MS } from "./esp32/air";
 import type { Chip } from "./esp32/chip";
 import type { Modules } from "./esp32/firmware";
+import { strappingPinNote } from "./esp32/strapping-pins";
 import { updateNatives } from "./esp32/trial";
+import { AMBIGUOUS_DATE, noteAt } from "./language/differences";
 import { boardScope, explainGlobals } from "./language/globals";
 import { Flash } from "./language/preloading";
 import { type Boot, enter, type LibraryName, libraryOf, on } from "./library";
@@ -137,10 +139,15 @@ export class Board implements Connections {
 			isOnline: () => chip.isOnline,
 			unsetMs: () => this.#readClock().turnMs + (bench.isClockUnset ? -this.#poweredMs : bench.startMs),
 			onClock: (use) => (bench.usage.clock[use] = true),
+			onAmbiguousDate: () => bench.usage.note(noteAt(bench.program.lineIn(new Error().stack ?? ""), AMBIGUOUS_DATE)),
 			blockedMs: () => this.#blockedMs,
 			onWarning: (explanation) => {
 				this.#print(`warning: ${explanation}\n`);
 				bench.usage.warn(explanation);
+			},
+			onPin(pin) {
+				const note = strappingPinNote(bench.chipName, pin);
+				if (note !== "") bench.usage.note(note);
 			},
 			onOutput: (pin, level) => this.#write(pin, level),
 			onJobOutput: (pin, offLevel) => bench.restLevels.set(pin, offLevel),

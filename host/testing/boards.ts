@@ -260,7 +260,8 @@ export class Boards {
 			(text) => this.#warn(text),
 			(text) => isExpected(text, options) || onNote(text),
 		);
-		for (const { path } of [program, clientProgram]) for (const text of misplacedSettings(path)) this.usage.note(text);
+		for (const { notes = [], path } of [program, clientProgram])
+			for (const text of [...misplacedSettings(path), ...notes]) this.usage.note(text);
 		const bench: Bench = {
 			...firmwareOf(program, profile, options),
 			usage: this.usage,

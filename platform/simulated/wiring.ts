@@ -36,12 +36,16 @@ export interface Platform {
 	unsetMs?(): number;
 	/** The program has set the clock, or has read the time of day or the date from it. */
 	onClock?(use: "set" | "read"): void;
+	/** The program has parsed a date in a form that each engine reads in its own way. */
+	onAmbiguousDate?(): void;
 	/** The total time for which the board's JavaScript could not run. */
 	blockedMs?(): number;
 	/** Seconds east of UTC at a time, until the program sets a time zone. By default 0. */
 	zoneSeconds?(dateMs: number): number;
 	/** True if a time server can be reached. By default it always can. */
 	isOnline?(): boolean;
+	/** The program uses a pin, as an input or as an output. */
+	onPin?(pin: number): void;
 	/** Follows each write to an output. @param level 0 to 1 @param isNew false if the pin had this level already */
 	onOutput(pin: number, level: number, isNew: boolean): void;
 	/** A job has opened an output. A resistor is taken to hold the pin at `offLevel` while nothing drives it. */
@@ -96,7 +100,7 @@ export class Wiring implements Connections {
 	}
 
 	/** What `Date` needs. Unlike the hardware, a module may use it while it is preloaded. */
-	get calendar(): Pick<Platform, "dateMs" | "onClock" | "ticks" | "unsetMs" | "zoneSeconds"> {
+	get calendar(): Pick<Platform, "dateMs" | "onAmbiguousDate" | "onClock" | "ticks" | "unsetMs" | "zoneSeconds"> {
 		return this.platform;
 	}
 

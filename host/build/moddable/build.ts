@@ -1,6 +1,6 @@
 /** Runs the SDK's command-line tools: mcconfig, and the part of its makefile that works without ESP-IDF. */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { ROOT } from "../../paths";
@@ -154,7 +154,10 @@ export function buildIn(output: string, target: string, environment = process.en
 export function makeForHost(sdk: string, manifest: string, name: string, output: string): string {
 	const environment = environmentOf(sdk);
 	run("mcconfig", ["-p", "x-cli-lin", "-o", output, manifest], environment, output);
-	run("make", [JOBS, "-f", join(output, "tmp/lin/release", name, "makefile")], environment, output);
+	const makefile = join(output, "tmp/lin/release", name, "makefile");
+	// Unlike a chip's makefile, this one does not give the manifest's `strip` to the linker.
+	appendFileSync(makefile, "\nPRELOADS += $(STRIPS)\n");
+	run("make", [JOBS, "-f", makefile], environment, output);
 	return join(output, "bin/lin/release", name);
 }
 

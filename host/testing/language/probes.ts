@@ -4,6 +4,7 @@
  */
 import { parse } from "@babel/parser";
 import type { Node } from "@babel/types";
+import { differenceAt, differenceOfText, noteAt, propertyOf } from "./differences";
 
 export interface Probe {
 	variable(name: string, read: () => unknown): void;
@@ -14,6 +15,10 @@ export interface Probe {
 	left(where: string, thrown: unknown): unknown;
 	/** A loop begins another round, in a thorough test. */
 	round(where: string): void;
+	/** A method is called by a computed key. @returns the key */
+	key(where: string, key: unknown): unknown;
+	/** A property that may be inherited is about to be assigned. */
+	assign(where: string, target: unknown, name: string): void;
 }
 
 export interface Probed {
@@ -22,6 +27,10 @@ export interface Probed {
 	readonly ownCode: string;
 	/** The literal texts in them. */
 	readonly texts: ReadonlySet<string>;
+	/** The identifiers in them. */
+	readonly names?: ReadonlySet<string>;
+	/** What a chip would do differently. */
+	readonly notes?: readonly string[];
 	/** Only in a thorough test: the lines that look like a write. */
 	readonly writes?: ReadonlySet<string>;
 }
@@ -30,6 +39,8 @@ type Insertion = readonly [offset: number | null | undefined, text: string];
 
 const BUFFER = /^(ArrayBuffer|(Big)?(Int|Uint|Float)\d+(Clamped)?Array)$/;
 const WRITE = /^(put|transaction|propose)$/;
+/** The assignments that are likely to hide a property of a prototype. Probing all would slow a test down. */
+const HIDING = /^[\w$]+\.((name|message|constructor|toString|valueOf) = |[\w$]+ = .*(\.bind\(|=>|function))/;
 const FUNCTION = /Function|Method/;
 const BREAKABLE = /Function|Method|^(For|While|DoWhile|Switch)/;
 
@@ -71,6 +82,26 @@ function roundsOf(node: Node, where: string): Insertion[] {
 	];
 }
 
+function languageProbesOf(node: Node, where: string, sourceOf: (node: Node) => string): Insertion[] {
+	const quoted = JSON.stringify(where);
+	if (node.type === "AssignmentExpression" && node.left.type === "MemberExpression" && HIDING.test(sourceOf(node)))
+		return [
+			[
+				Number(node.left.end) + " =".length,
+				`($probe.assign(${quoted}, ${sourceOf(node.left.object)}, "${propertyOf(node.left)}"),`,
+			],
+			[node.end, ")"],
+		];
+	if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression" || !node.callee.computed) return [];
+	const { property } = node.callee;
+	// The probe of a buffer would begin at the same offset.
+	if (sourceOf(property).startsWith("new ")) return [];
+	return [
+		[property.start, `$probe.key(${quoted}, (`],
+		[property.end, "))"],
+	];
+}
+
 function insertionsFor(node: Node, parent: Node, where: string, code: string): Insertion[] {
 	const quoted = JSON.stringify(where);
 	const variable = (name: string) => `$probe.variable(${JSON.stringify(`${name} at ${where}`)}, () => ${name});`;
@@ -99,7 +130,12 @@ function insertionsFor(node: Node, parent: Node, where: string, code: string): I
 /** @param whereOf returns the user's file and line for a position in the bundle, or "" if the code is not the user's */
 export function probed(code: string, whereOf: (line: number, column: number) => string, isThorough = false): Probed {
 	const insertions: Insertion[] = [];
-	const texts = new Set<string>();
+	/** Each with its place. */
+	const texts = new Map<string, string>();
+	const names = new Set<string>();
+	const notes: string[] = [];
+	const note = (where: string, difference?: string) => difference && notes.push(noteAt(where, difference));
+	const sourceOf = ({ end, start }: Node) => code.slice(Number(start), Number(end));
 	const writes = new Set<string>();
 	const ownLines = new Set<number>();
 	for (const [node, parent] of below(parse(code, { allowReturnOutsideFunction: true, attachComment: false }).program)) {
@@ -107,8 +143,10 @@ export function probed(code: string, whereOf: (line: number, column: number) => 
 		const where = whereOf(line, column);
 		if (where === "") continue;
 		ownLines.add(line);
-		if (node.type === "StringLiteral") texts.add(node.value);
-		if (node.type === "TemplateElement") texts.add(node.value.cooked ?? "");
+		if (node.type === "StringLiteral") texts.set(node.value, where);
+		if (node.type === "TemplateElement") texts.set(node.value.cooked ?? "", where);
+		if (node.type === "Identifier") names.add(node.name);
+		note(where, differenceAt(node, sourceOf));
 		if (
 			node.type === "Identifier" &&
 			WRITE.test(node.name) &&
@@ -117,8 +155,9 @@ export function probed(code: string, whereOf: (line: number, column: number) => 
 		)
 			writes.add(where);
 		if (isThorough) insertions.push(...roundsOf(node, where));
-		insertions.push(...insertionsFor(node, parent, where, code));
+		insertions.push(...insertionsFor(node, parent, where, code), ...languageProbesOf(node, where, sourceOf));
 	}
+	for (const [text, where] of texts) note(where, differenceOfText(text, names));
 	// From the end, so that the offsets stay valid. At the same offset, the text of an inner node lands first.
 	insertions.sort(([one], [other]) => Number(other) - Number(one));
 	return {
@@ -127,7 +166,9 @@ export function probed(code: string, whereOf: (line: number, column: number) => 
 			.split("\n")
 			.filter((_, at) => ownLines.has(at + 1))
 			.join("\n"),
-		texts,
+		texts: new Set(texts.keys()),
+		names,
+		notes,
 		...(isThorough && { writes }),
 	};
 }

@@ -1,5 +1,6 @@
 /** Watches one boot of a program from inside. */
 import type { Timers } from "../../../platform/simulated/timers";
+import { differenceOfAssignment, differenceOfCall, noteAt } from "../language/differences";
 import type { Flash } from "../language/preloading";
 import type { Probe } from "../language/probes";
 import type { Program } from "../program";
@@ -67,6 +68,23 @@ export class Monitor implements Probe {
 		// The program may catch the error.
 		this.setting.onCrash(error);
 		throw error;
+	}
+
+	key(where: string, key: unknown): unknown {
+		this.#note(where, differenceOfCall(key, this.setting.program.names ?? new Set()));
+		return key;
+	}
+
+	assign(where: string, target: unknown, name: string): void {
+		if (this.#flash.isPreloading) return;
+		this.#note(
+			where,
+			differenceOfAssignment(target, name, (value) => this.#flash.has(value)),
+		);
+	}
+
+	#note(where: string, difference: string | undefined): void {
+		if (difference !== undefined) this.setting.usage.note(noteAt(where, difference));
 	}
 
 	noteStart(job: string, id: number): void {

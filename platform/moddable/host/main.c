@@ -52,5 +52,7 @@ int main(void)
 		status = 1;
 	}
 	xsEndHost(the);
+	/* The jobs of promises. */
+	while (g_main_context_iteration(NULL, FALSE)) {}
 	return status;
 }

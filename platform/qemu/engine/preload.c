@@ -134,6 +134,12 @@ static void makeStringsConstant(txSlot* slot)
 		for (txIndex i = 0; i < fxGetIndexSize(engineMachine, slot); i++) makeStringsConstant(slot->value.array.address + i);
 }
 
+/* Without its own scratch memory, a regular expression takes some from the heap for each match. */
+static void dropScratch(txSlot* slot)
+{
+	if (slot->kind == XS_REGEXP_KIND) slot->value.regexp.data = C_NULL;
+}
+
 static void forEachSlot(txMachine* the, void (*visit)(txSlot*))
 {
 	for (txSlot* heap = the->firstHeap; heap; heap = heap->next)
@@ -182,6 +188,7 @@ unsigned enginePreload(void* arena, unsigned bytes)
 	fxShareMachine(engineMachine);
 	/* Not earlier: the collection in fxShareMachine would free such strings. */
 	forEachSlot(engineMachine, makeStringsConstant);
+	forEachSlot(engineMachine, dropScratch);
 	engineColor(engineMachine);
 	header->magic = MAGIC;
 	header->bytes = (uint32_t)(arenaNext - (unsigned char*)arena);

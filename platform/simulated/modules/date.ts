@@ -5,8 +5,6 @@ import wiring from "./wiring";
 const EngineDate = globalThis.Date;
 const DAY_MS = 86_400_000;
 const FIELDS = ["FullYear", "Month", "Date", "Day", "Hours", "Minutes", "Seconds", "Milliseconds"] as const;
-/** A date with a time and without a zone, which means local time. */
-const LOCAL_TEXT = /^[-+\d]+T[\d:.]+$/;
 
 /** The program's last reading of the clock. */
 const last = { readMs: Number.NaN };
@@ -39,7 +37,9 @@ class LocalDate extends EngineDate {
 	}
 
 	static override parse(text: string): number {
-		return LOCAL_TEXT.test(text) ? unshifted(EngineDate.parse(`${text}Z`)) : EngineDate.parse(text);
+		if (/^\d\d?[-./]\d/.test(text)) wiring.calendar.onAmbiguousDate?.();
+		// A date with a time and without a zone means local time.
+		return /^[-+\d]+T[\d:.]+$/.test(text) ? unshifted(EngineDate.parse(`${text}Z`)) : EngineDate.parse(text);
 	}
 
 	override getTimezoneOffset(): number {
@@ -58,6 +58,11 @@ class LocalDate extends EngineDate {
 		const ahead = zoneMs(this.getTime());
 		const zone = clockOf(new EngineDate(Math.abs(ahead))).replace(/:(..):../, "$1");
 		return `${clockOf(shifted(this))} GMT${ahead < 0 ? "-" : "+"}${zone}`;
+	}
+
+	/** `JSON.stringify` of XS skips the engine's own method. A chip has firmware/application/built-ins.js for that. */
+	override toJSON(): string {
+		return super.toJSON();
 	}
 
 	override toString(): string {

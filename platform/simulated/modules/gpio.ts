@@ -39,5 +39,6 @@ export function checkedPin(given: unknown, mode: number = MODES.Input): number {
 	if (pin > chip.lastOutput && mode !== MODES.Input)
 		throw new RangeError(`pin ${pin} is only an input, without pull resistors; use a pin up to ${chip.lastOutput}`);
 	if (pin >= CHIP_PINS) wiring.platform.onMistake(`no ESP32 has a pin ${pin}; choose one from 0 to ${CHIP_PINS - 1}`);
+	wiring.platform.onPin?.(pin);
 	return pin;
 }

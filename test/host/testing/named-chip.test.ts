@@ -75,6 +75,17 @@ describe("a project that names its chip", () => {
 	it("gets a note in its report for a plain output at a pin of the console", async () =>
 		assert.match((await notesOn(S3, "Digital.write(43, 1);"))[0], /TX line/));
 
+	for (const [code, strapped, other] of [
+		["new device.io.Digital({ pin: 0, mode: Digital.InputPullUp })", S3, C6],
+		['new Cluster().lead("a").output(9)', C6, S3],
+		["new PWM({ pin: 9 })", C3, S3],
+		["Digital.read(12)", "esp32", S3],
+	])
+		it(`gets a note about a strapping pin for ${code} on ${strapped}, unlike on ${other}`, async () => {
+			assert.match((await notesOn(strapped, code))[0], /pin \d+ is a strapping pin .* at a reset/);
+			assert.equal((await notesOn(other, code))[0], "");
+		});
+
 	for (const [zone, meant] of Object.entries({ "UTC+1": /"<\+01>-1"/, "GMT-3:30": /"<-0330>3:30"/, "<+01>-1": /^$/ }))
 		it(`gets ${meant} as its note for the zone ${zone}`, async () => {
 			const code = `import { timeOfDay } from "balsa/recipes"; timeOfDay(new Cluster(), { zone: "${zone}" });`;
