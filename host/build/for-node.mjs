@@ -19,8 +19,11 @@ export const FOR_NODE = {
 
 /** A module of core/ in a bundle: esbuild puts the path before each module. */
 const CORE_MODULE = /^\/\/ core\/.*\n(?:(?!\/\/ |export ).*\n)*/gm;
-/** The variables of a module that something imports on demand, and the function that gives them their values. */
-const ON_DEMAND = /^var (?:[\w$]+, )*([\w$]+) = __esm\(\{\n.*\n((?: {4}.*\n|\n)*) {2}\}\n\}\);$/m;
+/**
+ * The variables of a module that something imports on demand, and the function that gives them their values. Not all of its
+ * lines are indented, because esbuild writes a newline in a string as it is.
+ */
+const ON_DEMAND = /^var (?:[\w$]+, )*([\w$]+) = __esm\(\{\n.*\n((?:.*\n)*?) {2}\}\n\}\);$/m;
 const FUNCTION = /^(?:async )?function\*? ([\w$]+)\(.*\n(?:(?!\}).*\n)*\}\n/gm;
 
 /**
