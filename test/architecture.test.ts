@@ -119,6 +119,8 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	"host/page/browser/": [
 		"core/application/record/value",
 		"core/application/page/",
+		"core/application/recipes/press",
+		"host/entities/events",
 		"host/entities/model",
 		"sim/",
 		"preact",

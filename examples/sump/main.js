@@ -3,7 +3,7 @@ import Digital from "embedded:io/digital";
 import Cluster from "balsa";
 import { sendAlerts } from "balsa/alerts";
 import { servePage } from "balsa/page";
-import { alarm } from "balsa/recipes";
+import { alarm, keepEvents, outputRecord, timeOfDay } from "balsa/recipes";
 import entities from "entities";
 import Timer from "timer";
 
@@ -21,8 +21,11 @@ export default function main() {
 	const cluster = new Cluster();
 	sendAlerts(cluster, { site: "Sump", boards: entities.boards, remindMinutes: 15 });
 	servePage(cluster, "sump", entities);
+	keepEvents(cluster);
+	timeOfDay(cluster); // It gives the events their times.
 	if (!BOARDS_WITH_PUMP.includes(cluster.id)) return;
-	const float = new Digital({ pin: 0, mode: Digital.InputPullUp });
+	const float = new Digital({ pin: 1, mode: Digital.InputPullUp });
+	const record = outputRecord(cluster, "sump/record");
 	const me = String(cluster.id);
 
 	let job;
@@ -44,7 +47,7 @@ export default function main() {
 		} else if (!job && !isOff && wetSeconds > (cluster.get("sump/last") === me ? COURTESY_SECONDS : 0)) {
 			// A flooded cellar is worse than two pumps at once.
 			job = cluster.lead("sump", { allowManyHoldersAfterMs: 15_000 });
-			job.output(4, { restMs: 1000 * REST_SECONDS }).write(1);
+			job.output(4, { restMs: 1000 * REST_SECONDS, record }).write(1);
 		}
 	}, 1000);
 }

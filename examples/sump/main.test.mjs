@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 import { Boards, tryFaults } from "balsa/testing";
 
-const [FLOAT, PUMP] = [0, 4];
+const [FLOAT, PUMP] = [1, 4];
 /** Levels, in the seconds of inflow that they stand for. */
 const [FLOAT_FALLS, FLOAT_RISES, FLOODED] = [20, 60, 300];
 const program = new URL("./main.js", import.meta.url);
@@ -78,6 +78,14 @@ it("posts an alarm if no pump lowers the water, and its end only when the water 
 	assert.equal(posts().length, length, "a power cut is no news");
 	for (const board of boards.all) board.setPin(FLOAT, 1);
 	await boards.until(() => posted("Sump: Over: pit"));
+});
+
+it("lets the flash last ten years with a start every five minutes", async () => {
+	const model = ({ all, nowMs }) => {
+		for (const board of all) board.setPin(FLOAT, nowMs % 300_000 < 50_000 ? 0 : 1);
+	};
+	const { flashYears } = await tryFaults({ program, seeds: 1, model, rule });
+	assert.ok(flashYears > 10, `${flashYears} years`);
 });
 
 for (const broken of [{ pump: 1 }, { floatDown: 2 }, { pump: 2, floatUp: 2 }])

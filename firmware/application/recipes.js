@@ -1,2 +1,17 @@
-/** The module "balsa/recipes" on an ESP32. That name is in no folder, so its import cannot be relative. */
+/** The module "balsa/recipes" on an ESP32. That name is in no folder, so its imports cannot be relative. */
+import { BY_CRASH } from "core/application/events/lines";
+import { beginEvents } from "core/application/events/recorder";
+import { memberSupervisor } from "firmware/application/chip";
+import { noteCall } from "firmware/application/standby";
+
 export * from "core/application/recipes/all";
+
+/**
+ * Takes the place of the core's function, because a board knows why it has started, and can leave its program out.
+ * @param {object} cluster
+ */
+export function keepEvents(cluster) {
+	const supervisor = memberSupervisor();
+	const isOfProgram = supervisor.count > 0 && supervisor.reason === "software";
+	noteCall(supervisor, "recipes", [], {}, beginEvents(cluster, isOfProgram ? BY_CRASH : `${supervisor.resetReason}`));
+}

@@ -2,6 +2,7 @@
  * Lets the page and the alerts run in a boot that leaves the program out. In its last try before that, the program's calls of
  * `servePage` and `sendAlerts` are noted in the settings, and the next boot repeats them. That works whatever ends the try: an
  * exception, a hang or a full heap. A program that does not keep crashing notes nothing.
+ * The list of events goes on in the same way.
  *
  *   page0   ["pump"]                      the arguments between the `Cluster` and the last one
  *   page1   {"pump/mode":{…},…}           some fields of the last argument
@@ -9,7 +10,7 @@
 import type { Crashes } from "../board/crashes";
 import type { TextStore } from "../board/settings";
 
-const CALLS = Object.freeze({ alerts: "sendAlerts", page: "servePage" });
+const CALLS = Object.freeze({ alerts: "sendAlerts", page: "servePage", recipes: "keepEvents" });
 /** Small parts need little RAM at a time, and together they leave most of the settings' flash free. */
 const PART_LENGTH = 700;
 const PARTS_MAX = 14;
@@ -63,6 +64,7 @@ export function noteCall(crashes: Crashes, module: Module, first: unknown[], las
 export function forgetCalls(crashes: Crashes): void {
 	forget(crashes, "alerts");
 	forget(crashes, "page");
+	forget(crashes, "recipes");
 }
 
 export function repeatCalls(store: TextStore, cluster: unknown, load: Load): void {

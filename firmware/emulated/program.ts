@@ -25,7 +25,7 @@ export class Program implements Guest {
 		const modules = provided({ Cluster: BoardCluster, ClusterError, recipes, sendAlerts, servePage, timers, wiring });
 		// For platform/qemu/application/main.js.
 		Object.assign(globalThis, { balsaProgram: () => program(modules, (...texts) => this.trace(texts.join(""))) });
-		start(async () => ({ sendAlerts, servePage }));
+		start(async () => ({ keepEvents: recipes.keepEvents, sendAlerts, servePage }));
 	}
 
 	begin(): void {

@@ -35,6 +35,8 @@ async function boardPage() {
 		// Old phones have no nested rules.
 		supported: { nesting: false },
 		define: { ON_BOARD: "true" },
+		// Drops the tables of the core that the page does not use.
+		pure: ["Object.freeze"],
 	});
 	const [script, ...styles] = parts.map(({ text }) => text.replace(/@font-face\{.*?\}/, ""));
 	// They also lack light-dark(), and get the light colours.

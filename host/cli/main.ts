@@ -14,6 +14,7 @@ import { addUpdateCommand } from "./boards/update-command";
 import { addWifiCommands } from "./boards/wifi-command";
 import { addNetCommands, addNodeCommands } from "./cluster-commands";
 import { addCompletionCommand } from "./completion";
+import { addEventsCommand } from "./events-command";
 import { addGatewayCommand } from "./gateway-command";
 import { addBatchCommand } from "./keys/batch-command";
 import { addKeyCommands } from "./keys/key-commands";
@@ -104,6 +105,7 @@ export function program(output: Output, input: Input): Command {
 	addLockCommands(balsa, output);
 	addStatusCommand(balsa, output);
 	addLogCommand(balsa, output);
+	addEventsCommand(balsa, output);
 	addTraceCommand(balsa, output);
 	addAlertsCommand(balsa, output);
 	addViewCommand(balsa, logOf(output));

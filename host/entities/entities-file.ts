@@ -1,13 +1,17 @@
 /** Reads the file of `--entities` as editors save it, and names the line of each mistake. */
+import { existsSync } from "node:fs";
 // The package's main file hides its imports from the bundler.
 import { getNodeValue, type Node, type ParseError, parseTree, printParseErrorCode } from "jsonc-parser/lib/esm/main.js";
 import { namesBoards } from "../../core/application/page/entity";
 import type { Warn } from "../../platform/node/drivers/names";
 import { readLimited } from "../../platform/node/files/limited-file";
+import { projectAround } from "../emulator/project";
 import { JSON_BYTES_MAX, savedText } from "../system/text-file";
 import { usage } from "../terminal/exit";
 import { boardOf, entityOf, type Mistake } from "./entities";
 import { type Declaration, visible } from "./model";
+
+const PROJECT_ENTITIES = "entities.json";
 
 type Field = readonly [name: Node, value: Node];
 
@@ -60,5 +64,23 @@ export function readEntities(path: string, prefix: string, warn?: Warn): Declara
 		return entitiesIn(savedText(bytes, warnOfFile), prefix, warnOfFile);
 	} catch (error) {
 		throw usage(`--entities ${path}: ${(error as Error).message} (docs/entities.md)`);
+	}
+}
+
+/**
+ * Reads the file of `--entities`, or else the project's own. Nobody has asked for that one, so a mistake in it is only a warning.
+ * @param loss begins the warning
+ */
+export function entitiesOf(
+	{ entities, prefix = "", warn }: { entities?: string; prefix?: string; warn?: Warn | undefined },
+	loss: string,
+): Declaration[] {
+	if (entities !== undefined) return readEntities(entities, prefix, warn);
+	if (!existsSync(PROJECT_ENTITIES) || projectAround(".") === undefined) return [];
+	try {
+		return readEntities(PROJECT_ENTITIES, prefix, warn);
+	} catch (error) {
+		warn?.(`${loss}: ${(error as Error).message}`);
+		return [];
 	}
 }

@@ -32,6 +32,7 @@ const COMMON = { name: TEXT, default: optional(VALUE), job: optional(TEXT), icon
 const TYPES: Readonly<Record<string, Record<string, Rule>>> = {
 	switch: { on: STATE, off: STATE, device_class: oneOf(SWITCH_CLASSES) },
 	number: { min: NUMBER, max: NUMBER, step: STEP, unit: UNIT, device_class: oneOf(QUANTITIES) },
+	button: { device_class: oneOf(["identify", "restart", "update"]) },
 	select: { options: OPTIONS },
 	sensor: { unit: UNIT, device_class: oneOf([...QUANTITIES, ...TEXT_CLASSES]), state_class: oneOf(STATE_CLASSES) },
 	binary_sensor: { on: STATE, off: STATE, device_class: oneOf(BINARY_CLASSES) },
@@ -65,6 +66,7 @@ function checkWhole(entity: Entity, prefix: string): void {
 	if (entity.type === "number") demand(entity.min < entity.max, "max", '"max" must be above "min"');
 	if ("on" in entity) demand(entity.on !== entity.off, "on", '"on" and "off" must differ');
 	else checkUnit(entity);
+	demand(entity.type !== "button" || !entity.default, "default", 'a button has no "default"');
 	const expected = entity.default && expectedInstead(entity, entity.default);
 	demand(!expected, "default", `"default" must be ${expected}`);
 	const recorded = recordedJob(entity);

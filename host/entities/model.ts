@@ -48,6 +48,8 @@ export interface KeysReply {
 	readonly keys: readonly KeyRow[];
 	readonly jobs: readonly { readonly name: string; readonly holder: string; readonly waiting: number }[];
 	readonly entities: readonly EntityRow[];
+	/** The lines of the list of events, if the program keeps one. */
+	readonly events?: string | undefined;
 	/** False if the cluster has not answered, so that keys, jobs and entities are the last known ones. */
 	readonly isCurrent: boolean;
 	/** The server's `Date.now()` when it read them; 0 if it never has. */

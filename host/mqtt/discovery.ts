@@ -1,6 +1,7 @@
 /** The messages by which Home Assistant discovers the cluster: https://www.home-assistant.io/integrations/mqtt/ */
 
 import { isSensor } from "../../core/application/page/entity";
+import { PRESS } from "../../core/application/recipes/press";
 import { QUANTITIES } from "../entities/device-classes";
 import type { BoardNames, Entity } from "../entities/model";
 import { VERSION } from "../paths";
@@ -26,6 +27,9 @@ function fieldsOf(entity: Entity): object {
 			return { payload_on: entity.on, payload_off: entity.off, value_template: among([entity.on, entity.off]) };
 		case "number":
 			return { min: entity.min, max: entity.max, step: entity.step, value_template: between(entity.min, entity.max) };
+		case "button":
+			// With a higher quality of service, a client repeats the message after a lost connection, however late.
+			return { state_topic: undefined, payload_press: PRESS, qos: 0 };
 		case "select":
 			return { options: entity.options, value_template: among(entity.options) };
 		case "output":

@@ -136,6 +136,7 @@ export function observedRecipes(real: typeof recipes, observer: Observer): typeo
 			real.alarm(cluster, name, ...rest);
 			if (Buffer.byteLength(name) > NAME_BYTES_MAX) observer.onNote(nameNote(shortName(name)));
 		},
+		onPress: (cluster, key, act) => real.onPress(cluster, key, watched(observer, "the callback of onPress", act)),
 		problems: (cluster, onChange) => real.problems(cluster, watched(observer, "the callback of problems", onChange)),
 		timeOfDay(cluster, options) {
 			observer.onTimeOfDay();

@@ -163,7 +163,7 @@ describe("the examples on emulated boards", () => {
 		await start("--app", sump);
 		await launcher.until(/board 3: age Infinity/);
 		const wetMs = performance.now();
-		for (const id of [1, 2]) await balsa(`node pin ${id} 0 0`);
+		for (const id of [1, 2]) await balsa(`node pin ${id} 1 0`);
 		await launcher.until(() => high(1).length === 1);
 		assert.ok(performance.now() - wetMs > 5000);
 		await launcher.until(/board 3: age \d/);

@@ -15,6 +15,7 @@ function aim(draw: (dice: Dice) => Partial<Plan>): (seed: number) => Plan {
 		...{ hasHeaters: false, hasReadings: false, hasContact: false, hasPage: false, hasAlerts: false, isRestless: true },
 		hasRecords: false,
 		hasNewRouter: false,
+		events: undefined,
 		faults: new Dice(seed, "faults").shuffle([...HARD_FAULTS]),
 		...draw(new Dice(seed, "aim")),
 	});

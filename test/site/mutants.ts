@@ -47,6 +47,11 @@ export const MUTANTS: readonly { readonly name: string; readonly seed: number; r
 		seed: 3,
 		edit: { in: "RecordWriter.offer", find: "this.addition.seconds", replace: "2 * this.addition.seconds" },
 	},
+	{
+		name: "an event gets the time of its write",
+		seed: 3,
+		edit: { in: "EventWriter.record", find: "nowMs - notice.eventMs(this.steadyMs)", replace: "0" },
+	},
 ];
 
 /** @param use gets the root of a copy of the firmware's sources that has the mistake */

@@ -159,6 +159,7 @@ export function drawPlan(seed: number, allowed: readonly Cause[]) {
 		hasPage: program.hasPage && site.level >= PROBLEMS_LEVEL,
 		// A site without a key simulates faster.
 		hasKey: program.hasPage || site.spareChannel !== undefined || dice("key").chance(200),
+		events: site.old ? undefined : dice("list").maybe(500, { hasClock: dice("clock").chance(800) }),
 		alarms: dice("alarms").maybe(700, drawAlarms(dice("rooms"), causes)),
 		chargers: dice("chargers").maybe(400, drawChargers(dice("cars"), site.boards, causes, site.old?.ids)),
 		server: server === "drops" && !causes.includes("dropped post") ? "works" : server,

@@ -210,6 +210,8 @@ export function main(kit: Kit, world: World, id: number): void {
 	if (plan.hasAlerts)
 		kit.sendAlerts(cluster, plan.causes.includes("dropped post") ? { site: "Farm", remindMinutes: 4 } : {});
 	if (plan.hasPage) kit.servePage(cluster, "site", ENTITIES);
+	if (plan.events) kit.keepEvents(cluster);
+	if (plan.events?.hasClock) kit.timeOfDay(cluster);
 	if (plan.hasContact) kit.faultContact(cluster, PINS.contact);
 	const ticks = [pumpWithAlarms, sump, heater, charger, meter, doser, readings].map((begin) => begin(kit, world, id));
 	health.noteStart(id);

@@ -4,6 +4,7 @@
  */
 import { PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
+import { TRUE_EVENTS } from "./events";
 import type { Judge, SitePromise } from "./judge";
 import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, type World } from "./world";
 
@@ -164,7 +165,7 @@ const PAGE_WORKS: SitePromise = {
 
 const BOUNDS: SitePromise = {
 	sentence:
-		"A site posts at most 56 messages, and 6.5 an hour; with the last release, each boot may do so. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site or a record one, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage.",
+		"A site posts at most 56 messages, and 6.5 an hour; with the last release, each boot may do so. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site or a record one, the list of events four, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage.",
 	check({ garage, health, idleWrites, keys, nowMs, orders, phone, plan, workMs }, { all }, judge) {
 		const senders = plan.causes.includes("storm of posts") ? 1 : all.reduce((sum, board) => sum + board.boots, 0);
 		if (phone.messages > senders * (BURST + RESERVE + (6.5 * nowMs) / (60 * MINUTE)))
@@ -177,7 +178,8 @@ const BOUNDS: SitePromise = {
 		).length;
 		const alarms = plan.alarms?.site ? Math.min(plan.alarms.rooms, 16) : 0;
 		const records = plan.hasRecords ? (plan.sump ? 2 : 1) : 0;
-		if (keys > plan.boards * (jobs + 2) + 3 * undone + alarms + records + 6) judge.fail(`the store has ${keys} keys`);
+		if (keys > plan.boards * (jobs + 2) + 3 * undone + alarms + records + (plan.events ? 4 : 0) + 6)
+			judge.fail(`the store has ${keys} keys`);
 		const repeats = plan.queue?.countOutages && !plan.old ? 0 : health.dropouts;
 		for (const [at, { doses, jams }] of orders.entries())
 			if (doses > Math.min((plan.queue?.tries ?? 0) + repeats, jams ? Infinity : 1 + health.dropouts))
@@ -202,4 +204,13 @@ const TRUE_HOURS: SitePromise = {
 	},
 };
 
-export const PROMISES = [ONE_OUTPUT, WITHIN_TOTAL, WORK_GETS_DONE, TRUE_WORDS, PAGE_WORKS, BOUNDS, TRUE_HOURS];
+export const PROMISES = [
+	ONE_OUTPUT,
+	WITHIN_TOTAL,
+	WORK_GETS_DONE,
+	TRUE_WORDS,
+	PAGE_WORKS,
+	BOUNDS,
+	TRUE_HOURS,
+	TRUE_EVENTS,
+];

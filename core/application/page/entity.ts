@@ -1,4 +1,5 @@
 /** A key as the page and Home Assistant show it (docs/entities.md), and the values that a person may give it. */
+import { PRESS } from "../recipes/press";
 
 export type Entity = {
 	readonly key: string;
@@ -14,6 +15,7 @@ export type Entity = {
 } & (
 	| { readonly type: "switch" | "binary_sensor"; readonly on: string; readonly off: string }
 	| { readonly type: "number"; readonly min: number; readonly max: number; readonly step: number }
+	| { readonly type: "button" }
 	| { readonly type: "select"; readonly options: readonly string[] }
 	| { readonly type: "sensor" }
 	| { readonly type: "output" }
@@ -45,6 +47,7 @@ export function recordedJob({ key, type }: Entity): string | undefined {
 /** @returns the values that the entity allows, in words, if this value is not among them */
 export function expectedInstead(entity: Entity, value: string): string | undefined {
 	if (entity.type === "sensor" || entity.type === "output") return undefined;
+	if (entity.type === "button") return value === PRESS ? undefined : PRESS;
 	if (entity.type === "number") {
 		const isValid = /^-?\d+(\.\d+)?$/.test(value) && Number(value) >= entity.min && Number(value) <= entity.max;
 		return isValid ? undefined : `a number from ${entity.min} to ${entity.max}`;

@@ -16,13 +16,13 @@ import { LINKS_KEY, tokensOf } from "./protocol";
 const FRESH_MS = 1000;
 /** How long a request waits for a leader. An election fits into it. */
 const PATIENCE_MS = 3000;
-/** That read and the report of problems must leave the client a record for the renewal of a lease. */
+/** The client needs so many reads at a time: the page's own, the report of problems, and the renewal of a lease. */
 const READS = 3;
 
 export type Waiting<Result> = Generator<undefined, Result, undefined>;
 
 /** A call of the page. It is not one of the program's eight, so the page never makes a program's call fail with BUSY. */
-export class Errand extends Request {
+export class PageRequest extends Request {
 	readonly startMs: number;
 	/** Undefined until the call has ended. */
 	reason: number | undefined = undefined;
@@ -73,7 +73,7 @@ export class Gate {
 	private readonly runtime: Runtime;
 	private readonly key = bytesOf(LINKS_KEY);
 	/** The latest linearizable read. */
-	private read: Errand | undefined = undefined;
+	private read: PageRequest | undefined = undefined;
 
 	constructor(runtime: Runtime) {
 		this.runtime = runtime;
@@ -125,6 +125,6 @@ export class Gate {
 	private beginRead(): void {
 		const { key, runtime } = this;
 		runtime.calls.link.client?.attempts.allowReads(READS);
-		this.read = new Errand(runtime, FRESH_MS, (client, call) => client.get(call, key, 0, key.length));
+		this.read = new PageRequest(runtime, FRESH_MS, (client, call) => client.get(call, key, 0, key.length));
 	}
 }

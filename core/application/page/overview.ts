@@ -15,7 +15,7 @@ import type { Runtime } from "../runtime";
 import { Draft } from "../transaction";
 import type { Entry, View } from "../view";
 import { checkCommand, completed, type Entity, isSensor, namesBoards, recordedJob } from "./entity";
-import { Errand, Gate, noMajority, type Pass, type Waiting } from "./gate";
+import { Gate, noMajority, PageRequest, type Pass, type Waiting } from "./gate";
 import { type HttpRequest, headOf, jsonOf, Refusal } from "./http";
 import { LINKS_KEY } from "./protocol";
 import type { Reply, Site } from "./server";
@@ -57,7 +57,9 @@ export class Overview implements Site {
 	private readonly keys: readonly string[];
 	private readonly gate: Gate;
 	private readonly list: ProblemList;
-	private write: Errand | undefined = undefined;
+	private write: PageRequest | undefined = undefined;
+	/** When the last press of a button has arrived. */
+	declare private pressedMs?: number;
 
 	constructor(runtime: Runtime, name: string, entities: Entities) {
 		this.runtime = runtime;
@@ -73,7 +75,7 @@ export class Overview implements Site {
 	private check(key: string): void {
 		keyFrom(key, this.runtime.host.limits);
 		const { job = "", options, type } = this.entities[key] ?? {};
-		const isKnown = ["switch", "number", "sensor", "binary_sensor", "output"].includes(type as string);
+		const isKnown = ["switch", "number", "sensor", "binary_sensor", "output", "button"].includes(type as string);
 		if (typeof job !== "string" || !(isKnown || (type === "select" && Array.isArray(options))))
 			throw new TypeError(`the entity ${key} has a wrong type, job or list of options; see docs/entities.md`);
 	}
@@ -111,7 +113,7 @@ export class Overview implements Site {
 		const { host, nowMs } = this.runtime;
 		if (levelOf(host) < PROBLEMS_LEVEL)
 			throw new Refusal(409, `The page needs a higher level. Run \`balsa member set --level ${PROBLEMS_LEVEL}\`.`);
-		const { problems, reminders } = this.list;
+		const { events, problems, reminders } = this.list;
 		if (problems === undefined) throw noMajority();
 		const names = this.keys.includes("boards") ? undefined : this.entities["boards"];
 		const members = memberIdsOf(host).map((id) => {
@@ -127,7 +129,7 @@ export class Overview implements Site {
 		}).slice(0, -1);
 		yield `${headOf(200, "application/json")}${start},"problems":[`;
 		for (let at = 0; at < problems.length; at += ROWS) yield pieceOf(problems.slice(at, at + ROWS), at);
-		yield '],"entities":[';
+		yield `],${events ? `"events":${jsonOf(events.text)},` : ""}"entities":[`;
 		for (let at = 0; at < this.keys.length; at += ROWS) {
 			const view = this.runtime.side.local();
 			// The page takes a reply that is cut short for none.
@@ -168,8 +170,9 @@ export class Overview implements Site {
 		checkWriter(pass);
 		if (!this.keys.includes(key)) throw new Refusal(409, "the program has no such entity");
 		const program = this.change(key, value, pass.salt);
+		if (this.entities[key]["type"] === "button") this.admitPress(Number(seen));
 		while (this.write !== undefined && this.write.reason === undefined) yield;
-		const write = new Errand(runtime, Math.min(this.leftMs(seen), WRITE_MS), (client, call) =>
+		const write = new PageRequest(runtime, Math.min(this.leftMs(seen), WRITE_MS), (client, call) =>
 			client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0),
 		);
 		this.write = write;
@@ -177,6 +180,13 @@ export class Overview implements Site {
 		while (write.reason === undefined || (write.reason === DONE && runtime.side.isBehind(write.revision))) yield;
 		if (write.reason !== DONE) throw new Refusal(409, new ClusterError(write.reason, "the change").message);
 		if (!write.holds) throw new Refusal(409, "a board owns this key, or the link was just revoked");
+		this.list.events?.noteChange(key, value);
+	}
+
+	/** A browser may repeat a request by itself, so each press must follow a newer state. */
+	private admitPress(seenMs: number): void {
+		if (seenMs <= (this.pressedMs ?? 0)) throw new Refusal(409, "a button was pressed just now");
+		this.pressedMs = this.runtime.nowMs;
 	}
 
 	/** A put would detach a key's lease, and the key would outlive its board. @returns the transaction */

@@ -33,6 +33,8 @@ export interface State {
 		readonly holder?: string;
 		readonly front?: number;
 	})[];
+	/** Only with `keepEvents`: the lines of ../events/lines.ts. */
+	readonly events?: string;
 }
 
 /**

@@ -35,6 +35,13 @@ export interface Reminders {
 	end(seenMs: number): void;
 }
 
+/** What the page needs of `keepEvents`. */
+export interface EventList {
+	/** The lines of all sheets. */
+	readonly text: string;
+	noteChange(key: string, value: string): void;
+}
+
 /** A member's part of the leader's answer. */
 interface Part {
 	readonly board: number;
@@ -69,6 +76,7 @@ export class ProblemList implements Reader {
 	/** Each change makes a new array. It is undefined until the board knows anything. */
 	problems: readonly Problem[] | undefined = undefined;
 	declare reminders?: Reminders | undefined;
+	declare events?: EventList;
 	private readonly runtime: Runtime;
 	private readonly reporter: Reporter;
 	declare private site?: SiteAlarms;

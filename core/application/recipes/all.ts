@@ -1,11 +1,13 @@
 /** The module "balsa/recipes" (docs/recipes.md). A program takes memory for a recipe only when it uses that recipe. */
 
 export type { Problem } from "../../wire/problems";
+export { keepEvents } from "../events/recorder";
 export type { OutputRecord } from "../job/output";
 export { alarm, faultContact, problems } from "../problems/recipes";
 export { outputRecord } from "../record/record";
 export type { LocalTime } from "../time/zone";
 export { ageOf } from "./age";
+export { onPress } from "./button";
 export type { Item, ItemChanges } from "./claim";
 export { type FairShare, type FairShareOptions, fairShare } from "./fair/share";
 export { type LastKnown, type LastKnownOptions, lastKnown } from "./last-known";

@@ -6,6 +6,7 @@ import { DONE, FORBIDDEN } from "../../../core/reasons";
 import { type BalsaClient, type Pair, type RangeAnswer, withPrefix } from "../../../platform/node/client/client";
 import { nextKey } from "../../../platform/node/client/data";
 import type { Target } from "../../connect/target";
+import { eventLinesAmong } from "../../entities/events";
 import { Health } from "../../entities/health";
 import { frontOf, type Job, jobsOf, Leases } from "../../entities/jobs";
 import {
@@ -26,7 +27,7 @@ import { applicationOutputs } from "./emulated";
 import { type Range, scan } from "./scan";
 
 type Keys = Omit<KeysReply, "mayWrite">;
-type Known = Pick<Keys, "keys" | "jobs" | "entities" | "readMs">;
+type Known = Pick<Keys, "keys" | "jobs" | "entities" | "events" | "readMs">;
 
 const KEYS_MAX = 200;
 /** A write should outlast an election. */
@@ -80,6 +81,7 @@ export class Overview {
 	readonly #writer: Writer;
 	readonly #entities: readonly Entity[];
 	#last: Known;
+	#pressedMs = 0;
 	/** What was read behind the first keys. It holds for as long as the store keeps that revision. */
 	#behind = { revision: -1, pairs: [] as readonly Pair[] };
 
@@ -115,10 +117,15 @@ export class Overview {
 	}
 
 	/** Sets an entity, whatever its value is now: a person who switches a pump off means it. @throws Error */
-	async set(key: string, value: string, ageMs: number): Promise<void> {
+	async set(key: string, value: string, ageMs: number, seenMs = Infinity): Promise<void> {
 		const entity = this.#entities.find((each) => each.key === key);
 		if (entity === undefined) throw refused("the file of --entities has no such key");
 		checkCommand(entity, value);
+		if (entity.type === "button") {
+			// A browser may repeat a request by itself. The second comparison allows for a clock that was set back.
+			if (seenMs <= this.#pressedMs && this.#pressedMs <= Date.now()) throw refused("a button was pressed just now");
+			this.#pressedMs = Date.now();
+		}
 		await this.#write(Buffer.from(key), value, { ageMs });
 	}
 
@@ -151,6 +158,7 @@ export class Overview {
 					value: valueAmong(known, entity),
 					front: frontOf(entity, jobs),
 				})),
+				events: eventLinesAmong(pairs),
 				readMs: Date.now(),
 			};
 			const note = more ? `These are the first ${KEYS_MAX} keys, and their jobs. Choose others with --prefix.` : "";

@@ -1,13 +1,10 @@
 /** `balsa view`: serves the page of a cluster, and prints the links to it. */
-import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { renderUnicodeCompact } from "uqr";
 import type { BalsaClient } from "../../../platform/node/client/client";
 import { type ConnectionOptions, withAwaitedClient, withClient } from "../../connect/connection";
 import type { Target } from "../../connect/target";
-import { projectAround } from "../../emulator/project";
-import { readEntities } from "../../entities/entities-file";
-import type { Declaration } from "../../entities/model";
+import { entitiesOf } from "../../entities/entities-file";
 import { refused, usage } from "../../terminal/exit";
 import type { Output } from "../../terminal/output";
 import { setInput } from "./emulated";
@@ -26,21 +23,8 @@ export interface ViewOptions extends ConnectionOptions {
 }
 
 const SHARED_ADDRESS = "0.0.0.0:7080";
-const PROJECT_ENTITIES = "entities.json";
 /** A revoked link works for at most this long. */
 const LINKS_MS = 1000;
-
-/** Nobody has asked for a project's own file, so a mistake in it is only a warning. */
-function entitiesOf({ entities, prefix, warn }: ViewOptions): Declaration[] {
-	if (entities !== undefined) return readEntities(entities, prefix, warn);
-	if (!existsSync(PROJECT_ENTITIES) || projectAround(".") === undefined) return [];
-	try {
-		return readEntities(PROJECT_ENTITIES, prefix, warn);
-	} catch (error) {
-		warn?.(`the page has no controls: ${(error as Error).message}`);
-		return [];
-	}
-}
 
 function linksOf({ token, url, writeToken }: ViewServer, share: string | undefined): string {
 	const [first, second] = [writeToken ?? token, token].map((each) => `${reachable(url)}#live=${each}`);
@@ -79,7 +63,7 @@ export async function serve(options: ViewOptions, output: Output, outer: AbortSi
 	const listen = options.listen ?? (share === undefined ? undefined : SHARED_ADDRESS);
 	if (share !== undefined && /:0+$/.test(`${listen}`))
 		throw usage("a link that lasts needs a fixed port: give --listen a port other than 0");
-	const entities = entitiesOf(options);
+	const entities = entitiesOf(options, "the page has no controls");
 	const ended = new AbortController();
 	const signal = AbortSignal.any([outer, ended.signal]);
 

@@ -177,7 +177,7 @@ function ageOf(query: URLSearchParams): number {
 }
 
 async function control(overview: Overview, query: URLSearchParams): Promise<Reply> {
-	await overview.set(query.get("key") ?? "", query.get("value") ?? "", ageOf(query));
+	await overview.set(query.get("key") ?? "", query.get("value") ?? "", ageOf(query), Number(query.get("seen")));
 	return [200, ""];
 }
 

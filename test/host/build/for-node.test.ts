@@ -7,6 +7,10 @@ describe("a bundle for Node.js", () => {
 	for (const [how, imports] of [
 		["at once", 'import { crc32c } from "./core/bytes";'],
 		["on demand", 'const { crc32c } = await import("./core/bytes");'],
+		[
+			"on demand, beside newlines in strings",
+			'await import("./core/application/events/recorder"); const { crc32c } = await import("./core/bytes");',
+		],
 	])
 		it(`has constants in a module of core that is imported ${how}, and keeps the variables of others`, async () => {
 			const contents = `${imports} export let sum = 1; sum = crc32c(0, Buffer.from("123456789"), 0, 9);`;

@@ -45,6 +45,15 @@ describe("the announcement of an entity", () => {
 		assert.throws(() => announced({ type: "output" }), /such as "pump\/record"/);
 	});
 
+	it("gives a button no state, and a command that no client repeats", () => {
+		const { command_topic, payload_press, qos, state_topic, topic } = announced({ type: "button" });
+		assert.deepEqual(
+			[topic, command_topic, payload_press, qos, state_topic],
+			["ha/button/balsa-balsa/key-k/config", "balsa/set/k", "PRESS", 0, undefined],
+		);
+		assert.throws(() => announced({ type: "button", default: "PRESS" }), /a button has no "default"/);
+	});
+
 	(existsSync(MODULES) ? it : it.skip)("names the boards, and keeps each name as text", () => {
 		const names = { 1: "Cellar", 2: `}} {{ 7 * 7 }} {% raw %} "it's" \\n 🌱` };
 		const discovery = new Discovery("ha", new Topics("balsa"), names);

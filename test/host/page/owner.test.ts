@@ -95,7 +95,7 @@ describeInBrowser("the owner's page", () => {
 		const boards = { 3: "Cellar" };
 		writeFileSync(
 			file("entities.json"),
-			JSON.stringify({ ...JSON.parse(ENTITIES), odd, smoke, boards, "well/record": well }),
+			JSON.stringify({ ...JSON.parse(ENTITIES), odd, smoke, boards, "well/record": well, reset: { type: "button" } }),
 		);
 		await put("pump/pressure", "2.4");
 		await put("pump/leak", "0");
@@ -106,6 +106,18 @@ describeInBrowser("the owner's page", () => {
 		await Promise.all([browser.close(), end()]);
 		client.destroy();
 		cluster.stop();
+	});
+
+	it("takes each press of a button once, and shows the last events as text", async () => {
+		const sent = page.waitForRequest(/control/);
+		await page.getByRole("button", { name: "Press reset" }).tap();
+		await seeAt("reset", "No board has taken the last press");
+		await put("reset", "TAKEN");
+		assert.equal((await fetch((await sent).url(), { method: "POST" })).status, 409);
+		assert.equal(await get("reset"), "TAKEN");
+		await put("balsa/alerts/events/0", `1\t3\t1.0\t2.0\tpit\t${MARKUP}\n`);
+		await see(page, `[aria-label="Last events"] :text-is("pit: ${MARKUP} (Cellar)")`);
+		await client.delete("balsa/alerts/events/0");
 	});
 
 	it("says that the pump has stopped until a board has its job, and shows names and units as text", async () => {

@@ -16,11 +16,11 @@ interface Answer extends Outcome {
 	readonly state?: State;
 }
 
-function keysOf({ entities, mayWrite }: State): KeysReply {
+function keysOf({ entities, events, mayWrite }: State): KeysReply {
 	const jobs = entities.flatMap(({ holder, job }) =>
 		job && holder !== undefined ? { name: job, holder, waiting: 0 } : [],
 	);
-	return { keys: [], jobs, entities, isCurrent: true, readMs: Date.now(), note: "", prefix: "", mayWrite };
+	return { keys: [], jobs, entities, events, isCurrent: true, readMs: Date.now(), note: "", prefix: "", mayWrite };
 }
 
 function problemOf({ board, code, isLastKnown, name, text }: State["problems"][number]): BoardProblem {

@@ -1,6 +1,7 @@
 /** The entities: switches, numbers, choices and readings. A control shows what the boards have stored, not what was tapped. */
 import { useState } from "preact/hooks";
 import { isSensor } from "../../../../core/application/page/entity";
+import { PRESS } from "../../../../core/application/recipes/press";
 import type { BoardHealth, EntityRow, KeysReply } from "../../../entities/model";
 import { isInTrouble, isUnexpected, readingOf, totalsOf } from "./readings";
 import { Receipt, useSaving } from "./saving";
@@ -15,6 +16,7 @@ const FAILING = "Keeps failing to start";
 
 /** @returns the line below the name */
 function remarkOn(row: EntityRow, { isCurrent, jobs, readMs }: KeysReply, boards?: readonly BoardHealth[]): string {
+	if (row.type === "button") return isCurrent && row.value === PRESS ? "No board has taken the last press" : "";
 	if (!isCurrent) return readMs === 0 ? "" : `Last known: ${readingOf(row)}`;
 	if (row.type === "output") return totalsOf(row);
 	if (isUnexpected(row)) return `Unexpected value: ${readingOf(row)}`;
@@ -130,6 +132,16 @@ export function Control({
 			) : (
 				<>
 					{row.type === "switch" && <Switch row={row} set={set} />}
+					{row.type === "button" && (
+						<button
+							type="button"
+							aria-label={`Press ${row.name}`}
+							disabled={saving.phase !== undefined}
+							onClick={() => set(PRESS)}
+						>
+							Press
+						</button>
+					)}
 					{row.type === "select" && <Choice row={row} set={set} />}
 					{row.type === "number" && <Amount row={row} set={set} />}
 				</>

@@ -2,6 +2,7 @@
 import { type ComponentChildren, render } from "preact";
 import { type BoardHealth, type BoardsReply, type KeysReply, problemsAmong, visible } from "../../../entities/model";
 import { Control } from "./controls";
+import { Events } from "./events";
 import { Inputs } from "./inputs";
 import { Keys } from "./keys";
 import { isInTrouble } from "./readings";
@@ -224,6 +225,11 @@ function Overview() {
 				{BOARDS.reply && (
 					<Card title="Boards">
 						<Boards {...BOARDS.reply} isCurrent={boards !== undefined} />
+					</Card>
+				)}
+				{keys?.events?.trim() && (
+					<Card title="Last events">
+						<Events keys={keys} boards={BOARDS.reply?.boards} />
 					</Card>
 				)}
 				{!ON_BOARD && keys && (

@@ -48,7 +48,7 @@ export function isBlind(row: EntityRow): boolean {
 }
 
 export function isUnexpected(row: EntityRow): boolean {
-	return row.value !== undefined && expectedInstead(row, row.value) !== undefined;
+	return row.type !== "button" && row.value !== undefined && expectedInstead(row, row.value) !== undefined;
 }
 
 /** @returns the hours and the starts of an output */
@@ -61,6 +61,7 @@ export function totalsOf({ value }: EntityRow): string {
 
 export function readingOf(row: EntityRow): string {
 	if (row.type === "output") return OUTPUT_STATES[outputReading(row.value, row.front).state];
+	if (row.type === "button") return "";
 	if (row.value === undefined) return isSensor(row) ? "No reading" : "Not set";
 	const value = visible(row.value);
 	if (isUnexpected(row)) return `“${value}”`;

@@ -1,5 +1,7 @@
 /** Chooses the values of a program's entities that a thorough test tries. */
+
 import { type Entity, isSensor, namesBoards } from "../../../../core/application/page/entity";
+import { PRESS } from "../../../../core/application/recipes/press";
 import { readLimited } from "../../../../platform/node/files/limited-file";
 import { entityOf } from "../../../entities/entities";
 import { JSON_BYTES_MAX, savedText } from "../../../system/text-file";
@@ -22,6 +24,7 @@ export function entitiesIn(path: string): Entity[] {
 
 function valuesOf(entity: Entity): readonly string[] {
 	if (entity.type === "sensor" || entity.type === "output") return [];
+	if (entity.type === "button") return [PRESS];
 	if (entity.type === "select") return entity.options;
 	if (entity.type !== "number") return [entity.on, entity.off];
 	const { max, min } = entity;

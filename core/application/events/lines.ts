@@ -1,0 +1,69 @@
+/**
+ * The list of events in the store. It has four keys, the sheets, whose values are padded to a fixed size, so that a full
+ * store can overwrite them. Any line may be in any sheet. Its fields are separated by tabs:
+ *
+ *   kind  board  begin      end            name       text
+ *   1     0      7.tnq3c0   9.tnq4k0       pit        too high    a problem, by its position in PROBLEM_CODES
+ *   11    2      a.0        -------------                         one that stands, with room for its end
+ *   R     1      b.tnq5a0                             1           a restart, by its position in RESETS, or BY_CRASH
+ *   T     1      c.tnq5a9                  sump                   a takeover
+ *   C     3      d.tnq600                  sump/mode  off         a change from the page
+ *
+ * A stamp has a serial number and the seconds since 1970, or 0 for an unknown time, both in base 36.
+ */
+
+export const EVENTS = "balsa/alerts/events/";
+export const SHEETS = 4;
+export const SHEET_BYTES = 208;
+
+export const RESTART = "R";
+export const TAKEOVER = "T";
+export const CHANGE = "C";
+export const BY_CRASH = "c";
+export const STANDING = "-------------";
+
+/** Events with the same three fields repeat each other. */
+export interface Cause {
+	readonly kind: string;
+	readonly board: number;
+	readonly name: string;
+}
+
+export interface Line extends Cause {
+	readonly begin: string;
+	readonly end: string;
+	readonly text: string;
+}
+
+export function isSameCause(one: Cause, other: Cause): boolean {
+	return one.kind === other.kind && one.board === other.board && one.name === other.name;
+}
+
+export function stampOf(serial: number, utcMs: number): string {
+	return `${serial.toString(36)}.${Math.floor(utcMs / 1000).toString(36)}`;
+}
+
+/** @returns 0 for an end that is missing */
+export function serialOf(stamp: string): number {
+	return Number.parseInt(stamp, 36) || 0;
+}
+
+/** @returns 0 for an unknown time */
+export function utcMsOf(stamp: string): number {
+	return 1000 * serialOf(stamp.slice(stamp.indexOf(".") + 1));
+}
+
+export function textOfLine({ begin, board, end, kind, name, text }: Line): string {
+	return `${kind}\t${board}\t${begin}\t${end}\t${name}\t${text}\n`;
+}
+
+/** Skips the padding, and whatever else somebody has put there. */
+export function linesIn(sheet: string): Line[] {
+	const lines: Line[] = [];
+	for (const row of sheet.split("\n")) {
+		const [kind, board, begin, end, name, text] = row.split("\t");
+		if (text !== undefined && serialOf(begin) > 0 && +board >= 0 && begin.length + end.length <= 2 * STANDING.length)
+			lines.push({ kind, board: +board, begin, end, name, text });
+	}
+	return lines;
+}

@@ -1,0 +1,226 @@
+/**
+ * Writes a board's notices into the list of events. Each write holds only if no sheet has changed since the board has read
+ * them. So no event is listed twice, whether two boards notice it or an answer is lost.
+ */
+import type { Call } from "../../client/call";
+import type { Client } from "../../client/client";
+import { bytesOf, keyOf } from "../../client/recipes/names";
+import { TRANSACTION } from "../../command";
+import { TARGET_MOD_REVISION } from "../../program";
+import { DONE } from "../../reasons";
+import type { Problem } from "../../wire/problems";
+import { Chore } from "../chore";
+import { Cluster } from "../cluster";
+import { textOf } from "../data";
+import { memberIdsOf } from "../member/roster";
+import { Allowance } from "../problems/allowance";
+import { type EventList, ProblemList } from "../problems/list";
+import { type Activity, LOOK_MS, type Runtime } from "../runtime";
+import type { Keeper } from "../time/keeper";
+import { Draft } from "../transaction";
+import { NO_STATE, type View } from "../view";
+import { CHANGE, EVENTS, isSameCause, linesIn, RESTART, SHEET_BYTES, SHEETS, STANDING, stampOf } from "./lines";
+import { type Notice, Notices } from "./notices";
+import { bytesOfLines, type Edit, lastSerialOf, linesOf, REPEATS, withEnd, withLine } from "./room";
+import { Takeovers } from "./takeovers";
+
+/** A board writes so often at once, and then once in each pause. A cause that keeps repeating gets half of the burst. */
+const BURST = 48;
+const PAUSE_MS = 600_000;
+/** The pause after the store or the list had no room. */
+const NO_ROOM_MS = 60_000;
+/** How long the events wait for the time of day once the board has a leader. */
+const CLOCK_MS = 10_000;
+/** A board that was held up for so long may have missed an outage. */
+const HELD_UP_MS = 5000;
+const SPACE = 0x20;
+
+class EventWriter extends Chore implements Activity, EventList {
+	isOver = false;
+	readonly notices = new Notices(this.runtime.host.id);
+	private readonly list = ProblemList.follow(this.runtime);
+	private readonly takeovers = new Takeovers();
+	private readonly writes = new Allowance(PAUSE_MS);
+	private readonly prefix = bytesOf(EVENTS);
+	/** What the notices have read: a revision of the store, and a list of problems. */
+	private revision = NO_STATE;
+	private problems: readonly Problem[] | undefined = undefined;
+	private lacksMajority = false;
+	/** Since when the board has had the leader of this term. */
+	private steadyMs = Infinity;
+	private term = 0;
+	/** How long the board leaves a write to those with lower ids, to avoid conflicts. */
+	private waitMs = 0;
+	/** A sheet whose key is missing, or -1, and when to create it. */
+	private missing = -1;
+	private createMs = 0;
+	/** The transaction under way, and the revision in the last answer. */
+	private program: Uint8Array | undefined = undefined;
+	private answered = 0;
+	private lookedMs = 0;
+
+	constructor(runtime: Runtime, restart: string) {
+		super(runtime);
+		this.list.events = this;
+		this.notices.add(RESTART, "", restart, 0);
+	}
+
+	get outlivesProgram(): boolean {
+		return true;
+	}
+
+	get isPassive(): boolean {
+		return true;
+	}
+
+	protected get subject(): string {
+		return "the list of events";
+	}
+
+	get text(): string {
+		return this.sheetsIn(this.runtime.side.local()).join("\n");
+	}
+
+	/** It is written at once, because the change may crash the program. */
+	noteChange(key: string, value: string): void {
+		this.notices.add(CHANGE, key, value, this.runtime.nowMs);
+		this.look(this.runtime.nowMs);
+	}
+
+	close(): void {
+		if (!this.isOver) this.list.unfollow();
+		this.isOver = true;
+	}
+
+	turn(nowMs: number): number {
+		if (!this.isOver && nowMs >= this.lookedMs + LOOK_MS) this.look(nowMs);
+		return this.lookedMs + LOOK_MS;
+	}
+
+	/** It allocates nothing while nothing happens. */
+	private look(nowMs: number): void {
+		const { activities, calls, side } = this.runtime;
+		const view = side.local();
+		if (view && view.revision !== this.revision) {
+			if (!view.isUnchanged?.(this.prefix, this.revision)) this.readSheets(view, nowMs);
+			this.revision = view.revision;
+		}
+		if (this.list.problems !== this.problems) this.readProblems(nowMs);
+		this.takeovers.look(activities, this.notices, nowMs);
+		const isLed = view && calls.link.hasLeader && this.problems && !this.lacksMajority;
+		const isSteady = isLed && side.term === this.term && nowMs < this.lookedMs + HELD_UP_MS;
+		this.steadyMs = isSteady ? Math.min(this.steadyMs, nowMs) : Infinity;
+		this.term = side.term;
+		this.lookedMs = nowMs;
+		const freeMs = Math.max(this.steadyMs + this.waitMs, this.writes.freeMs(BURST), this.dueMs);
+		if (view?.reach(this.answered) && !this.isUnderWay && nowMs >= freeMs) this.writeNext(view, nowMs);
+	}
+
+	private sheetsIn(view: View | undefined): (string | undefined)[] {
+		return Array.from({ length: SHEETS }, (_, sheet) => {
+			const entry = view?.get(this.keyOf(sheet));
+			return entry && textOf(entry.value.subarray(0, SHEET_BYTES));
+		});
+	}
+
+	private keyOf(sheet: number): Uint8Array {
+		return keyOf(this.prefix, String(sheet));
+	}
+
+	private readSheets(view: View, nowMs: number): void {
+		const { host } = this.runtime;
+		const [sheets, members] = [this.sheetsIn(view), memberIdsOf(host)];
+		this.missing = sheets.indexOf(undefined);
+		this.waitMs = LOOK_MS * members.filter((id) => id < host.id).length;
+		this.notices.readLines(linesIn(sheets.join("\n")), members, nowMs);
+		this.problems = undefined;
+	}
+
+	private readProblems(nowMs: number): void {
+		this.problems = this.list.problems;
+		if (!this.problems) return;
+		this.lacksMajority = this.problems.some(({ code }) => code === "NO_MAJORITY");
+		this.notices.readProblems(this.problems, nowMs);
+	}
+
+	private writeNext(view: View, nowMs: number): void {
+		const { missing, steadyMs, waitMs } = this;
+		const { all } = this.notices;
+		if (missing >= 0 && nowMs >= this.createMs) return this.write(view, { sheet: missing, lines: [] }, nowMs);
+		for (let at = 0; at < all.length; at++)
+			if (nowMs >= all[at].dueMs(steadyMs) + (all[at].isShared ? waitMs : 0)) return this.record(all[at], view, nowMs);
+	}
+
+	private record(notice: Notice, view: View, nowMs: number): void {
+		// A field tells the keeper, so that a program without `timeOfDay` does not get its code.
+		const utcMs = (this.runtime.activities as Keeper[]).find((one) => one.utcMs)?.utcMs();
+		if (utcMs === 0 && nowMs < this.steadyMs + CLOCK_MS) return;
+		const sheets = this.sheetsIn(view).map((text) => (text === undefined ? text : linesIn(text)));
+		const lines = linesOf(sheets);
+		const repeats = lines.filter((line) => isSameCause(line, notice));
+		const standing = repeats.find(({ end }) => end === STANDING);
+		const serial = 1 + lines.reduce((last, line) => Math.max(last, lastSerialOf(line)), 0);
+		const stamp = stampOf(serial, utcMs ? utcMs - (nowMs - notice.eventMs(this.steadyMs)) : 0);
+		if (standing) return this.write(view, withEnd(sheets, standing, stamp), nowMs);
+		const freeMs = repeats.length < REPEATS ? 0 : this.writes.freeMs(BURST / 2);
+		const edit =
+			nowMs >= freeMs && withLine(sheets, { ...notice, begin: stamp, end: notice.isProblem ? STANDING : "" });
+		if (edit) {
+			notice.serial = serial;
+			this.write(view, edit, nowMs);
+		} else notice.heldMs = Math.max(freeMs, nowMs + NO_ROOM_MS);
+	}
+
+	private write(view: View, { lines, sheet }: Edit, nowMs: number): void {
+		const draft = new Draft(this.runtime.host.limits);
+		for (let each = 0; each < SHEETS; each++) {
+			const key = this.keyOf(each);
+			draft.expect(key, TARGET_MOD_REVISION, view.find(key)?.modRevision ?? 0);
+		}
+		const value = new Uint8Array(SHEET_BYTES).fill(SPACE);
+		value.set(bytesOfLines(lines).subarray(0, SHEET_BYTES));
+		this.program = new Uint8Array(draft.set(this.keyOf(sheet), value).program);
+		this.attempt(nowMs);
+	}
+
+	begin(client: Client, call: number): number {
+		const program = this.program as Uint8Array;
+		return client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0);
+	}
+
+	protected ended(reason: number, call: Call | null): void {
+		const { nowMs } = this.runtime;
+		this.program = undefined;
+		if (call !== null) this.writes.spend(nowMs);
+		if (call !== null && reason === DONE) this.answered = call.revision;
+		if (this.refusal === DONE) return;
+		// A refusal is no problem of the work, and the sheets that exist are used meanwhile.
+		this.refusal = DONE;
+		this.createMs = nowMs + 2 * PAUSE_MS;
+		this.dueMs = nowMs + NO_ROOM_MS;
+	}
+}
+
+/** Serves `keepEvents`. @param restart why the board has started, as in lines.ts */
+export function beginEvents(cluster: Cluster, restart: string): { close(): void } {
+	const runtime = Cluster.runtimeOf(cluster, "keepEvents", false);
+	if (!runtime.side.isMember) throw new TypeError("keepEvents works only on a member; call it in the members' program");
+	return (
+		runtime.activities.find((one) => one instanceof EventWriter) ?? runtime.begin(new EventWriter(runtime, restart))
+	);
+}
+
+/**
+ * Keeps a list of the site's last events in the store, for the page and `balsa events`: the begin and end of each problem,
+ * takeovers, restarts with their cause, and changes from the boards' page. Call it at the start of the program, on every
+ * member. The events have times if the program also calls `timeOfDay`. docs/events.md is the guide.
+ * @throws `TypeError` on a client
+ * @example
+ * import { keepEvents, timeOfDay } from "balsa/recipes";
+ *
+ * keepEvents(cluster);
+ * timeOfDay(cluster);
+ */
+export function keepEvents(cluster: Cluster): void {
+	beginEvents(cluster, "");
+}

@@ -1,0 +1,36 @@
+/**
+ * Notices that this board has got a job for which it had to wait. A job that it gets at once, or holds only for a moment, is
+ * routine: two pumps that alternate would otherwise fill the list.
+ */
+import { isSharing } from "../../client/keys";
+import type { Campaign } from "../campaign";
+import { textOf } from "../data";
+import type { Activity } from "../runtime";
+import { TAKEOVER } from "./lines";
+import type { Notices } from "./notices";
+
+const MOMENT_MS = 2000;
+
+export class Takeovers {
+	/** The jobs that this board waits for, and since when. */
+	private readonly jobs: Campaign[] = [];
+	private readonly sinceMs: number[] = [];
+
+	look(activities: readonly Activity[], notices: Notices, nowMs: number): void {
+		const { jobs, sinceMs } = this;
+		for (let at = 0; at < activities.length; at++) {
+			const job = activities[at] as Campaign;
+			if (job.startedMs !== 0 || !job.isOpen || jobs.includes(job)) continue;
+			jobs.push(job);
+			sinceMs.push(nowMs);
+		}
+		for (let at = jobs.length - 1; at >= 0; at--) {
+			const { isOpen, key, name, startedMs, token } = jobs[at];
+			if (isOpen && (startedMs === 0 || nowMs < startedMs + MOMENT_MS)) continue;
+			if (token > 0 && startedMs >= sinceMs[at] + MOMENT_MS && !isSharing(key))
+				notices.add(TAKEOVER, textOf(name), "", startedMs);
+			jobs.splice(at, 1);
+			sinceMs.splice(at, 1);
+		}
+	}
+}

@@ -1,0 +1,108 @@
+/**
+ * The program's side of a button. A press puts PRESS into the button's key. The boards race to replace it by TAKEN, and only
+ * the one that learns of its success acts. The two have the same size, so a full store takes both.
+ */
+import type { Client } from "../../client/client";
+import { bytesOf } from "../../client/recipes/names";
+import { CONFLICT, DONE } from "../../reasons";
+import { CALLBACK_WATCH } from "../../text/thrown";
+import { Chore } from "../chore";
+import { Cluster } from "../cluster";
+import { type Data, keyFrom, textOf } from "../data";
+import { guarded } from "../errors";
+import { type Activity, LOOK_MS, type Runtime } from "../runtime";
+import { NO_STATE } from "../view";
+import { agesOf } from "./age";
+import { PRESS, TAKEN } from "./press";
+
+/** A press that may be older is dropped. An election fits into this time. */
+const FRESH_MS = 10_000;
+/** If all boards were held up, an old press may have waited in the leader's socket. It arrives within this time. */
+const BACKLOG_MS = 3000;
+
+class Button extends Chore implements Activity {
+	isOver = false;
+	private readonly key: Uint8Array;
+	private readonly act: () => unknown;
+	private readonly ages = agesOf(this.runtime);
+	/** Of the store at the last look, and of the key. */
+	private lookedAt = NO_STATE;
+	private revision = 0;
+	/** Until when the board may act on the press of that revision. */
+	private freshMs = 0;
+	private isTaken = false;
+	private turnMs = this.runtime.nowMs;
+	private deafMs = 0;
+
+	constructor(runtime: Runtime, key: Uint8Array, act: () => unknown) {
+		super(runtime);
+		this.key = key;
+		this.act = act;
+	}
+
+	protected get subject(): string {
+		return "onPress";
+	}
+
+	close(): void {
+		this.isOver = true;
+	}
+
+	turn(nowMs: number): number {
+		if (nowMs > this.turnMs + FRESH_MS) this.deafMs = nowMs + BACKLOG_MS;
+		this.turnMs = nowMs;
+		if (this.isOver || this.isUnderWay) return nowMs + LOOK_MS;
+		if (this.isTaken && nowMs < this.freshMs)
+			guarded(this.runtime, CALLBACK_WATCH, "the callback of onPress", this.act);
+		if (this.isTaken) this.freshMs = 0;
+		this.isTaken = false;
+		this.look(nowMs);
+		if (nowMs < this.freshMs && !this.isOver) this.attempt(nowMs, this.freshMs - nowMs);
+		return nowMs + LOOK_MS;
+	}
+
+	private look(nowMs: number): void {
+		const view = this.runtime.view(this.key);
+		if (view.revision === NO_STATE || view.revision === this.lookedAt) return;
+		this.lookedAt = view.revision;
+		const revision = view.find(this.key)?.modRevision ?? 0;
+		if (revision === this.revision) return;
+		const entry = view.get(this.key);
+		const isPress = entry && textOf(entry.value) === PRESS && nowMs >= this.deafMs;
+		this.revision = revision;
+		this.freshMs = isPress ? this.ages.reachesMs(revision, FRESH_MS) : 0;
+	}
+
+	begin(client: Client, call: number): number {
+		const [key, value] = [this.key, bytesOf(TAKEN)];
+		return client.compareAndPut(call, this.revision, key, 0, key.length, value, 0, value.length);
+	}
+
+	override end(reason: number): void {
+		this.isTaken = reason === DONE;
+		super.end(reason === CONFLICT ? DONE : reason, null);
+	}
+
+	protected ended(): void {
+		if (!this.isTaken) this.freshMs = 0;
+	}
+}
+
+/**
+ * Calls a function when somebody presses a button on the page or in Home Assistant (docs/entities.md). Of all boards that
+ * have made this call, at most one acts on a press, and only within 10 s after the cluster has got it. So an outage can
+ * lose a press, but never repeats or postpones it.
+ * @param key of an entity with the type `button`
+ * @returns an object whose `close()` ends the calls
+ * @throws `TypeError` on a client
+ * @example
+ * import { onPress } from "balsa/recipes";
+ *
+ * onPress(cluster, "pump/reset", () => cluster.delete("pump/lockout"));
+ */
+export function onPress(cluster: Cluster, key: Data, act: () => unknown): { close(): void } {
+	const runtime = Cluster.runtimeOf(cluster, "onPress", false);
+	if (!runtime.side.isMember) throw new TypeError("onPress works only on a member; call it in the members' program");
+	if (typeof act !== "function") throw new TypeError("onPress needs a function as its third argument");
+	return runtime.begin(new Button(runtime, keyFrom(key, runtime.host.limits), act));
+}

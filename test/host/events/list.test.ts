@@ -1,0 +1,176 @@
+/** The list of events on simulated boards. test/site/events.ts has it under random faults. */
+import assert from "node:assert/strict";
+import { EVENTS, type Line, SHEET_BYTES, STANDING, stampOf } from "../../../core/application/events/lines";
+import { bytesOfLines, linesOf, withLine } from "../../../core/application/events/room";
+import { eventsIn, withPowerCuts } from "../../../host/entities/events";
+import type { Board } from "../../../host/testing/board";
+import { AT_LEVEL_6, MINUTE_MS, start } from "../testing/alert-site";
+import type { Kit } from "../testing/problem-site";
+
+const BOOTS = [1, 2, 3].map((id) => `Board ${id} started when its power came on`);
+
+async function site({ more = (_: Kit): unknown => 0, ofSite = false, isKept = (): boolean => true } = {}) {
+	const started = await start(AT_LEVEL_6, {
+		mute: [1, 2, 3],
+		ofSite,
+		entities: { speed: { type: "number", min: 0, max: 9 } },
+		more(kit) {
+			if (isKept()) kit.keepEvents(kit.cluster);
+			kit.timeOfDay(kit.cluster);
+			more(kit);
+		},
+	});
+	await started.boards.advance(20_000);
+	const events = async () => eventsIn((await started.page(started.site.leader)).events ?? "");
+	return { ...started, events, words: async () => (await events()).map(({ message }) => message) };
+}
+
+describe("the list of events", function () {
+	this.timeout(120_000);
+
+	it("tells of a night in a full store, with the true times, also after a power cut", async () => {
+		const more = ({ cluster }: Kit) => cluster.lead("pump").output(4).write(1);
+		const { alarm, boards, events, fill, put } = await site({ more, ofSite: true });
+		await put("speed", "1");
+		await fill();
+		const [{ length }, [holder]] = [await events(), boards.high(4)];
+		const fromMs = boards.network.startMs + boards.nowMs;
+		await boards.usePage(holder, { speed: "7" });
+		for (const act of [() => alarm(1, "pit", "too\thigh\n"), () => alarm(1, "pit"), () => holder.cutPower()]) {
+			await boards.advance(MINUTE_MS);
+			act();
+		}
+		await boards.advance(MINUTE_MS);
+		const [heir] = boards.high(4);
+		for (const board of boards.all) if (board !== holder) board.powerOn();
+		await boards.advance(2 * MINUTE_MS);
+		const told = (await events())
+			.slice(length)
+			.filter(({ code }) => code !== "NO_SPACE" && code !== "WRITE_REFUSED")
+			.map(({ message, utcMs }) => `${Math.abs(Math.round((Number(utcMs) - fromMs) / MINUTE_MS))} ${message}`);
+		assert.deepEqual(told.slice(0, 5), [
+			"0 speed: set to 7 from the page",
+			"1 pit: too high ",
+			"2 Over: pit",
+			`3 Board ${heir.id} took charge of “pump”`,
+			`3 a board does not answer (board ${holder.id})`,
+		]);
+		assert.deepEqual(
+			told
+				.slice(5)
+				.filter((line) => !line.includes("charge"))
+				.sort(),
+			BOOTS.filter((_, at) => at + 1 !== holder.id).map((boot) => `4 ${boot}`),
+		);
+	});
+
+	it("keeps what a board has seen in an outage, and gives no time that nobody knew", async () => {
+		const { alarm, boards, events } = await site();
+		boards.setWifi(false);
+		for (const text of ["wet", undefined, undefined]) {
+			alarm(2, "floor", text);
+			await boards.advance(MINUTE_MS);
+		}
+		boards.setWifi(true);
+		await boards.advance(2 * MINUTE_MS);
+		boards.setInternet(false);
+		for (const board of boards.all) board.powerOn();
+		await boards.advance(40_000);
+		const own = (await events()).filter(({ board }) => board === 2).slice(1);
+		assert.deepEqual(
+			own.map(({ code, kind, utcMs }) => [kind, code, utcMs && Math.round((utcMs - Number(own[0].utcMs)) / MINUTE_MS)]),
+			[
+				["begun", "ALARM", 0],
+				["begun", "NO_MAJORITY", 0],
+				["ended", "ALARM", 1],
+				["ended", "NO_MAJORITY", 3],
+				["restart", undefined, null],
+			],
+		);
+	});
+
+	it("has the change that crashes the program, and goes on without the program", async () => {
+		const more = ({ cluster, Timer }: Kit) =>
+			Timer.repeat(() => assert.ok(cluster.get("speed") !== "0", "planted"), 1000);
+		const { ask, boards, page, words } = await site({ more });
+		await ask(boards.all[0], "POST /control", { key: "speed", value: 0, seen: (await page(boards.all[0])).uptimeMs });
+		await boards.advance(2 * MINUTE_MS);
+		assert.match(
+			(await words()).join("\n"),
+			/set to 0.*Board 2 restarted after a crash.*does not run: [^\n]*planted[^\n]*board 2/s,
+		);
+	});
+
+	it("bounds the writes for a cause that repeats, and still lists another one at once", async () => {
+		const { alarm, boards, words } = await site();
+		const revisionOf = ({ runtime }: Board) => Number(runtime?.side.applied);
+		const before = revisionOf(boards.all[0]);
+		for (let change = 0; change < 100; change++) {
+			await boards.usePage(boards.all[0], { speed: `${change % 10}` });
+			await boards.advance(500);
+		}
+		assert.ok(revisionOf(boards.all[0]) - before <= 100 + 24);
+		alarm(1, "pit", "🌊".repeat(30));
+		await boards.advance(4000);
+		const all = await words();
+		assert.deepEqual([...all.slice(0, 3).sort(), all.at(-1)], [...BOOTS, `pit: ${"🌊".repeat(15)}… (board 1)`]);
+	});
+
+	it("uses the one sheet for which the store has room, whatever stood there", async () => {
+		let isKept = false;
+		const { boards, fill, put, words } = await site({ isKept: () => isKept });
+		await put(
+			`${EVENTS}2`,
+			Uint8Array.from({ length: SHEET_BYTES }, (_, at) => 7 * at),
+		);
+		await fill();
+		isKept = true;
+		for (const board of boards.all) board.powerOn();
+		await boards.advance(90_000);
+		assert.deepEqual((await words()).filter((line) => line.includes("power")).sort(), BOOTS);
+	});
+
+	it("loses no more to the thousandth repeat than to the first ones, and no standing problem at all", () => {
+		const sheets: (readonly Line[])[] = [[], [], [], []];
+		let serial = 2000;
+		const add = (name: string, text: string, end = "") => {
+			const edit = withLine(sheets, { kind: "1", board: 1, name, text, begin: stampOf(++serial, 1.8e12), end });
+			if (edit) sheets[edit.sheet] = edit.lines;
+			assert.ok(sheets.every((lines) => bytesOfLines(lines).length <= SHEET_BYTES));
+			return edit;
+		};
+		const names = (start: string) => linesOf(sheets).filter(({ name }) => name.startsWith(start));
+		add("standing", "", STANDING);
+		for (let at = 0; at < 100; at++) add(`other ${at}`, "");
+		const { length } = names("other");
+		for (let at = 0; at < 1000; at++) assert.ok(add("flap", "x".repeat((at * 7) % 23)));
+		assert.ok(length > 25 && names("other").length >= length - 8, `${names("other").length} of ${length}`);
+		while (add(`more ${serial}`, "", STANDING));
+		assert.ok(add("last", ""));
+		assert.equal(names("standing").length, 1);
+	});
+
+	it("tells of each power cut of the site in one line", () => {
+		const boots = ["1\t1.100", "2\t2.101", "2\t3.109", "1\t4.109", "3\t5.200"].map((boot) => `R\t${boot}\t\t\t1\n`);
+		const both = "The power came on (Cellar, board 2)";
+		const told = withPowerCuts(eventsIn(boots.join("")), { 1: "Cellar" }).map(({ message }) => message);
+		assert.deepEqual(told, [both, both, BOOTS[2]]);
+	});
+
+	it("reads the lines that release 0.6.0 stores", () => {
+		const lines = `R\t1\t4.0\t\t\t9\n1\t0\t1.tnq3c0\t3.tnq3d0\tpit\t<b>\x1b\n  \nC\t3\t2.tnq600\t\tmode\tauto\n99\t2\t5.0\t${STANDING}\t\t\n`;
+		const events = eventsIn(lines, { 1: "Cellar" }, [
+			{ type: "switch", key: "mode", name: "Pump", on: "auto", off: "off" },
+		]);
+		assert.deepEqual(
+			events.map(({ message }) => message),
+			[
+				"pit: <b> ",
+				"Over: pit",
+				"Pump: switched on from the page",
+				"Cellar restarted because its voltage was too low",
+				"a board needs attention (board 2)",
+			],
+		);
+	});
+});

@@ -1,0 +1,141 @@
+/** The promise about the list of events. It keeps a history of the site, and holds each new event against it. */
+import { EVENTS, linesIn, serialOf, textOfLine } from "../../core/application/events/lines";
+import type { ProblemList } from "../../core/application/problems/list";
+import { Reporter } from "../../core/application/problems/reporter";
+import { RESET_POWER_ON, RESETS } from "../../core/text/resets";
+import { eventLinesAmong, eventsIn, type SiteEvent } from "../../host/entities/events";
+import type { Board } from "../../host/testing/board";
+import type { Boards } from "../../host/testing/boards";
+import type { Judge, SitePromise } from "./judge";
+import { subjectOf } from "./phone";
+import { STEP_MS, type World } from "./world";
+
+/** A board looks once a second, rounds to seconds, and may have got the time over a slow link. */
+const SLACK_MS = 4000;
+/** A board needs up to this time to notice that a problem has begun or ended. */
+const NOTICE_MS = 45_000;
+const PREFIX = Buffer.from(EVENTS);
+
+interface Span {
+	readonly firstMs: number;
+	lastMs: number;
+	isListed?: boolean;
+}
+
+class History {
+	readonly #spans = new Map<string, Span[]>();
+	/** By problem: its last event, and the earliest time that this may have had. */
+	readonly #last = new Map<string, { readonly kind: string; readonly fromMs: number }>();
+	/** The boards whose present boot the list lacks. */
+	readonly unlisted = new Set<number>();
+	#revision = 0;
+	#serial = 0;
+
+	constructor(boards: Boards) {
+		for (const { chip, id } of boards.all) {
+			const boot = chip.boot.bind(chip);
+			const noteBoot = (reason: number) => {
+				this.#of(`restart ${id} ${RESETS[reason]}`).push({ firstMs: boards.nowMs, lastMs: boards.nowMs });
+				this.unlisted.add(id);
+			};
+			chip.boot = (reason = RESET_POWER_ON) => {
+				noteBoot(reason);
+				boot(reason);
+			};
+			noteBoot(RESET_POWER_ON);
+		}
+	}
+
+	#of(fact: string): Span[] {
+		if (!this.#spans.has(fact)) this.#spans.set(fact, []);
+		return this.#spans.get(fact) as Span[];
+	}
+
+	note(fact: string, nowMs: number): void {
+		const last = this.#of(fact).at(-1);
+		if (last && last.lastMs >= nowMs - STEP_MS) last.lastMs = nowMs;
+		else this.#of(fact).push({ firstMs: nowMs, lastMs: nowMs });
+	}
+
+	#held(fact: string, fromMs: number, toMs: number): boolean {
+		return this.#of(fact).some(({ firstMs, lastMs }) => firstMs <= toMs && lastMs >= fromMs);
+	}
+
+	/** Each begin of a fact explains only one event. */
+	#began(fact: string, fromMs: number, toMs: number): boolean {
+		const span = this.#of(fact).find(({ firstMs, isListed }) => !isListed && firstMs >= fromMs && firstMs <= toMs);
+		return span !== undefined && (span.isListed = true);
+	}
+
+	/** @returns the events that a board's copy has for the first time, in the order of their writes */
+	news(board: Board): SiteEvent[] {
+		const view = board.runtime?.view(PREFIX);
+		if (!view || view.revision <= this.#revision || board.member?.work.isMidway) return [];
+		this.#revision = view.revision;
+		const found = linesIn(eventLinesAmong([...view.entries(PREFIX)]) ?? "")
+			.flatMap((line) =>
+				eventsIn(textOfLine(line)).map((event, at) => ({ event, serial: serialOf(at ? line.end : line.begin) })),
+			)
+			.filter(({ serial }) => serial > this.#serial)
+			.sort((one, other) => one.serial - other.serial);
+		this.#serial = found.at(-1)?.serial ?? this.#serial;
+		return found.map(({ event }) => event);
+	}
+
+	/** @returns true if the event has happened between the two times */
+	explains(event: SiteEvent, fromMs: number, toMs: number): boolean {
+		const { board, code, kind, name, text } = event;
+		if (kind === "restart")
+			return this.#began(`restart ${board} ${text === "crash" ? "software" : text}`, fromMs, toMs);
+		if (kind === "takeover") return this.#began(`${board} holds ${name}`, fromMs, toMs);
+		if (kind === "change") return this.#held(`wish ${text}`, fromMs - NOTICE_MS, toMs);
+		const [problem, subject] = [`${board} ${code} ${name}`, subjectOf(event)];
+		const last = this.#last.get(problem) ?? { kind: "ended", fromMs: 0 };
+		this.#last.set(problem, { kind, fromMs });
+		if (last.kind === kind || (kind === "begun" && !this.#held(problem, fromMs, toMs))) return false;
+		// The world has a model only of these problems.
+		if (!/^(room|smoke|NO_ANSWER)/.test(subject)) return true;
+		if (kind === "begun") return this.#held(`${subject} may stand`, last.fromMs - NOTICE_MS, toMs);
+		const reasons = [`${subject} may end`, ...(code === "ALARM" ? [`${board} may forget`] : [])];
+		return reasons.some((fact) => this.#held(fact, last.fromMs - NOTICE_MS, toMs + NOTICE_MS));
+	}
+}
+
+function* factsOf({ browser, health, plan, sensors }: World, { all, network }: Boards): Generator<string> {
+	yield `wish ${browser.wish}`;
+	for (const { isBad, subject } of sensors) yield `${subject} may ${isBad ? "stand" : "end"}`;
+	if (plan.freeKeys !== undefined || sensors.length > 16) yield "0 may forget";
+	for (const board of all) {
+		const { id, runtime } = board;
+		if (!health.reachable.includes(board)) yield `NO_ANSWER ${id} may stand`;
+		if (board.isOn || !network.members.includes(board)) yield `NO_ANSWER ${id} may end`;
+		if (!health.works(id) || plan.alarms?.areOfHolder || sensors.length > 16) yield `${id} may forget`;
+		for (const job of board.jobs.keys()) yield `${id} holds ${job}`;
+		const list = runtime && (Reporter.find(runtime)?.reader as ProblemList | undefined);
+		for (const { board, code, name } of list?.problems ?? []) yield `${board} ${code} ${name}`;
+	}
+}
+
+const histories = new WeakMap<Judge, History>();
+
+export const TRUE_EVENTS: SitePromise = {
+	sentence:
+		"No listed event is invented: it has happened at its time, and is listed once. While a majority works and the store has room, each boot is listed within a minute.",
+	check(world, boards, judge) {
+		const { health, nowMs, plan } = world;
+		if (!plan.events) return;
+		const history = histories.get(judge) ?? new History(boards);
+		histories.set(judge, history);
+		for (const fact of factsOf(world, boards)) history.note(fact, nowMs);
+		for (const event of boards.all.flatMap((board) => history.news(board))) {
+			const atMs = event.utcMs === null ? undefined : event.utcMs - boards.network.startMs;
+			world.onEvent(`  the list gets "${event.message}" with the time ${atMs}`);
+			world.noteWork();
+			if (!history.explains(event, (atMs ?? 0) - SLACK_MS, (atMs ?? nowMs) + SLACK_MS))
+				judge.fail(`the list invents "${event.message}"`);
+			if (event.kind === "restart") history.unlisted.delete(event.board);
+		}
+		for (const id of health.isCalm && plan.freeKeys === undefined ? history.unlisted : [])
+			if (health.works(id)) judge.allow(60_000, `the boot of board ${id} is not listed`);
+	},
+};
