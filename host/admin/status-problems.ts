@@ -8,21 +8,13 @@ import type { Peer, Status } from "../../platform/node/client/client";
 import { hex32 } from "../../platform/node/drivers/cluster-id";
 import { adviceOf, NEWER_OR_OLD } from "../../platform/node/member/status-words";
 import { explanationOf } from "../terminal/exit";
+import type { Explanation } from "./explanation";
 import { oldKeyProblems } from "./key-problems";
 
-export interface Problem {
-	readonly name: string;
+export interface Problem extends Explanation {
 	readonly members: readonly number[];
-	/** What happened, and what to do next. */
-	readonly text: string;
 	/** True if it concerns the whole cluster, not a single node. */
 	readonly isOfCluster: boolean;
-	/** Only for a failed program: its error, which `text` also has. */
-	readonly error?: string;
-	/** Only for a problem of the work: the name of its alarm, job, queue or budget. `text` also has it. */
-	readonly subject?: string;
-	/** Likewise: the program's own words, such as the text of an alarm or the error of a job. */
-	readonly detail?: string;
 }
 
 /** A member that was asked, and its status. */

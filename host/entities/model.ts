@@ -1,5 +1,6 @@
 /** What the page, its server and the bridge share. Names and values are users' text, with escapes for all that is not plain. */
 import type { Entity } from "../../core/application/page/entity";
+import type { Explanation } from "../admin/explanation";
 
 export type { Entity };
 
@@ -60,16 +61,7 @@ export interface KeysReply {
 	readonly mayWrite: boolean;
 }
 
-/** A problem of the list that `balsa status` prints. */
-export interface BoardProblem {
-	readonly name: string;
-	/** What has happened, and what to do. */
-	readonly text: string;
-	/** What a failed program has thrown. */
-	readonly error?: string;
-	/** Only for a problem of the work: the name of its alarm, job, queue or budget, and the program's own words. */
-	readonly subject?: string;
-	readonly detail?: string;
+export interface BoardProblem extends Explanation {
 	/** True for an alarm of the site. Each board lists it, and it says nothing about that board. */
 	readonly isOfSite?: boolean;
 }
