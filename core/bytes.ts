@@ -4,7 +4,7 @@
  * instructions for every byte that it touches. The same tests run on both twins, on V8 and on XS.
  *
  * Offsets and lengths are in bytes and must lie inside the arrays. A violation is the caller's mistake and throws
- * RangeError in both twins. The C twin allocates nothing.
+ * RangeError in both twins. The C twin allocates nothing but a string or buffer that it returns.
  */
 
 import {
@@ -27,6 +27,7 @@ import { crcUpdate } from "./twin/crc32c";
 import { check, compare, copy } from "./twin/ranges";
 
 export { compare, copy, exchange, fill, isFilled } from "./twin/ranges";
+export { textFrom, utf8Of } from "./twin/utf8";
 
 /** @returns the bytes as a string if all are from 1 to 127, which every engine stores as they are; else undefined */
 export function asciiOf(bytes: Uint8Array, offset: number, length: number): string | undefined {

@@ -19,7 +19,6 @@ import {
 	keyFrom,
 	type ReadOptions,
 	textOf,
-	valueAs,
 	valueFrom,
 	WEEK_MS,
 	withoutIndex,
@@ -144,10 +143,10 @@ export class Cluster {
 	get(key: Data): string | undefined;
 	get(key: Data, options: AsBytes): Uint8Array | undefined;
 	get(key: Data, options = {}): string | Uint8Array | undefined {
-		const [bytes, asBytes] = [this.#key(key, "get"), wantsBytes(options)];
+		const bytes = this.#key(key, "get");
+		const asBytes = wantsBytes(options);
 		this.#checkCopy("get");
-		const entry = this.#runtime.side.local()?.get(bytes);
-		return entry && valueAs(entry.value, asBytes);
+		return this.#runtime.side.local()?.value(bytes, asBytes);
 	}
 
 	/**

@@ -1,8 +1,9 @@
 /** Checks the arguments of an application, and converts between its strings and the store's bytes. */
-import { bytesOf } from "../client/recipes/names";
+
+import { textFrom } from "../bytes";
+import { bytesOf, copyOf } from "../client/recipes/names";
 import type { Limits } from "../limits";
 import { KEY_TOO_LARGE, VALUE_TOO_LARGE } from "../reasons";
-import { textFrom } from "../text/utf8";
 import { ClusterError } from "./errors";
 
 /** A key or a value. A string is stored as UTF-8. A key must not be empty or begin with a zero byte. */
@@ -36,9 +37,11 @@ export const WEEK_MS = 604_800_000;
  * @throws TypeError that names the argument
  */
 export function bytesFrom(data: unknown, name: string): Uint8Array {
-	if (data instanceof Uint8Array) return new Uint8Array(data);
-	if (data instanceof ArrayBuffer) return new Uint8Array(data.slice(0));
-	if (typeof data !== "string") throw new TypeError(`${name} must be a string, a Uint8Array or an ArrayBuffer`);
+	if (typeof data !== "string") {
+		if (data instanceof Uint8Array) return copyOf(data, 0, data.length);
+		if (data instanceof ArrayBuffer) return new Uint8Array(data.slice(0));
+		throw new TypeError(`${name} must be a string, a Uint8Array or an ArrayBuffer`);
+	}
 	try {
 		return bytesOf(data);
 	} catch {
@@ -79,7 +82,10 @@ export function valueFrom(value: unknown, limits: Limits): Uint8Array {
  */
 export function checkOptions(options: unknown, types: Readonly<Record<string, string>>): void {
 	if (typeof options !== "object" || options === null) throw new TypeError("the options must be an object");
-	for (const [name, value] of Object.entries(options)) {
+	const names = Object.keys(options);
+	for (let at = 0; at < names.length; at++) {
+		const name = names[at];
+		const value = (options as Record<string, unknown>)[name];
 		const type = types[name];
 		if (type === undefined) throw new TypeError(`there is no option ${name}; try ${Object.keys(types).join(", ")}`);
 		if (value === undefined || type === "any") continue;

@@ -100,7 +100,6 @@ export function guarded(
 	callback: () => unknown,
 	onEnd?: (hasSucceeded: boolean, error?: unknown) => void,
 ): void {
-	const succeed = () => onEnd?.(true);
 	const fail = (error: unknown) => {
 		report(runtime, kind, name, error);
 		onEnd?.(false, error);
@@ -111,8 +110,8 @@ export function guarded(
 	} catch (error) {
 		return fail(error);
 	}
-	if (result instanceof Promise) result.then(succeed, fail);
-	else succeed();
+	if (result && result instanceof Promise) result.then(() => onEnd?.(true), fail);
+	else onEnd?.(true);
 }
 
 /** Prints the exception with its stack, and notes an event for `balsa log`. */

@@ -11,18 +11,33 @@ export class KeySet {
 	private find(key: Uint8Array): number {
 		const { bytes } = this;
 		const last = key[key.length - 1];
-		for (let at = 0; at < bytes.length; at += 1 + bytes[at])
+		for (let at = 0, end = bytes.length; at < end; at += 1 + bytes[at])
 			if (bytes[at + bytes[at]] === last && compare(bytes, at + 1, bytes[at], key, 0, key.length) === 0) return at;
 		return -1;
 	}
 
 	add(key: Uint8Array): void {
-		if (this.find(key) >= 0) return;
-		const before = this.bytes;
-		this.bytes = new Uint8Array(before.length + 1 + key.length);
-		this.bytes.set(before);
-		this.bytes[before.length] = key.length;
-		this.bytes.set(key, before.length + 1);
+		if (this.find(key) < 0) this.append(key, this.bytes.length, 0);
+	}
+
+	/**
+	 * Adds a key that the set does not have.
+	 * @param end the offset after the last key
+	 * @param spare further bytes for a buffer that must grow, so that not each of many keys copies it. `reallocate` frees them
+	 * @returns the next `end`
+	 */
+	append(key: Uint8Array, end: number, spare: number): number {
+		const next = end + 1 + key.length;
+		if (next > this.bytes.length) this.reallocate(next + spare);
+		this.bytes[end] = key.length;
+		copy(this.bytes, end + 1, key, 0, key.length);
+		return next;
+	}
+
+	reallocate(length: number): void {
+		const { bytes } = this;
+		this.bytes = new Uint8Array(length);
+		copy(this.bytes, 0, bytes, 0, Math.min(bytes.length, length));
 	}
 
 	/** @returns false if the set did not have the key */
@@ -32,7 +47,7 @@ export class KeySet {
 		if (at < 0) return false;
 		const length = bytes.length - 1 - key.length;
 		copy(bytes, at, bytes, at + 1 + key.length, length - at);
-		this.bytes = bytes.slice(0, length);
+		this.reallocate(length);
 		return true;
 	}
 

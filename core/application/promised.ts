@@ -223,7 +223,8 @@ export class Put extends KeyCall<void> {
 	begin(client: Client, call: number): number {
 		// A put that waits is asked in each turn, and must not encode its value each time.
 		if (client.attempts.free(true) === null) return BUSY;
-		const [key, value] = [this.key, bytesOfKept(this.value)];
+		const { key } = this;
+		const value = bytesOfKept(this.value);
 		return client.put(call, key, 0, key.length, value, 0, value.length, this.lease);
 	}
 

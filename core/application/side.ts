@@ -8,6 +8,8 @@ import type { Entry, View } from "./view";
 /** A member's view of its whole store. */
 export interface LocalView extends View {
 	scan(prefix: Uint8Array): Iterable<Entry | undefined>;
+	/** Serves `Cluster.get`. */
+	value(key: Uint8Array, asBytes: boolean): string | Uint8Array | undefined;
 }
 
 export interface Side extends Caller {

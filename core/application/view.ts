@@ -4,6 +4,7 @@
  * (platform/node/client/remote-view.ts). A view may be behind, but it never goes back.
  */
 import type { Pair } from "../client/keys";
+import { copyOf } from "../client/recipes/names";
 
 /** Used instead of a revision while a view has no state to show. */
 export const NO_STATE = -1;
@@ -76,8 +77,14 @@ export interface View {
 
 /** @returns an entry that outlasts the buffer */
 export function entryAt(bytes: Uint8Array, at: Located): Entry {
-	const { createRevision, keyLength, keyOffset, lease, modRevision, valueLength, valueOffset, version } = at;
-	const key = bytes.slice(keyOffset, keyOffset + keyLength);
-	const value = bytes.slice(valueOffset, valueOffset + valueLength);
+	return entryOf(copyOf(bytes, at.keyOffset, at.keyLength), copyOf(bytes, at.valueOffset, at.valueLength), at);
+}
+
+/** It stands apart, because a function with an object literal does not become compact code. */
+function entryOf(
+	key: Uint8Array,
+	value: Uint8Array,
+	{ createRevision, lease, modRevision, version }: Revisions,
+): Entry {
 	return { key, value, createRevision, modRevision, version, lease };
 }

@@ -2,7 +2,7 @@
  * One `Cluster.watch`. If its view does not remember all changes since the last revision that the watch has reported,
  * the watch compares the keys that it knows with the current ones, and reports the difference.
  */
-import { isHidden } from "../client/keys";
+import { isHidden, mayBeHidden } from "../client/keys";
 import { reasonName } from "../reasons";
 import { CALLBACK_WATCH } from "../text/thrown";
 import { textOf, valueAs } from "./data";
@@ -65,14 +65,30 @@ export class Watcher implements Activity, Listener {
 		this.known.forEach((key) => {
 			if (!view.find(key)) this.onEvent(key, undefined);
 		});
-		for (const entry of view.entries(this.prefix))
-			if (entry.modRevision > this.revision) this.onEvent(entry.key, entry);
+		let end = 0;
+		for (const entry of view.entries(this.prefix)) {
+			if (entry.modRevision <= this.revision || !this.shows(entry)) continue;
+			// The first report may have a whole store, and all of its keys are new.
+			if (this.revision === NO_STATE) end = this.known.append(entry.key, end, end >> 3);
+			else this.known.add(entry.key);
+			this.report(entry.key, entry);
+		}
+		if (end > 0) this.known.reallocate(end);
+	}
+
+	private shows(entry: Entry): boolean {
+		return !this.isOver && !(mayBeHidden(entry.key, 0, entry.key.length) && isHidden(entry, this.view));
 	}
 
 	onEvent(key: Uint8Array, entry: Entry | undefined): void {
-		if (this.isOver || (entry ? isHidden(entry, this.view) : !this.known.delete(key))) return;
+		if (entry ? !this.shows(entry) : this.isOver || !this.known.delete(key)) return;
 		if (entry) this.known.add(key);
-		const [name, value] = [textOf(key), entry && valueAs(entry.value, this.asBytes)];
+		this.report(key, entry);
+	}
+
+	private report(key: Uint8Array, entry: Entry | undefined): void {
+		const name = textOf(key);
+		const value = entry && valueAs(entry.value, this.asBytes);
 		guarded(this.runtime, CALLBACK_WATCH, `the watch of ${name}`, () => this.onChange(name, value as never));
 	}
 }

@@ -79,7 +79,13 @@ export function isWaiter({ key, lease }: Pair, leases: { hasLease(id: number): b
 
 /** @param prefix the name of a queue and a slash, with which the key begins */
 export function isItem(key: Uint8Array, prefix: Uint8Array): boolean {
-	return key.length === prefix.length + 12 && /^[0-9a-f]+$/.test(spellingOf(key.subarray(prefix.length)));
+	if (key.length !== prefix.length + 12) return false;
+	// A queue asks this for each of its keys, and a regular expression takes XS several times as long.
+	for (let at = prefix.length; at < key.length; at++) {
+		const digit = key[at];
+		if (digit < 0x30 || (digit > 0x39 && digit < 0x61) || digit > 0x66) return false;
+	}
+	return true;
 }
 
 /** @param prefix as for `isItem` */

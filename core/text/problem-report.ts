@@ -1,6 +1,7 @@
 /** Converts between the problems of a member and the bytes of its report (core/wire/messages.cddl). */
+
+import { copy, textFrom, utf8Of } from "../bytes";
 import { type Finding, PROBLEM_CODES } from "../wire/problems";
-import { textFrom } from "./utf8";
 
 const NAME_BYTES_MAX = 64;
 const TEXT_BYTES_MAX = 120;
@@ -19,18 +20,14 @@ export function cutShort(start: string): string {
 
 /** @returns as many whole characters as fit, in UTF-8 after their length. Half of a surrogate pair does not throw */
 export function countedBytes(text: string, bytesMax: number): Uint8Array {
-	const { length } = text;
-	const bytes = new Uint8Array(1 + Math.max(0, Math.min(4 * length, bytesMax)));
-	let end = 1;
-	for (const character of text) {
-		const code = character.codePointAt(0) as number;
-		const later = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-		if (end + later > bytesMax) break;
-		bytes[end++] = later === 0 ? code : ((0xf80 >> later) & 0xf0) | (code >> (6 * later));
-		for (let left = later - 1; left >= 0; left--) bytes[end++] = 0x80 | ((code >> (6 * left)) & 0x3f);
-	}
-	bytes[0] = end - 1;
-	return bytes.slice(0, end);
+	const room = Math.max(0, bytesMax);
+	const whole = new Uint8Array(utf8Of(text.slice(0, room), true));
+	let length = Math.min(whole.length, room);
+	while (length < whole.length && whole[length] >> 6 === 2) length--;
+	const bytes = new Uint8Array(1 + length);
+	bytes[0] = length;
+	copy(bytes, 1, whole, 0, length);
+	return bytes;
 }
 
 /** As `countedBytes`, but it marks a cut. */

@@ -9,6 +9,7 @@
 
 #include "arguments.h"
 #include "crc32c.h"
+#include "utf8.h"
 
 /* Of core/entry.ts. */
 #define ENTRY_HEADER_BYTES 8
@@ -72,21 +73,51 @@ void xs_bytes_compare(xsMachine *the)
 	xsmcSetInteger(xsResult, (order > 0) - (order < 0));
 }
 
+/* Reads (bytes, offset, length). One copy of this code saves flash. */
+static __attribute__((noinline)) struct Bytes textBytes(xsMachine *the)
+{
+	takes(the, 3);
+	return partAt(the, 0, 2, 0, 0);
+}
+
+void xs_bytes_textFrom(xsMachine *the)
+{
+	uint32_t room, length = textBytes(the).size;
+
+	/* Most strings are as long as their UTF-8, and need no second pass. */
+	do {
+		struct Bytes part;
+
+		room = length;
+		xsmcSetStringBuffer(xsResult, NULL, (xsIntegerValue)room);
+		/* The allocation may have run the garbage collector, which moves buffers. */
+		part = textBytes(the);
+		length = stringFromUtf8((uint8_t *)xsmcToString(xsResult), room, part.data, part.data + part.size);
+	} while (length != room);
+}
+
 void xs_bytes_asciiOf(xsMachine *the)
 {
-	struct Bytes part;
+	struct Bytes part = textBytes(the);
 	uint32_t at;
 
-	takes(the, 3);
-	part = partAt(the, 0, 2, 0, 0);
-	xsmcSetUndefined(xsResult);
 	for (at = 0; at < part.size; at++)
 		if (part.data[at] == 0 || part.data[at] > 0x7f)
 			return;
-	xsmcSetStringBuffer(xsResult, NULL, (xsIntegerValue)part.size);
-	/* The allocation may have run the garbage collector, which moves buffers. */
-	part = partAt(the, 0, 2, 0, 0);
-	memcpy(xsmcToString(xsResult), part.data, part.size);
+	xs_bytes_textFrom(the);
+}
+
+void xs_bytes_utf8Of(xsMachine *the)
+{
+	int32_t length;
+	uint8_t *target;
+
+	takes(the, 2);
+	length = utf8FromString(NULL, 0, (const uint8_t *)xsmcToString(xsArg(0)), xsmcToBoolean(xsArg(1)));
+	if (length < 0)
+		xsURIError("half of a surrogate pair");
+	target = xsmcSetArrayBuffer(xsResult, NULL, length);
+	utf8FromString(target, (uint32_t)length, (const uint8_t *)xsmcToString(xsArg(0)), 1);
 }
 
 #define PIECES_AT_ONCE 64

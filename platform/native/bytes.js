@@ -7,6 +7,8 @@ export function exchange(target, kept, place, source, offset, length) @ "xs_byte
 export function fill(target, offset, length, value) @ "xs_bytes_fill";
 export function compare(a, aOffset, aLength, b, bOffset, bLength) @ "xs_bytes_compare";
 export function asciiOf(bytes, offset, length) @ "xs_bytes_asciiOf";
+export function textFrom(bytes, offset, length) @ "xs_bytes_textFrom";
+export function utf8Of(text, allowsHalves) @ "xs_bytes_utf8Of";
 export function search(order, count, starts, pairs, key, offset, length) @ "xs_bytes_search";
 export function gather(bytes, starts, lengths) @ "xs_bytes_gather";
 export function findEntries(bytes, offset, limit, term, longest, starts, to, most, shift) @ "xs_bytes_findEntries";

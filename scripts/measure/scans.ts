@@ -6,7 +6,7 @@ import { Runtime } from "../../core/application/runtime";
 import { ignoring } from "../../core/application/waiting";
 import { sortable } from "../../core/client/recipes/names";
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
-import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
+import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { formatNode } from "../../core/replica/format";
 import { LsmReplica } from "../../core/replica/lsm/replica";
 import { MemoryFlash } from "../../sim/flash/memory-flash";
@@ -29,24 +29,27 @@ class CountingFlash extends MemoryFlash {
 /** The only member of a cluster. It counts what is read outside the node's turns, which have a budget of their own. */
 export class LoneMember implements Host {
 	readonly id = 1;
-	readonly limits = PROFILE_F;
+	readonly limits: Limits;
 	readonly clock = { milliseconds: () => this.nowMs };
 	readonly entropy = { random32: () => this.random.next() };
 	readonly node: LsmReplica;
-	readonly runtime = new Runtime(this);
-	readonly cluster = new Cluster(this.runtime, true);
+	readonly runtime: Runtime;
+	readonly cluster: Cluster;
 	private readonly flash = new CountingFlash(PROFILE_F_PARTITION_BYTES, 4096);
 	private readonly random = new Random(1);
 	private nowMs = 0;
 
-	constructor() {
+	constructor(limits = PROFILE_F) {
+		this.limits = limits;
+		this.runtime = new Runtime(this);
+		this.cluster = new Cluster(this.runtime, true);
 		const { clock, entropy, flash } = this;
 		const members = new Configuration(1);
 		members.add(1, 1, ROLE_VOTER, 1, 7070);
-		formatNode(flash, PROFILE_F, { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 }, members);
+		formatNode(flash, limits, { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 }, members);
 		const network = this.runtime.share({ sourceAddress: 0, sourcePort: 0, receive: () => 0, send() {} });
 		const silent = { trace: { event() {} }, gauges: { gauge: () => 0 } };
-		this.node = new LsmReplica({ ...silent, clock, entropy, flash, network }, PROFILE_F);
+		this.node = new LsmReplica({ ...silent, clock, entropy, flash, network }, limits);
 	}
 
 	print(): void {}

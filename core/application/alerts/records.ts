@@ -9,10 +9,11 @@
  *
  * The store brings the URLs to each member, also to one that joins later. Only a holder of the cluster key can open them.
  */
+
+import { textFrom } from "../../bytes";
 import { bytesOf } from "../../client/recipes/names";
 import type { Cipher } from "../../ports";
 import { NOTE_OVERHEAD_BYTES, openNote, sealNote } from "../../secure/sealed-note";
-import { textFrom } from "../../text/utf8";
 
 export type Purpose = "problems" | "alive";
 export const URLS = "balsa/alerts/url/";

@@ -3,15 +3,15 @@
  * first copy after a boot has every write that had finished before that boot.
  */
 
-import { compare, copy } from "../../bytes";
+import { compare, textFrom } from "../../bytes";
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
 import { isHidden, mayBeHidden } from "../../client/keys";
+import { copyOf } from "../../client/recipes/names";
 import { TIMEOUT_MS } from "../../client/timing";
 import { DONE, KEY_NOT_FOUND } from "../../reasons";
 import { NO_LEASE } from "../../store/leases";
 import { Store } from "../../store/store";
-import { textFrom } from "../../text/utf8";
 import { type Calls, Request } from "../calls";
 import type { Host } from "../host";
 import { type Entry, entryAt, type Listener, NO_STATE, type Revisions, type View } from "../view";
@@ -101,6 +101,10 @@ export class Copy implements View {
 		return this.store !== null && this.find(key) ? foundIn(this.store) : undefined;
 	}
 
+	value(key: Uint8Array, asBytes: boolean): string | Uint8Array | undefined {
+		return this.find(key) && valueIn(this.store as Store, asBytes);
+	}
+
 	entries(prefix: Uint8Array): Iterable<Entry> {
 		return this.scan(prefix, false) as Iterable<Entry>;
 	}
@@ -151,8 +155,7 @@ export class Copy implements View {
 			const event = history.at(index);
 			const slot = history.slots[event];
 			if (!hasPrefix(store, slot, prefix)) continue;
-			const offset = keys.keyOffset(slot);
-			const key = keys.bytes.slice(offset, offset + keys.keyLength(slot));
+			const key = copyOf(keys.bytes, keys.keyOffset(slot), keys.keyLength(slot));
 			const revision = history.revisionOf(event);
 			listener.onEvent(key, view.look(slot, history.after(revision), revision) ? foundIn(store) : undefined);
 		}
@@ -181,11 +184,7 @@ export function isUnchangedIn(store: Store, prefix: Uint8Array, since: number): 
 function valueIn({ keys, view }: Store, asBytes: boolean): string | Uint8Array {
 	const { pairLength, pairOffset, valueLength } = view.found;
 	const offset = pairOffset + pairLength - valueLength;
-	if (!asBytes) return textFrom(keys.bytes, offset, valueLength);
-	// XS's `slice` copies element by element.
-	const value = new Uint8Array(valueLength);
-	copy(value, 0, keys.bytes, offset, valueLength);
-	return value;
+	return asBytes ? copyOf(keys.bytes, offset, valueLength) : textFrom(keys.bytes, offset, valueLength);
 }
 
 function foundIn({ keys, view }: Store): Entry {

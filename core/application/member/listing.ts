@@ -1,9 +1,11 @@
 /**
- * A position among the keys with a prefix. It seeks again for each key, because its user may read other keys in between,
- * or await. If the user has done neither, an LSM tree goes on where its cursors are (core/lsm/merge.ts).
+ * A position among the keys with a prefix. Its user may read other keys in between, or await, so it cannot leave its
+ * position in the store's view. With keys in RAM, it keeps their index for as long as the store does not change. Otherwise
+ * it seeks again, and an LSM tree goes on where its cursors are (core/lsm/merge.ts).
  */
 import { endOf } from "../../client/recipes/names";
 import type { Limits } from "../../limits";
+import { NONE } from "../../store/keys";
 import { NO_LEASE } from "../../store/leases";
 import { Bookmark, Range } from "../../store/range";
 import type { Store } from "../../store/store";
@@ -11,10 +13,17 @@ import type { Store } from "../../store/store";
 export class Listing {
 	private readonly rest: Range;
 	private readonly bookmark: Bookmark;
+	private readonly isInRam: boolean;
+	/** The rest as indices of `Keys.sorted`, and the revision and the number of slots for which they hold. */
+	private index = 0;
+	private end = 0;
+	private revision = -1;
+	private size = 0;
 
 	constructor(prefix: Uint8Array, limits: Limits) {
 		this.rest = rangeOf(prefix);
 		this.bookmark = new Bookmark(limits.keyBytes + 1);
+		this.isInRam = limits.treeSectors === undefined;
 	}
 
 	/** After `next`: false if it has reached the end. */
@@ -27,7 +36,31 @@ export class Listing {
 	 * @param mayPause true to stop when deleted keys have taken the work of a turn
 	 * @returns false at the end, and at a pause
 	 */
-	next({ keys, view }: Store, mayPause: boolean): boolean {
+	next(store: Store, mayPause: boolean): boolean {
+		const { keys, view } = store;
+		const isFound = this.isInRam && !mayPause ? this.step(store) : this.seek(store, mayPause);
+		if (isFound) this.bookmark.setAfter(keys.bytes, view.found.keyOffset, view.found.keyLength);
+		return isFound;
+	}
+
+	private step({ keys, revision, view }: Store): boolean {
+		const { rest } = this;
+		if (revision !== this.revision || keys.size !== this.size) {
+			this.bookmark.resume(rest);
+			this.index = rest.start(keys);
+			this.end = rest.end(keys, this.index);
+			this.revision = revision;
+			this.size = keys.size;
+		}
+		while (this.index < this.end) {
+			const slot = keys.sorted[this.index++];
+			if (!rest.hides(keys, slot) && view.look(slot, NONE, 0)) return true;
+		}
+		this.bookmark.isSet = false;
+		return false;
+	}
+
+	private seek({ keys, view }: Store, mayPause: boolean): boolean {
 		const { bookmark, rest } = this;
 		const { work } = keys;
 		// This runs between the node's turns, and leaves their budget as it was.
@@ -37,7 +70,6 @@ export class Listing {
 		view.seek(rest, 0, NO_LEASE, mayPause ? bookmark : null);
 		const isFound = view.next();
 		work.left = left;
-		if (isFound) bookmark.setAfter(keys.bytes, view.found.keyOffset, view.found.keyLength);
 		return isFound;
 	}
 }

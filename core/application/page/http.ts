@@ -2,7 +2,8 @@
  * The part of HTTP/1.1 that the page needs. A request's first line says everything, so headers and cookies are dropped
  * unread. Each connection carries one request, and its end is the end of the reply.
  */
-import { asciiOf } from "../../bytes";
+import { asciiOf, textFrom } from "../../bytes";
+import { bytesOf } from "../../client/recipes/names";
 
 /** The longest first line, as in platform/moddable/page/page-port.c. */
 export const LINE_BYTES = 1024;
@@ -30,12 +31,19 @@ function malformed(): Refusal {
 	return new Refusal(400, "This is no request of the page. Open it with http, and not with https.");
 }
 
+/** Turns each "+" into a space. With `replace`, XS would walk the whole string for each of them. */
+function withSpaces(value: string): string {
+	const bytes = bytesOf(value);
+	for (let at = 0; at < bytes.length; at++) if (bytes[at] === 0x2b) bytes[at] = 0x20;
+	return textFrom(bytes, 0, bytes.length);
+}
+
 function fieldsOf(query: string): HttpRequest["fields"] {
 	const fields: Record<string, string> = {};
 	for (const field of query.split("&", FIELDS_MAX)) {
 		const [name, value = ""] = field.split("=", 2);
 		// XS keeps the name of each property for good, so a stranger must not choose any.
-		if (["token", "key", "value", "seen"].includes(name)) fields[name] = decodeURIComponent(value.replace(/\+/g, " "));
+		if (["token", "key", "value", "seen"].includes(name)) fields[name] = decodeURIComponent(withSpaces(value));
 	}
 	return fields;
 }

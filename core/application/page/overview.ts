@@ -42,7 +42,7 @@ function holderOf(view: View, job: string): string | undefined {
 
 /** @returns a part of an array in JSON, which begins at this index */
 function pieceOf(rows: readonly object[], at: number): string {
-	return (at > 0 ? "," : "") + jsonOf(rows).slice(1, -1);
+	return (at > 0 ? "," : "") + rows.map((row) => jsonOf(row)).join();
 }
 
 function checkWriter({ mayWrite }: Pass): void {

@@ -1,7 +1,6 @@
 /** Takes the calls of `alarm`. No name and no number of alarms makes it throw, because that would stop the machine. */
-import { crc32c } from "../../bytes";
+import { crc32c, textFrom } from "../../bytes";
 import { countedBytes, cutShort } from "../../text/problem-report";
-import { textFrom } from "../../text/utf8";
 import type { Finding } from "../../wire/problems";
 import type { Runtime } from "../runtime";
 import { ProblemList } from "./list";

@@ -1,4 +1,5 @@
-/** Text and keys as bytes. Not every engine has a TextEncoder. */
+/** Text and keys as bytes. */
+import { copy, utf8Of } from "../../bytes";
 import { prefixEnd } from "../store-calls";
 
 /**
@@ -10,20 +11,20 @@ import { prefixEnd } from "../store-calls";
 export function bytesOf(data: string | Uint8Array, name = "name"): Uint8Array {
 	if (typeof data === "object" && typeof data?.length === "number") return data;
 	if (typeof data !== "string") throw new TypeError(`${name} must be a string or a Uint8Array`);
-	const escaped = encodeURIComponent(data);
-	const bytes = new Uint8Array(escaped.length);
-	let length = 0;
-	for (let at = 0; at < escaped.length; at++) {
-		const isEscape = escaped.charAt(at) === "%";
-		bytes[length++] = isEscape ? Number.parseInt(escaped.slice(at + 1, at + 3), 16) : escaped.charCodeAt(at);
-		if (isEscape) at += 2;
-	}
-	return bytes.slice(0, length);
+	return new Uint8Array(utf8Of(data, false));
+}
+
+/** As `slice`, which takes XS several times as long. */
+export function copyOf(bytes: Uint8Array, offset: number, length: number): Uint8Array {
+	const part = new Uint8Array(length);
+	copy(part, 0, bytes, offset, length);
+	return part;
 }
 
 /** @returns the key that consists of `name` followed by `end` */
 export function keyOf(name: string | Uint8Array, end: string): Uint8Array {
-	const [first, last] = [bytesOf(name), bytesOf(end)];
+	const first = bytesOf(name);
+	const last = bytesOf(end);
 	const key = new Uint8Array(first.length + last.length);
 	key.set(first);
 	key.set(last, first.length);
@@ -41,7 +42,7 @@ export function sortable(number: number): string {
 /** @returns the key before which the keys with a prefix end */
 export function endOf(prefix: Uint8Array): Uint8Array {
 	const end = new Uint8Array(prefix.length + 1);
-	return end.slice(0, prefixEnd(end, prefix, 0, prefix.length));
+	return copyOf(end, 0, prefixEnd(end, prefix, 0, prefix.length));
 }
 
 /** @returns the lowest key above another one */

@@ -115,8 +115,10 @@ function observeGain(node: RaftState, slot: number): number {
  */
 function observeAbsence(node: RaftState, slot: number): void {
 	const { catchUp, contactMs } = node.progress;
-	const timeouts = isBehind(node, slot, contactMs[slot]) ? AWAY_TIMEOUTS : 1;
-	if (node.nowMs - contactMs[slot] > timeouts * node.configuration.electionMsMax) catchUp.wasAway[slot] = 1;
+	const { electionMsMax } = node.configuration;
+	const silentMs = node.nowMs - contactMs[slot];
+	if (silentMs > electionMsMax && (silentMs > AWAY_TIMEOUTS * electionMsMax || !isBehind(node, slot, contactMs[slot])))
+		catchUp.wasAway[slot] = 1;
 	else if (catchUp.wasAway[slot] === 1 && catchUp.tookMs[slot] !== Infinity && !isBehind(node, slot)) {
 		catchUp.wasAway[slot] = 0;
 		// A member that restarts again and again must not slow the writers each time.

@@ -3,7 +3,7 @@
  * set, the host sends the post (host/emulator/posts.ts). The URL gets there through the settings, because the console is logged.
  */
 import { UNDER_WAY } from "../../../core/application/alerts/post";
-import { textFrom } from "../../../core/text/utf8";
+import { textFrom } from "../../../core/bytes";
 import { postAnswer } from "../application/natives";
 import { say } from "../application/wiring";
 import { print } from "../board";

@@ -1,9 +1,9 @@
 /** The calls of `Cluster` besides `lead`. */
 import assert from "node:assert/strict";
 import type { Cluster } from "../../../core/application/cluster";
+import { textFrom } from "../../../core/bytes";
 import { EVENT_EXCEPTION } from "../../../core/events";
 import { PROFILE_A } from "../../../core/limits";
-import { textFrom } from "../../../core/text/utf8";
 import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
 import { Counter } from "../../../examples/counter";
 import { Random } from "../../../sim/random";

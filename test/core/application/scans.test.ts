@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { lastKnown, Queue } from "../../../core/application/recipes/all";
 import { isHidden, mayBeHidden } from "../../../core/client/keys";
+import { PROFILE_A, PROFILE_F } from "../../../core/limits";
 import { LoneMember, measureScans } from "../../../scripts/measure/scans";
 import { Random } from "../../../sim/random";
 
@@ -15,32 +16,36 @@ describe("scans of a member's copy", () => {
 		assert.ok(bytes.empty_queue_worst_turn <= 16 * 1024 && bytes.empty_queue_second_look <= 4096, told);
 	}).timeout(120_000);
 
-	it("list the next key as it is now, whatever the loop reads and writes", async () => {
-		const [member, random, model] = [new LoneMember(), new Random(1), new Map<string, string>()];
-		const { cluster } = member;
-		const anyKey = () => `k/${random.below(150)}${["", "\0", "\0\0", "é", "-".repeat(59)][random.below(5)]}`;
-		const change = async (key: string) => {
-			const value = `${random.next()}${["", " °C"][random.below(2)]}`;
-			if (random.below(3) > 0) model.set(key, value);
-			else model.delete(key);
-			await member.run<unknown>(() => (model.has(key) ? cluster.put(key, value) : cluster.delete(key)));
-		};
-		for (let count = 0; count < 600; count++) await change(anyKey());
-		for (let round = 0; round < 4; round++) {
-			let last = "";
-			const expected = () => [...model.keys()].filter((key) => key > last).sort()[0];
-			for (const [key, value] of cluster.list("k/")) {
-				assert.deepEqual([key, value], [expected(), model.get(key)]);
-				last = key;
-				const other = [key, `${key}\0`.slice(0, 64), expected() ?? key, anyKey()][random.below(4)];
-				const action = random.below(6);
-				if (action < 2) await change(other);
-				else if (action === 2) assert.equal(cluster.get(other), model.get(other));
-				else if (action === 3) Array.from(cluster.list(other));
+	for (const [place, limits, names] of [
+		["on flash", PROFILE_F, 150],
+		["in RAM", PROFILE_A, 25],
+	] as const)
+		it(`list the next key ${place} as it is now, whatever the loop reads and writes`, async () => {
+			const [member, random, model] = [new LoneMember(limits), new Random(1), new Map<string, string>()];
+			const { cluster } = member;
+			const anyKey = () => `k/${random.below(names)}${["", "\0", "\0\0", "é", "-".repeat(59)][random.below(5)]}`;
+			const change = async (key: string) => {
+				const value = `${random.next()}${["", " °C"][random.below(2)]}`;
+				if (random.below(3) > 0) model.set(key, value);
+				else model.delete(key);
+				await member.run<unknown>(() => (model.has(key) ? cluster.put(key, value) : cluster.delete(key)));
+			};
+			for (let count = 0; count < 600; count++) await change(anyKey());
+			for (let round = 0; round < 4; round++) {
+				let last = "";
+				const expected = () => [...model.keys()].filter((key) => key > last).sort()[0];
+				for (const [key, value] of cluster.list("k/")) {
+					assert.deepEqual([key, value], [expected(), model.get(key)]);
+					last = key;
+					const other = [key, `${key}\0`.slice(0, 64), expected() ?? key, anyKey()][random.below(4)];
+					const action = random.below(6);
+					if (action < 2) await change(other);
+					else if (action === 2) assert.equal(cluster.get(other), model.get(other));
+					else if (action === 3) Array.from(cluster.list(other));
+				}
+				assert.equal(expected(), undefined);
 			}
-			assert.equal(expected(), undefined);
-		}
-	});
+		});
 
 	it("pass the deleted items of two queues in slices, and miss no item that comes meanwhile", async () => {
 		const member = new LoneMember();
@@ -79,6 +84,18 @@ describe("scans of a member's copy", () => {
 		runtime.activities.push(...resting);
 		await member.run(() => {});
 		assert.equal(changes, before + 1);
+	});
+
+	it("let a watch remember each key of its first report", async () => {
+		const member = new LoneMember(PROFILE_A);
+		const { cluster } = member;
+		const known = new Set<string>();
+		await member.forItems("k", 100, (key) => cluster.put(key, "old"));
+		cluster.watch("k", (key, value) => (value ? known.add(key) : known.delete(key)));
+		await member.run(() => cluster.put("k", "new"));
+		assert.equal(known.size, 101);
+		for (const key of [...known]) await member.run(() => cluster.delete(key));
+		assert.equal(known.size, 0);
 	});
 
 	it("examine each key that is hidden", () => {
