@@ -36,6 +36,7 @@ import { startEtcd } from "./cluster/etcd-subject";
 import { compareWaits } from "./cluster/waits";
 import { measureList } from "./esp32/pump";
 import { compareWithEtcdRaft } from "./etcd-raft";
+import { buildProgram, measureSuite, SUITES } from "./program/measure";
 import { measureScans } from "./scans";
 
 const ENTRIES = 128_000;
@@ -204,6 +205,14 @@ async function benchScans(): Promise<void> {
 			console.log(JSON.stringify({ bench: "list", profile, ...line, processor: processor.name }));
 }
 
+async function benchProgram(): Promise<void> {
+	if (countingProcessor() !== RISCV) return console.error("A program's calls are left out: they need RV32IMC.");
+	const image = await buildProgram();
+	for (const suite of SUITES)
+		for (const row of await measureSuite(image, suite))
+			console.log(JSON.stringify({ bench: "program", suite, ...row }));
+}
+
 async function benchBoard(): Promise<void> {
 	await onBoard("bench", SHAPES.length + REQUESTS.length);
 	if (!interpreter) await onBoard("bench", SHAPES.length + REQUESTS.length, true);
@@ -223,6 +232,7 @@ const {
 	keys,
 	members,
 	node,
+	program,
 	recovery,
 	rounds,
 	scans,
@@ -265,6 +275,10 @@ const {
 	)
 	.option("--etcd-raft", "print a table of entries a second on Node.js, beside those of etcd/raft; fetches Go first")
 	.option("--keys", "measure how the costs of the store grow with its keys: 100, 1,000 and 8,000 in profile L")
+	.option(
+		"--program",
+		"measure each call and recipe, the page and the idle examples: instructions, longest turn and stack",
+	)
 	.option("--scans", "measure what `list`, a queue and `lastKnown` cost a program, in instructions and reads of flash")
 	.option("--store", "measure the LSM tree of profile F when it is full, and its filters")
 	.option(
@@ -290,6 +304,7 @@ const {
 		interpreter?: boolean;
 		keys?: boolean;
 		node?: boolean;
+		program?: boolean;
 		recovery?: boolean;
 		scans?: boolean;
 		store?: boolean;
@@ -298,10 +313,11 @@ const {
 		wear?: boolean;
 	}>();
 const plan = { rounds, milliseconds: 1000 };
-const isApart = bounds || chips || garbage || scans;
+const isApart = bounds || chips || garbage || program || scans;
 const isSpecial = [boot, cipher, cluster, etcdRaft, keys, recovery, store, turns, waits, wear].some(Boolean);
 if (bounds) await boundsBoard();
 else if (chips) await benchChips(PROFILE_SYMBOLS);
+else if (program) await benchProgram();
 else if (scans) await benchScans();
 else if (garbage) process.exitCode = await withSdk(countGarbage);
 else if (!isSpecial && (board || !node)) await benchChips();

@@ -1,6 +1,8 @@
 /** `npm run hot-functions`: prints where the default image spends its instructions on RV32IMC. */
+import { Option } from "commander";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { IMAGES, measureImage, type Share } from "./chip/measure";
+import { buildProgram, profileSuite, SUITES } from "./program/measure";
 
 const ROWS = 25;
 
@@ -10,12 +12,20 @@ function printTable(title: string, shares: readonly Share[]): void {
 		console.log(`${String(instructions).padStart(12)}${String(misses).padStart(8)}  ${symbol}`);
 }
 
-npmCommand(
+const { program } = npmCommand(
 	"hot-functions",
 	"Prints where five nodes with a key spend their instructions on RV32IMC, and the cache misses of an ESP32-C3.",
-).parse();
+)
+	.addOption(
+		new Option("--program <suite>", "profile these rows of `npm run bench -- --program` instead").choices(SUITES),
+	)
+	.parse()
+	.opts<{ program?: (typeof SUITES)[number] }>();
 console.log("The profile takes about a minute …");
-for (const { functions, load, symbols } of (await measureImage(IMAGES.default)).profiles) {
+const profiles = program
+	? await profileSuite(await buildProgram(), program)
+	: (await measureImage(IMAGES.default)).profiles;
+for (const { functions, load, symbols } of profiles) {
 	printTable(`${load}, by function of Balsa`, functions);
 	printTable(`${load}, by function of C`, symbols);
 }

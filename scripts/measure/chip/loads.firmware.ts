@@ -40,11 +40,15 @@ export default function main(): void {
 	client.measure(boardMeter(), "put", 0, () => ({}));
 	for (const request of ["watch event", "get"])
 		tell(request, JSON.parse(client.measure({ ...boardMeter(), ticks }, request, 1, () => ({}))).requests);
-	between("idle second", IDLE_SECONDS, () => {
+	const idle = () => {
 		for (let ms = 0; ms < 1000 * IDLE_SECONDS; ms += STEP_MS) five.wait(STEP_MS);
-	});
+	};
+	between("idle second", IDLE_SECONDS, idle);
 	five.run(PUTS, 1);
 	between("put", PUTS, () => five.run(PUTS, 1));
+	// The first seconds after the election also have the greetings of the members.
+	idle();
+	between("later idle second", IDLE_SECONDS, idle);
 	five.checkEqual();
 	exit(0);
 }

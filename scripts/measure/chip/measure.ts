@@ -1,7 +1,7 @@
 /** Runs the code of a flashed image on RV32IMC, and counts what the model of the chips needs. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type BuildOptions, buildBoard } from "../../../host/build/emulated/build";
+import { type BuildOptions, type BuildResult, buildBoard } from "../../../host/build/emulated/build";
 import { boardParameters } from "../../../host/build/emulated/emulator";
 import type { Natives } from "../../../host/build/natives/natives";
 import { inFolder } from "../../../host/build/toolchain/bytecode";
@@ -39,7 +39,7 @@ export interface Share {
 }
 
 /** Each list has all the costs, with the largest first. */
-interface Profile {
+export interface Profile {
 	readonly load: string;
 	/** By function or table of C. */
 	readonly symbols: readonly Share[];
@@ -90,11 +90,22 @@ function modelled(load: string, [instructions, doubles, ...misses]: readonly num
 const functionsOf = (natives: Natives | undefined): Named[] =>
 	natives?.translated.map((name, row) => ({ name, address: natives.offsets[row] })).reverse() ?? [];
 
+/** @param names from the highest address down */
+function nameAt(names: readonly Named[], address: number): string {
+	let low = 0;
+	for (let high = names.length; low < high; ) {
+		const middle = (low + high) >> 1;
+		if (names[middle].address <= address) high = middle;
+		else low = middle + 1;
+	}
+	return names[low]?.name ?? "";
+}
+
 /** @param lines of the plugin: address, instructions and misses @param count of operations */
 function sharesOf(lines: Iterable<readonly string[]>, names: readonly Named[], count: number): Share[] {
 	const shares = new Map<string, Share>();
 	for (const [, address, instructions, misses] of lines) {
-		const symbol = names.find((named) => named.address <= Number(address))?.name ?? "";
+		const symbol = nameAt(names, Number(address));
 		const share = shares.get(symbol) ?? { symbol, instructions: 0, misses: 0 };
 		share.instructions += Number(instructions);
 		share.misses += Number(misses);
@@ -119,27 +130,37 @@ function pluginWords(symbols: readonly Named[]): string[] {
 	];
 }
 
+/** Runs an image under the plugin. Its marks count from 1, and each has the costs since the mark before. */
+export async function runProfiled({ natives, path: elf }: BuildResult, folder: string, flash?: string) {
+	const [symbols, functions] = [await symbolsOf(elf), functionsOf(natives)];
+	const plugin = [await buildPlugin(folder), ...pluginWords(symbols)].join();
+	const words = [...boardParameters({ elf, flash, processor: RISCV, deterministic: true }), "-plugin", plugin];
+	const printed = await must(RISCV.emulator, words, { cwd: folder, timeoutMs: TIMEOUT_MS });
+	// The tallies of each mark, and then its sums.
+	const parts = readFileSync(join(folder, "counted.txt"), "utf8").split(/^mark (.*)$/m);
+	return {
+		printed,
+		sumsOf: (mark: number, count: number) => parts[2 * mark - 1].split(" ").map((sum) => Number(sum) / count),
+		profileOf(load: string, marks: readonly number[], count: number): Profile {
+			const tallies = marks.map((mark) => parts[2 * mark - 2]).join("");
+			return {
+				load,
+				symbols: sharesOf(tallies.matchAll(/^at (\d+) (\d+) (\d+)$/gm), symbols, count),
+				functions: sharesOf(tallies.matchAll(/^for (\d+) (\d+) (\d+)$/gm), functions, count),
+			};
+		},
+	};
+}
+
 export function measureImage(image: Partial<BuildOptions>): Promise<Measured> {
 	return inFolder(async (folder) => {
 		const machine = { processor: RISCV, memory: EXTERNAL_MEMORY };
-		const { natives, path: elf } = await buildBoard({ entry: LOADS, name: "chip", folder, ...machine, ...image });
-		const [symbols, functions] = [await symbolsOf(elf), functionsOf(natives)];
-		const plugin = [await buildPlugin(folder), ...pluginWords(symbols)].join();
-		const words = [...boardParameters({ elf, processor: RISCV, deterministic: true }), "-plugin", plugin];
-		const printed = await must(RISCV.emulator, words, { cwd: folder, timeoutMs: TIMEOUT_MS });
+		const built = await buildBoard({ entry: LOADS, name: "chip", folder, ...machine, ...image });
+		const { printed, profileOf, sumsOf } = await runProfiled(built, folder);
 		const [entry, ...told] = (printed.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line));
-		if (told.reverse()[0]?.load !== "put") throw new Error(`the processor did not get through:\n${printed}`);
-		// The tallies of each mark, and then its sums.
-		const parts = readFileSync(join(folder, "counted.txt"), "utf8").split(/^mark (.*)$/m);
-		const loads = told.map(({ count, load, marks }) => {
-			const sums = parts[2 * marks - 1].split(" ").map((sum) => Number(sum) / count);
-			return modelled(load, sums);
-		});
-		const profiles = told.map(({ count, load, marks }) => ({
-			load,
-			symbols: sharesOf(parts[2 * marks - 2].matchAll(/^at (\d+) (\d+) (\d+)$/gm), symbols, count),
-			functions: sharesOf(parts[2 * marks - 2].matchAll(/^for (\d+) (\d+) (\d+)$/gm), functions, count),
-		}));
-		return { entry, loads, profiles };
+		told.reverse().sort((one, other) => Number(other.load === "put") - Number(one.load === "put"));
+		if (told[0]?.load !== "put") throw new Error(`the processor did not get through:\n${printed}`);
+		const loads = told.map(({ count, load, marks }) => modelled(load, sumsOf(marks, count)));
+		return { entry, loads, profiles: told.map(({ count, load, marks }) => profileOf(load, [marks], count)) };
 	});
 }

@@ -13,7 +13,7 @@ const BOARDS = 5;
 const ROUNDS = 10;
 
 /** Raises the alarms of this board, and stands in for the other members. Each round changes all texts. */
-function raise(cluster: Cluster, count: number, round: number): void {
+export function raise(cluster: Cluster, count: number, round: number): void {
 	const text = count > 10 ? `${round} °C` : `is at ${round} degrees`;
 	const alarms = Array.from({ length: count }, (_, at) => ({ code: "ALARM" as const, name: `room ${at}`, text }));
 	for (const { name } of alarms) alarm(cluster, name, text);

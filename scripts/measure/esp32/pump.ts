@@ -31,11 +31,12 @@ export function namesOf(balsa: string, program: string): Plugin {
 	};
 }
 
-/** Six of the seven members are learners, so that one board has a majority. A node takes its memory for seven either way. */
-export function imageOf(profile: string, level = 1): Uint8Array {
+/** All members but one are learners, so that one board has a majority. A node takes its memory for seven either way. */
+export function imageOf(profile: string, level = 1, count?: number): Uint8Array {
 	const { limits, partitionBytes } = profileNamed(profile);
 	const members = new Configuration(limits.members);
-	for (let id = 1; id <= limits.members; id++) members.add(id, 1, id === 1 ? ROLE_VOTER : ROLE_LEARNER, id, 7070);
+	for (let id = 1; id <= (count ?? limits.members); id++)
+		members.add(id, 1, id === 1 ? ROLE_VOTER : ROLE_LEARNER, id, 7070);
 	members.level = level;
 	const secrets = [{ id: 1, bytes: new Uint8Array(SECRET_BYTES) }];
 	return formattedImage(IDENTITY, members, limits, partitionBytes, 0, secrets);
@@ -43,7 +44,7 @@ export function imageOf(profile: string, level = 1): Uint8Array {
 
 const balsaOf = (profile: string): string => `firmware/application/profile-${profile.toLowerCase()}`;
 
-function poolsOf(profile: string, target?: string) {
+export function poolsOf(profile: string, target?: string) {
 	const { chunk, heap, stack } = defaultCreation(profile, target);
 	return { slots: heap.initial, chunkBytes: chunk.initial, stackSlots: stack };
 }

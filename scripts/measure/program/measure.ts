@@ -1,0 +1,85 @@
+/**
+ * Measures what a program's calls cost on RV32IMC, in the default image with profile A and a key. The board is the only
+ * voter, so a write includes the leader's work, but no replication.
+ */
+import { join } from "node:path";
+import type { Plugin } from "esbuild";
+import { HIGHEST_LEVEL } from "../../../core/level";
+import { type BuildResult, buildBoard } from "../../../host/build/emulated/build";
+import { inFolder } from "../../../host/build/toolchain/bytecode";
+import { KEYED_MEMORY } from "../../../host/build/toolchain/memory";
+import { RISCV } from "../../../host/build/toolchain/processors";
+import { writeFlash } from "../../../host/emulator/flash-file";
+import { ROOT } from "../../../host/paths";
+import { type Profile, runProfiled } from "../chip/measure";
+import { NO_UPDATES, runOnBoard, standIns } from "../esp32/budget";
+import { imageOf, namesOf, PUMPS, poolsOf } from "../esp32/pump";
+import type { Row } from "./meter";
+import type { Suite } from "./program.firmware";
+
+export const SUITES: readonly Suite[] = [
+	...(["calls", "store", "keys", "machine", "recipes", "queue", "page", "alerts"] as const),
+	...(["chargers", "door", "greenhouse", "pump", "sump"] as const),
+];
+
+/** The pool of a C6, and room for the scenario and for the reports that it makes in place of other boards. */
+const SLOTS = 6400 + 1024;
+const COLLECTION = join(ROOT, "platform/qemu/bare/collection");
+const MODULES: readonly (readonly [RegExp, string])[] = [
+	[/^balsa\/alerts$/, "firmware/application/alerts.js"],
+	[/^balsa\/page$/, "firmware/application/page-module.js"],
+	[/^balsa\/recipes$/, "firmware/application/recipes.js"],
+	[/^entities$/, "examples/sump/entities.json"],
+	[/^timer$/, "scripts/measure/program/timer.ts"],
+	[/^embedded:io\/|\/natives$/, "scripts/measure/program/devices.ts"],
+];
+
+const RESOLVING: Plugin = {
+	name: "program",
+	setup({ onResolve }) {
+		for (const [filter, path] of MODULES)
+			onResolve({ filter }, ({ importer }) => (importer.endsWith(path) ? undefined : { path: join(ROOT, path) }));
+	},
+};
+
+/** One image has all suites. */
+export function buildProgram(): Promise<BuildResult> {
+	return buildBoard({
+		entry: join(import.meta.dirname, "program.firmware.ts"),
+		name: "program",
+		memory: { ...KEYED_MEMORY, ...poolsOf("A", "esp32/esp32c6"), slots: SLOTS, names: 256, isLarge: true },
+		processor: RISCV,
+		// As on a chip, the program stays with the interpreter.
+		chooses: (title) => /^(core|firmware|platform)\/|\/devices\.ts /.test(title),
+		modules: [
+			{ name: "collection", javascript: `${COLLECTION}.js`, sources: [`${COLLECTION}.c`], replaces: [COLLECTION] },
+		],
+		plugins: [RESOLVING, standIns(), namesOf("firmware/application/profile-a", PUMPS[0]), NO_UPDATES],
+	});
+}
+
+function flashOf(suite: Suite): Uint8Array {
+	return Buffer.concat([imageOf("A", HIGHEST_LEVEL, suite === "alerts" ? 5 : 1), Buffer.from(suite.padEnd(4096))]);
+}
+
+function rowsOf(output: string): Row[] {
+	if (!output.includes("the suite is done") || output.includes("has thrown"))
+		throw new Error(`the program did not get through:\n${output}`);
+	return (output.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line));
+}
+
+export async function measureSuite({ path }: BuildResult, suite: Suite): Promise<Row[]> {
+	return rowsOf(await runOnBoard(path, flashOf(suite), RISCV, true));
+}
+
+/** @returns the profile of a round of each row */
+export function profileSuite(image: BuildResult, suite: Suite): Promise<Profile[]> {
+	return inFolder(async (folder) => {
+		const flash = join(folder, "flash");
+		writeFlash(flash, flashOf(suite));
+		const { printed, profileOf } = await runProfiled(image, folder, flash);
+		let marks = 1;
+		const endsOf = (rounds: number) => Array.from({ length: rounds }, () => (marks += 2));
+		return rowsOf(printed).map(({ rounds, row }) => profileOf(row, endsOf(rounds), rounds));
+	});
+}

@@ -1,0 +1,58 @@
+/** Boots the ESP32's whole firmware, and runs the suite that the flash names. */
+import type { Cluster } from "../../../core/application/cluster";
+import { textOf } from "../../../core/application/data";
+import { PROFILE_A } from "../../../core/limits";
+import { Replica } from "../../../core/replica/replica";
+import { MemberCluster } from "../../../firmware/application/cluster";
+import { state } from "../../../firmware/emulated/chip/stand-ins";
+import { exit, flashRead, print, setTurn, stopWatchdog } from "../../../platform/qemu/board";
+import { CLUSTER } from "../esp32/budget.firmware";
+import { calls, fullStore, longKeys, machine } from "./calls";
+import Pin, { partitionOpen } from "./devices";
+import { Counter, chargers, door, greenhouse, pump, sump } from "./examples.js";
+import { Meter, sleep } from "./meter";
+import { fullQueue, recipes } from "./recipes";
+import { alerts, page } from "./site";
+
+/** These are functions, because a class that the top level can reach is not translated. */
+const scenarios = () => ({ calls, store: fullStore, keys: longKeys, machine, recipes, queue: fullQueue, page, alerts });
+const examples = () => ({ chargers, door, greenhouse, pump, sump });
+type Scenario = keyof ReturnType<typeof scenarios>;
+type Example = keyof ReturnType<typeof examples>;
+export type Suite = Scenario | Example;
+
+const START_MS = 6000;
+const SUITE_MS_MAX = 120_000;
+
+async function run(suite: string, meter: Meter): Promise<void> {
+	if (suite in examples()) {
+		examples()[suite as Example]();
+		await sleep(START_MS);
+		return meter.row(`idle second, ${suite}`, () => sleep(1000), { rounds: 5 });
+	}
+	const cluster: Cluster = new MemberCluster(Replica, PROFILE_A, suite === "machine" ? { machine: new Counter() } : {});
+	await sleep(START_MS);
+	return scenarios()[suite as Scenario](meter, cluster);
+}
+
+function end(line: string): void {
+	print(line);
+	exit(0);
+}
+
+export default function main(): void {
+	stopWatchdog();
+	Object.assign(globalThis, { device: { io: { Analog: Pin, Digital: Pin, PWM: Pin, SMBus: Pin } } });
+	Object.assign(state().settings, { ssid: "barn", mac: "000000000000", identity: `${CLUSTER}/1.1` });
+	const [name, meter] = [new Uint8Array(16), new Meter()];
+	flashRead(partitionOpen(), name, 0, name.length);
+	run(textOf(name).trim(), meter).then(
+		() => end("the suite is done"),
+		(error) => end(error.stack),
+	);
+	sleep(SUITE_MS_MAX).then(() => end("a call has never ended"));
+	setTurn(() => {
+		meter.turn();
+		return 0;
+	});
+}

@@ -1,0 +1,72 @@
+/** The rows for "balsa/recipes". */
+import type { Cluster } from "../../../core/application/cluster";
+import {
+	add,
+	ageOf,
+	alarm,
+	type FairShare,
+	fairShare,
+	faultContact,
+	lastKnown,
+	problems,
+	pulseCounter,
+	Queue,
+	share,
+	timeOfDay,
+	update,
+} from "../../../core/application/recipes/all";
+import { KEY, TEXTS } from "./inputs";
+import { type Meter, sleep } from "./meter";
+
+const OFTEN = { calls: 10 };
+const ONCE = { rounds: 1 };
+
+async function withText(meter: Meter, cluster: Cluster, input: string, key: string, value: string): Promise<void> {
+	const queue = new Queue(cluster, "jobs");
+	const known = lastKnown(cluster, key[0]);
+	await meter.row(`update, ${input}`, (round) => update(cluster, key, () => round + value.slice(1)));
+	await meter.row(`lastKnown.get, ${input}`, () => known.get(key), OFTEN);
+	known.close();
+	await meter.row(`push, ${input}`, () => queue.push(value));
+	await meter.row(`take and finish, ${input}`, () => queue.take().then((item) => item.finish()));
+	await meter.row(`alarm, ${input}`, (round) => alarm(cluster, key, round + value));
+	alarm(cluster, key, undefined);
+}
+
+async function shares(meter: Meter, cluster: Cluster): Promise<void> {
+	const amounts = { total: 32, amount: 16, onStop() {} };
+	await meter.row("share", () => new Promise((onStart) => share(cluster, "fuse", { ...amounts, onStart })), ONCE);
+	const begin = (resolve: (amount: number) => void) => {
+		const onAmount = (amount: number) => (amount > 0 ? resolve(amount) : sleep(0).then(() => mine.confirm(0)));
+		const mine: FairShare = fairShare(cluster, "mains", { total: 32, onAmount });
+	};
+	await meter.row("fairShare", () => new Promise(begin), ONCE);
+}
+
+export async function recipes(meter: Meter, cluster: Cluster): Promise<void> {
+	for (const [input, key, value] of TEXTS) await withText(meter, cluster, input, key, value);
+	await meter.row("add", () => add(cluster, "visitors"));
+	const litres = pulseCounter(cluster, "litres");
+	await meter.row("pulseCounter.add", () => litres.add(), OFTEN);
+	await meter.row("pulseCounter.flush", () => litres.flush(), { prepare: () => litres.add() });
+	await meter.row("ageOf", () => ageOf(cluster, KEY), OFTEN);
+	const clock = timeOfDay(cluster, { zone: "CET-1CEST,M3.5.0,M10.5.0/3" });
+	await meter.row("timeOfDay.set", () => clock.set(1_800_000_000_000), ONCE);
+	await meter.row("timeOfDay.now", () => clock.now(), OFTEN);
+	await meter.row("problems", () => new Promise((resolve) => problems(cluster, resolve)), ONCE);
+	await meter.row("faultContact", () => faultContact(cluster, 5), ONCE);
+	await shares(meter, cluster);
+}
+
+export async function fullQueue(meter: Meter, cluster: Cluster): Promise<void> {
+	const queue = new Queue(cluster, "jobs", { capacity: 128 });
+	for (let at = 0; at < 125; at++) await queue.push("bed 3");
+	await meter.row("push, 128 items", () => queue.push("bed 3"));
+	await meter.row("take and release, 128 items", () => queue.take().then((item) => item.release()));
+	await meter.row("retry, 128 items", () => queue.retry());
+	await meter.row(
+		"work, 128 items",
+		() => new Promise((resolve) => queue.work((item) => item.finish().then(resolve))),
+		ONCE,
+	);
+}

@@ -1,0 +1,64 @@
+/** The rows for the page and the alerts. Each includes the board's idle work for as long as it lasts. */
+import { sealUrl, URLS } from "../../../core/application/alerts/records";
+import { beginAlerts } from "../../../core/application/alerts/sender";
+import { Cluster } from "../../../core/application/cluster";
+import { clusterKeysOf } from "../../../core/application/member/roster";
+import { LINKS_KEY, tokensOf } from "../../../core/application/page/protocol";
+import { problems } from "../../../core/application/problems/recipes";
+import { bytesOf } from "../../../core/client/recipes/names";
+import { SECRET_BYTES } from "../../../core/journal/secret";
+import { CURRENT, type Keys } from "../../../core/secure/keys";
+import { servePage } from "../../../firmware/application/page";
+import { state } from "../../../firmware/emulated/chip/stand-ins";
+import { NATIVE_CIPHER } from "../../../platform/native/cipher";
+import { raise } from "../esp32/problems.firmware";
+import { browse, postBegin, postOutcome, world } from "./devices";
+import { TEXTS } from "./inputs";
+import { type Meter, sleep } from "./meter";
+
+/** @returns the token for writing */
+async function linkOf(cluster: Cluster): Promise<string | undefined> {
+	const salt = new Uint8Array(16);
+	await cluster.put(LINKS_KEY, salt);
+	const { clients } = clusterKeysOf(Cluster.runtimeOf(cluster, "").host) as Keys;
+	return tokensOf(NATIVE_CIPHER, clients[CURRENT], salt)?.[1];
+}
+
+const request = (line: string): Promise<void> => browse(bytesOf(`${line} HTTP/1.1\r\n`));
+
+export async function page(meter: Meter, cluster: Cluster): Promise<void> {
+	const token = await linkOf(cluster);
+	const keys = Array.from({ length: 12 }, (_, at) => `room/${at}`);
+	const entity = { type: "number", name: "Temperature", unit: "°C", min: 0, max: 30, job: "heater" };
+	cluster.lead("heater");
+	servePage(cluster, "house", Object.fromEntries(keys.map((key) => [key, entity])));
+	await sleep(3000);
+	for (const [input, , value] of TEXTS) {
+		for (const key of keys) await cluster.put(key, value);
+		await meter.row(`page, 12 entities, ${input}`, () => request(`GET /state?token=${token}`), { rounds: 1 });
+	}
+	await meter.row("page, a change", () =>
+		request(`POST /control?token=${token}&key=room/0&value=9&seen=${state().nowMs}`),
+	);
+	await meter.row("page, the longest request", () => request(`GET /?value=${"+".repeat(1000)}`), { rounds: 1 });
+}
+
+/** Needs five members. */
+export async function alerts(meter: Meter, cluster: Cluster): Promise<void> {
+	const token = await linkOf(cluster);
+	const secret = { id: 1, bytes: new Uint8Array(SECRET_BYTES) };
+	await cluster.put(
+		`${URLS}problems`,
+		sealUrl(NATIVE_CIPHER, secret, () => 0, "https://example.org/house") as Uint8Array,
+	);
+	let listed = 0;
+	problems(cluster, ({ length }) => (listed = length));
+	beginAlerts(cluster, { postBegin, postOutcome });
+	servePage(cluster, "house", {});
+	for (const count of [1, 16]) {
+		const prepare = (round: number) => raise(cluster, count, round);
+		await meter.row(`alerts, two seconds with ${5 * count} problems`, () => sleep(2000), { prepare, rounds: 9 });
+		await meter.row(`page, ${5 * count} problems`, () => request(`GET /state?token=${token}`), { prepare, rounds: 1 });
+	}
+	if (listed !== 80 || !world().hasPosted) throw new Error(`${listed} problems are listed, or none was posted`);
+}

@@ -1,0 +1,58 @@
+/** Bounds what a program's calls cost on RV32IMC. `npm run bench -- --program` prints the figures. */
+import assert from "node:assert/strict";
+import { buildProgram, measureSuite } from "../../../scripts/measure/program/measure";
+import type { Row } from "../../../scripts/measure/program/meter";
+import { describeRiscv } from "../../xs-tools";
+
+const MARGIN = 1.1;
+/** By row: thousands of instructions, and bytes of the machine stack. The C library has the `jmp_buf` of Espressif's newlib. */
+const MEASURED = {
+	"put, short text": [510, 3736],
+	"put, 256 bytes": [664, 4056],
+	"put, 256 bytes of JSON": [702, 3736],
+	"put, 256 bytes beyond ASCII": [706, 3736],
+	"refused put, 3,000 letters": [160, 4156],
+	"get, 256 bytes of JSON": [47, 3736],
+	"get, 256 bytes beyond ASCII": [54, 3736],
+	"watch, 256 bytes of JSON": [67, 4712],
+	"watch, 256 bytes beyond ASCII": [73, 4712],
+	"transaction, 256 bytes of JSON": [1001, 4024],
+	lead: [928, 4408],
+	"list, 128 keys of 12 bytes": [3173, 4312],
+	"start of a watch, 128 keys of 12 bytes": [8008, 3864],
+	add: [2055, 6856],
+	"push, short text": [3114, 6856],
+	"take and finish, short text": [3828, 6376],
+	"page, 12 entities, short text": [6333, 7520],
+	"idle second, pump": [2146, 3864],
+};
+
+describeRiscv("a program on RV32IMC", () => {
+	const rows: Row[] = [];
+	const rowOf = (name: string) => rows.find(({ row }) => row === name) ?? assert.fail(name);
+
+	before(async () => {
+		const image = await buildProgram();
+		for (const suite of ["calls", "store", "recipes", "queue", "page", "pump"] as const)
+			rows.push(...(await measureSuite(image, suite)));
+	});
+
+	it("needs at most a tenth more instructions and stack than were measured", () => {
+		for (const [name, [thousands, stackBytes]] of Object.entries(MEASURED)) {
+			const row = rowOf(name);
+			assert.ok(row.instructions > 0 && row.instructions <= MARGIN * 1000 * thousands, JSON.stringify(row));
+			assert.ok(row.stack_bytes <= MARGIN * stackBytes, JSON.stringify(row));
+		}
+	});
+
+	it("pays at most a tenth more for a text of JSON than for its bytes", () => {
+		for (const call of ["put", "get", "read", "watch"]) {
+			const [text, bytes] = [rowOf(`${call}, 256 bytes of JSON`), rowOf(`${call}, 256 bytes`)];
+			assert.ok(text.instructions <= 1.1 * bytes.instructions, JSON.stringify([text, bytes]));
+		}
+	});
+
+	it("has no turn of more than ten million instructions", () => {
+		for (const row of rows) assert.ok(row.longest_turn <= 10_000_000, JSON.stringify(row));
+	});
+});
