@@ -6,13 +6,13 @@ import { describeRiscv } from "../../xs-tools";
 
 const MARGIN = 1.05;
 /** Instructions of an entry without a key. */
-const ENTRY = 662_763;
+const ENTRY = 496_468;
 /** By load: instructions, and the misses of a C3. Those of the larger caches move by a fifth with the code's addresses. */
 const COUNTS = {
-	put: [940_148, 13_330],
-	get: [629_900, 10_019],
-	"watch event": [173_352, 2_006],
-	"idle second": [4_415_744, 60_808],
+	put: [745_280, 13_330],
+	get: [511_365, 10_019],
+	"watch event": [137_130, 2_006],
+	"idle second": [3_553_835, 60_808],
 };
 /** By load and chip: at most half of the modelled time of the plain image. */
 const MILLISECONDS_MAX = {
