@@ -245,9 +245,11 @@ describe("the record of an output", () => {
 			it(`at a board that has missed ${missed}`, async () => {
 				const { a, b, join, leader, plant } = await site();
 				(await join(b, 0)).job.close();
+				const enrolled = missed === "a run" ? await join(a, 0) : undefined;
 				await plant.advance(11_000);
 				b.runtime.turn = () => 0;
-				const other = await join(a, 1, {}, !missed.includes("without"));
+				const other = enrolled ?? (await join(a, 0, {}, !missed.includes("without")));
+				other.output.write(1);
 				await plant.until(other.isOn);
 				other.job.close();
 				for (let at = 0; at < 40 && missed.includes("many"); at++) await plant.wait(leader.cluster.put("x", "y"));
