@@ -5,6 +5,7 @@ import { workProblems } from "../../../host/admin/work-problems";
 import { BINARY_CLASSES } from "../../../host/entities/device-classes";
 import { entityOf } from "../../../host/entities/entities";
 import { type BoardHealth, type EntityRow, type KeysReply, visible } from "../../../host/entities/model";
+import { holdingOf } from "../../../host/page/browser/overview/readings";
 import { holderName, summaryOf } from "../../../host/page/browser/overview/summary";
 
 const BOARDS: BoardHealth[] = [
@@ -118,5 +119,13 @@ describe("a key or a value on the overview", () => {
 
 	it("is left alone if all of it can be seen", () => {
 		for (const text of ["", "too warm", "größe ü", "⚠️ 👩‍🔧 a", "水 泵"]) assert.equal(visible(text), text);
+	});
+});
+
+describe("a switch that is on", () => {
+	it("says Running only if its job has no output that knows better", () => {
+		const row = { ...entityOf("mode", { type: "switch", job: "pump" }, ""), value: "on" };
+		const beside = (key: string) => holdingOf(row, [row, entityOf(key, { type: "output" }, "")]);
+		assert.deepEqual([beside("fan/record"), beside("pump/record")], ["Running on", "Controlled by"]);
 	});
 });

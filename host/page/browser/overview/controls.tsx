@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { isSensor } from "../../../../core/application/page/entity";
 import { PRESS } from "../../../../core/application/recipes/press";
 import type { BoardHealth, EntityRow, KeysReply } from "../../../entities/model";
-import { isInTrouble, isUnexpected, readingOf, totalsOf } from "./readings";
+import { holdingOf, isInTrouble, isUnexpected, readingOf, totalsOf } from "./readings";
 import { Receipt, useSaving } from "./saving";
 import { holderName, isMissing, jobProblem } from "./summary";
 
@@ -15,7 +15,11 @@ interface Input<Type> {
 const FAILING = "Keeps failing to start";
 
 /** @returns the line below the name */
-function remarkOn(row: EntityRow, { isCurrent, jobs, readMs }: KeysReply, boards?: readonly BoardHealth[]): string {
+function remarkOn(
+	row: EntityRow,
+	{ entities, isCurrent, jobs, readMs }: KeysReply,
+	boards?: readonly BoardHealth[],
+): string {
 	if (row.type === "button") return isCurrent && row.value === PRESS ? "No board has taken the last press" : "";
 	if (!isCurrent) return readMs === 0 ? "" : `Last known: ${readingOf(row)}`;
 	if (row.type === "output") return totalsOf(row);
@@ -26,7 +30,7 @@ function remarkOn(row: EntityRow, { isCurrent, jobs, readMs }: KeysReply, boards
 	const holder = jobs.find(({ name }) => name === row.job)?.holder;
 	if (holder === undefined) return "Stopped: no board is in charge";
 	if (isMissing(holder, boards)) return "Waiting for another board";
-	return `Controlled by ${holderName(holder, boards) || "a board"}`;
+	return `${holdingOf(row, entities)} ${holderName(holder, boards) || "a board"}`;
 }
 
 function Switch({ row: { name, off, on, value }, set }: Input<"switch" | "binary_sensor">) {

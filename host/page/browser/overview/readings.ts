@@ -1,6 +1,6 @@
 /** Words the value of an entity, and tells whether it means trouble. */
 
-import { expectedInstead, isSensor } from "../../../../core/application/page/entity";
+import { expectedInstead, isSensor, recordedJob } from "../../../../core/application/page/entity";
 import { outputReading } from "../../../../core/application/record/value";
 import { type EntityRow, visible } from "../../../entities/model";
 
@@ -49,6 +49,12 @@ export function isBlind(row: EntityRow): boolean {
 
 export function isUnexpected(row: EntityRow): boolean {
 	return row.type !== "button" && row.value !== undefined && expectedInstead(row, row.value) !== undefined;
+}
+
+/** @returns the words before the holder's name. A switch stands for the machine only if its job shows no output */
+export function holdingOf(row: EntityRow, entities: readonly EntityRow[]): string {
+	const hasOutput = entities.some((other) => recordedJob(other) === row.job);
+	return row.type === "switch" && row.value === row.on && !hasOutput ? "Running on" : "Controlled by";
 }
 
 /** @returns the hours and the starts of an output */
