@@ -50,9 +50,12 @@ export function followOrder({ node, settings, station }: Owner, sealed: Uint8Arr
 	for (let at = 0; at < bytes.length; at++) text += String.fromCharCode(bytes[at]);
 	const order = decode(text).split("\n");
 	let networks = station.joinedAddress ? station.networks : settings.networks;
+	const before = networks.join("\n");
 	if (order.length === 1) networks = networks.slice(0, order[0] === networks[2] ? 2 : 4);
 	else if (networks[0] === "") networks = order;
 	else if (order[0] !== networks[0] || order[1] !== networks[1]) networks = networks.slice(0, 2).concat(order);
+	// The command repeats its order while a board is missing, which must not interrupt a join.
+	if (networks.join("\n") === before) return DONE;
 	if (!save(settings, networks)) return NO_SPACE;
 	station.use(networks);
 	return DONE;

@@ -21,8 +21,8 @@ interface AddOptions extends ConnectionOptions {
 	cable?: string;
 }
 
-/** A member that has a router tests the spare path every 10 s, and only then gets an order from there. */
-const TIMEOUT_MS = 25_000;
+/** After a restart, a board may search for 35 s before it is on the channel of the one with the cable. */
+const TIMEOUT_MS = 60_000;
 const MEMBER_MS = 5000;
 const RETRY_MS = 500;
 const MANUAL = "(docs/network.md#a-new-router-or-password)";

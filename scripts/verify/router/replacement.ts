@@ -36,7 +36,7 @@ export async function giveByCable(
 	words: readonly string[] = Object.values(NEW),
 ): Promise<void> {
 	const line = checkedLine(["1", "", "offer", hexOf(orderFor(board, words))]);
-	for (let tries = 0; tries < 25 && !site.boards.all.every(({ chip }) => chip.nvs.get("networks")); tries++) {
+	for (let tries = 0; tries < 60 && !site.boards.all.every(({ chip }) => chip.nvs.get("networks")); tries++) {
 		board.chip.type(Buffer.from(`${line}\r`));
 		await site.pass(1000);
 	}
