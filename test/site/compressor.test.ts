@@ -57,6 +57,32 @@ describe("a compressor whose Wi-Fi falls silent more often than it rests", funct
 		await boards.until(() => boards.high(5).length === 3, 10_000);
 	});
 
+	it("is a problem too if power cuts interrupt each rest, and is none after it has run", async () => {
+		const { boards, seen } = await coldRoom(6, false, MINUTE_MS);
+		async function cut(times: number, afterMs: number): Promise<void> {
+			for (let done = 0; done < times; done++) {
+				await boards.advance(afterMs);
+				for (const board of boards.all) board.powerOn();
+			}
+		}
+		await cut(6, 50_000);
+		assert.deepEqual([seen.onMs, ...seen.problems], [0, "JOB_FAILS cooling: each rest is interrupted"]);
+		await cut(1, 80_000);
+		seen.problems.clear();
+		await cut(1, 80_000);
+		assert.equal(seen.problems.size, 0);
+	});
+
+	it("is no problem if only a waiter keeps restarting", async () => {
+		const { boards, seen } = await coldRoom(6, false, MINUTE_MS);
+		await boards.until(() => seen.onMs > 0, 2 * MINUTE_MS);
+		for (let boot = 0; boot < 6; boot++) {
+			boards.all.find((board) => board.pin(4) === 0)?.powerOn();
+			await boards.advance(50_000);
+		}
+		assert.deepEqual([...seen.problems], []);
+	});
+
 	it("opens no contact below level 6", async () => {
 		const { boards, disturb, seen } = await coldRoom(5, false, MINUTE_MS);
 		await disturb(5);

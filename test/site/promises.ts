@@ -67,7 +67,7 @@ function isOwnerWarned({ browser, phone, plan }: World, boards: Boards, code: st
 
 const WORK_GETS_DONE: SitePromise = {
 	sentence:
-		"While a majority works and the store has room, a job starts within its lease, three elections and its rest, a dose within two minutes, and a car that fits within three. A job for many holders needs no majority. If work stays undone for longer, the owner is told within ten minutes and three rests, unless each board restarts in that time.",
+		"While a majority works and the store has room, a job starts within its lease, three elections and its rest, a dose within two minutes, and a car that fits within three. A job for many holders needs no majority. If work stays undone for longer, the owner is told within ten minutes and three rests.",
 	check(world, boards, judge) {
 		const { garage, health, needsWater, nowMs, orders, plan, whimMs } = world;
 		const { pump, sump } = plan;
@@ -77,11 +77,7 @@ const WORK_GETS_DONE: SitePromise = {
 			const takeoverMs = SECOND * Math.max(pump.seconds, 5) + THREE_ELECTIONS;
 			if (isSteady && health.isCalm) judge.allow(takeoverMs + 1.03 * pump.restMs, NO_PUMP);
 			if ((health.isCalm || plan.causes.includes("endless rest")) && !isOwnerWarned(world, boards, "JOB_FAILS"))
-				for (const { boots, id } of boards.network.members)
-					judge.allow(
-						10 * MINUTE + 3 * pump.restMs,
-						`the owner does not learn in boot ${boots} of board ${id} that no pump runs`,
-					);
+				judge.allow(10 * MINUTE + 3 * pump.restMs, "the owner does not learn that no pump runs");
 		}
 		const isAwake = boards.network.members.every(
 			(board) => health.isAwake(board, nowMs) && !health.crashed.has(board.id),

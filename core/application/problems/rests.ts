@@ -5,27 +5,36 @@ import { ENDLESS_REST, type Finding } from "../../wire/problems";
 import type { Campaign } from "../campaign";
 import { textOf } from "../data";
 import type { Outputs, RestingOutput } from "../job/output";
+import type { Runtime } from "../runtime";
 import { NO_STATE } from "../view";
 import { firstWaiter } from "./jobs";
 
 /** One takeover can cost two rests. It is a problem if the output has to wait for this much longer. */
 const GRACE_MS = 60_000;
+/** Power cuts interrupt a rest too, so a setting keeps the time of waiting, in steps of this size. */
+const STEP_MS = 20_000;
 
 /** Waiters keep watch too, because the job may move each time. */
 class RestWatch {
 	private readonly prefix: Uint8Array;
 	private revision = NO_STATE;
-	private front = 0;
+	private front: number;
 	/** `Campaign.startedMs` at the last look. */
 	private startedMs = 0;
 	/** When the job has last moved, started or stopped. */
 	private changedMs: number;
 	/** When the output may last have been free to run. */
 	private freeMs: number;
+	private savedSteps: number;
 
-	constructor(name: Uint8Array, nowMs: number) {
+	constructor(name: Uint8Array, pin: number, { host, nowMs }: Runtime) {
 		this.prefix = keyOf(name, `/${EXCLUDING}00`);
-		this.changedMs = this.freeMs = nowMs;
+		const saved = (host.memos?.read(`rest${pin}`) || "0 0 0").split(" ");
+		this.savedSteps = +saved[0];
+		// If only this board has restarted, the holder's rest has gone on.
+		this.front = +saved[1];
+		this.changedMs = nowMs - +saved[2];
+		this.freeMs = nowMs - this.savedSteps * STEP_MS;
 	}
 
 	isEndless({ runtime }: Outputs, { startedMs }: Campaign, output: RestingOutput): boolean {
@@ -40,7 +49,12 @@ class RestWatch {
 		const state = output.record?.state;
 		const hasRested = state === "on" || state === "off" || (startedMs > 0 && !output.isResting);
 		if (hasRested || nowMs >= output.restEndMs(this.changedMs)) this.freeMs = nowMs;
-		return output.isWanted && nowMs > output.restEndMs(output.restEndMs(this.freeMs)) + GRACE_MS;
+		const limitMs = output.restEndMs(output.restEndMs(this.freeMs)) + GRACE_MS;
+		const steps = Math.floor((Math.min(nowMs, limitMs + STEP_MS) - this.freeMs) / STEP_MS);
+		if (steps !== this.savedSteps)
+			runtime.host.memos?.write(`rest${output.pin}`, `${steps} ${front} ${nowMs - this.changedMs}`);
+		this.savedSteps = steps;
+		return output.isWanted && nowMs > limitMs;
 	}
 }
 
@@ -50,7 +64,7 @@ export function restProblem(job: Campaign, outputs: Outputs): Finding | undefine
 		// Only an output with a rest pays for the field.
 		const output = outputs.all[at] as RestingOutput & { restWatch?: RestWatch };
 		if (output.restMs === 0) continue;
-		output.restWatch ??= new RestWatch(job.name, outputs.runtime.nowMs);
+		output.restWatch ??= new RestWatch(job.name, output.pin, outputs.runtime);
 		if (output.restWatch.isEndless(outputs, job, output)) isEndless = true;
 	}
 	return isEndless ? { code: "JOB_FAILS", name: textOf(job.name), text: ENDLESS_REST } : undefined;
