@@ -92,7 +92,9 @@ class History {
 		const [problem, subject] = [`${board} ${code} ${name}`, subjectOf(event)];
 		const last = this.#last.get(problem) ?? { kind: "ended", fromMs: 0 };
 		this.#last.set(problem, { kind, fromMs });
-		if (last.kind === kind || (kind === "begun" && !this.#held(problem, fromMs, toMs))) return false;
+		// A board that was held up lists this for less than a step.
+		const wasApart = code === "NO_MAJORITY" && this.#held(`NO_ANSWER ${board} may stand`, fromMs, toMs);
+		if (last.kind === kind || (kind === "begun" && !wasApart && !this.#held(problem, fromMs, toMs))) return false;
 		// The world has a model only of these problems.
 		if (!/^(room|smoke|NO_ANSWER)/.test(subject)) return true;
 		if (kind === "begun") return this.#held(`${subject} may stand`, last.fromMs - NOTICE_MS, toMs);
