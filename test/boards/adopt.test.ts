@@ -121,6 +121,23 @@ describe("balsa adopt on blank emulated boards", () => {
 		assert.deepEqual(pumpEvents(), before);
 	});
 
+	it("moves to a router that `balsa wifi` has announced, and then back", async () => {
+		const farm = ["--ssid", "farm", "--password", "not in any log!", "--channel", "6"];
+		const move = async (from: string[], to: string[]) => {
+			const joins = FIRST.map((id) => count(id, /^joined the network/m));
+			await balsa(["net", "router", "on", ...to]);
+			await balsa(["net", "router", "off", ...from]);
+			await launcher.until(() => FIRST.every((id, at) => count(id, /^joined the network/m) > joins[at]));
+		};
+		await balsa(["member", "set", "--level", "6"]);
+		await balsa(["wifi", "add", ...farm.slice(1, 4), "--cable", consolePath(folder, 2)]);
+		await move([], farm);
+		assert.match(await balsa(["wifi", "list"]), /^(member \d: uses "farm", and also has "barn"\n){3}$/);
+		await move(farm, []);
+		assert.match(await balsa(["wifi", "remove", "farm"]), /^(member \d: uses "barn"\n){3}$/);
+		for (const id of FIRST) assert.doesNotMatch(logOf(id), /not in any log/);
+	});
+
 	it("goes on, and keeps its log, while a terminal is open and reads nothing", async () => {
 		const port = new SerialPort(consolePath(folder, 1));
 		// The answers are more than the system and the board can keep.
