@@ -3,7 +3,7 @@ import Digital from "embedded:io/digital";
 import Cluster from "balsa";
 import { sendAlerts } from "balsa/alerts";
 import { servePage } from "balsa/page";
-import { alarm } from "balsa/recipes";
+import { alarm, outputRecord } from "balsa/recipes";
 import entities from "entities";
 import Timer from "timer";
 
@@ -13,10 +13,12 @@ export default function main() {
 	const cluster = new Cluster();
 	sendAlerts(cluster, { site: "Well" });
 	servePage(cluster, "well", entities);
+	// The record tells the page whether the pump runs, and counts its hours.
+	const record = outputRecord(cluster, "pump/record");
 	// Pin 4 can be high only while this board holds the job. The motor rests before each start.
-	const pump = cluster.lead("pump").output(4, { restMs: 3000 });
-	// A float switch connects pin 0 of each board to ground while the well is dry.
-	const float = new Digital({ pin: 0, mode: Digital.InputPullUp });
+	const pump = cluster.lead("pump").output(4, { restMs: 3000, record });
+	// A float switch connects pin 1 of each board to ground while the well is dry.
+	const float = new Digital({ pin: 1, mode: Digital.InputPullUp });
 
 	Timer.repeat(() => {
 		const isDry = float.read() === 0;

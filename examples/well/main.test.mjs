@@ -24,7 +24,7 @@ it("stops the pump and sends a message when the well is dry", async () => {
 	const boards = await Boards.start({ program, boards: 3, rule: neverTwoPumps });
 	const messages = () => boards.all.flatMap((board) => board.posts).map((post) => post.message);
 	await boards.until(onePump);
-	for (const board of boards.all) board.setPin(0, 0);
+	for (const board of boards.all) board.setPin(1, 0);
 	await boards.until(() => boards.high(4).length === 0, 1000);
 	await boards.until(() => messages().includes("Well: dry: the well has no water"));
 });
