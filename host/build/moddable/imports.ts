@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { parse } from "@babel/parser";
-import { type Node, traverseFast } from "@babel/types";
+import { isClass, isIdentifier, type Node, traverseFast } from "@babel/types";
 
 /** XS binds a function or a class to C with `@ "symbol"`, which no other parser reads. */
 const NATIVE = /(\)|\bclass\b[\w\s$.]*?)\s*@\s*"(\w+)"/g;
@@ -24,6 +24,8 @@ export interface Imports {
 	readonly hasComputed: boolean;
 	/** All its names and strings. */
 	readonly words: ReadonlySet<string>;
+	/** The names of the methods and accessors of its subclasses. */
+	readonly overrides: readonly string[];
 }
 
 /** @returns the symbols in C to which a module binds */
@@ -54,6 +56,12 @@ function takenBy(node: Node): string[] | undefined {
 	return names.every((name) => name !== false) ? names : undefined;
 }
 
+function overridesOf(node: Node): string[] {
+	const members = isClass(node) && node.superClass ? node.body.body : [];
+	const keys = members.flatMap((each) => (each.type === "ClassMethod" ? each.key : []));
+	return keys.flatMap((key) => (isIdentifier(key) ? key.name : (stringOf(key) ?? [])));
+}
+
 /** As `fxFindModule` of the SDK: a relative specifier begins at the importer's name, and not at its file. */
 function nameOf(specifier: string, importer: string): string {
 	const name = specifier.replace(/^moddable:|\.m?js$/g, "");
@@ -66,6 +74,7 @@ export function importsOf(importer: string, text: string, isTyped = false): Impo
 	const options = { sourceType: "module", createImportExpressions: true, errorRecovery: true } as const;
 	const specifiers = new Map<Node, Import["taken"]>();
 	const found = { certain: [] as Import[], possible: [] as Import[], hasComputed: false, words: new Set<string>() };
+	const overrides: string[] = [];
 	traverseFast(parse(standard, { ...options, plugins: isTyped ? ["typescript"] : [] }), (node) => {
 		const [specifier, string] = [specifierOf(node), stringOf(node)];
 		if (specifier) specifiers.set(specifier, takenBy(node));
@@ -74,6 +83,7 @@ export function importsOf(importer: string, text: string, isTyped = false): Impo
 		if (node.type === "Identifier" && /^(importNow|(Shared)?Worker|Compartment)$/.test(node.name))
 			found.hasComputed = true;
 		if (node.type === "Identifier") found.words.add(node.name);
+		overrides.push(...overridesOf(node));
 		if (string === undefined) return;
 		found.words.add(string);
 		const list = specifiers.has(node) ? found.certain : found.possible;
@@ -84,5 +94,5 @@ export function importsOf(importer: string, text: string, isTyped = false): Impo
 			taken: specifiers.get(node),
 		});
 	});
-	return found;
+	return { ...found, overrides };
 }

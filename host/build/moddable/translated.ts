@@ -11,11 +11,14 @@ import { ROOT } from "../../paths";
 import { readJsonModule } from "../../system/text-file";
 import { type Natives, translateToNatives } from "../natives/natives";
 import { bundle, type NativeModule, nativeModules } from "../toolchain/bundle";
+import { assignFields } from "../toolchain/fields";
 import { shareNames } from "../toolchain/names";
 import { type Imports, importsOf, nativesOf } from "./imports";
 import { type Contents, isBalsas } from "./manifest";
 
 const RUNTIME = join(ROOT, "platform/moddable/translated");
+/** The files whose classes no user of the module "balsa" sees, and which get no object of the SDK. */
+const INNER = /^core\/(client|journal|lsm|raft|replica|secure|store|wire)\/(?!recipes)/;
 
 /** A module with natives stays as it is. So does one without exports, which is there only for what its top level does. */
 function isBundled(path: string): boolean {
@@ -152,12 +155,17 @@ export async function writeModules(folder: string, contents: Contents, program: 
 	const copies = entries.map((_, i) => `Object.freeze({ ...m${i} })`);
 	write("entry.js", `${imports.join("\n")}\nexport default Object.freeze([${copies}]);\n`);
 	const bundled = await bundle(join(folder, "entry.js"), isPreloaded, beside, plugins);
-	const words = outsideOf(contents).flatMap((each) => [...each.words]);
-	const natives = translateToNatives(bundled, chooses, isPreloaded, words);
+	const outside = outsideOf(contents);
+	const words = outside.flatMap((each) => [...each.words]);
+	const overrides = outside.flatMap((each) => each.overrides);
+	// A program that imports from the core holds its objects, and may call their methods by computed names.
+	const hasCore = Object.keys(modules).some((name) => /^(core|platform)\//.test(name));
+	const natives = translateToNatives(bundled, chooses, isPreloaded, words, (file) => !hasCore && INNER.test(file));
 	const { c, code } = natives.withFewerNames();
 	// The function leaves the list when it runs, so that neither it nor the variables that it names stay in the image.
 	const install = `export const $install = [() => {\n${natives.install}\nObject.freeze($install);\n}];`;
-	write("balsa-bundle.js", `${shareNames(`${code}\n${install}`, natives.unseen)}\n${natives.declarations}\n`);
+	const small = shareNames(`${assignFields(code, overrides)}\n${install}`, natives.unseen);
+	write("balsa-bundle.js", `${small}\n${natives.declarations}\n`);
 	// The linker cannot run a native, and a program's top level may call Balsa. So this module is preloaded last.
 	write("balsa-install.js", 'import { $install } from "balsa-bundle";\n$install.pop()();\n');
 	write("balsa-code.c", c);

@@ -61,7 +61,7 @@ export type Member = t.MemberExpression | t.OptionalMemberExpression;
 export const isMember = (node: t.Node): node is Member => node.type.endsWith("MemberExpression");
 
 /** @returns `this`, or names with dots between them; undefined for another expression */
-function pathOf(node: t.Node): string | undefined {
+export function pathOf(node: t.Node): string | undefined {
 	if (node.type === "ThisExpression") return "this";
 	if (isIdentifier(node)) return node.name;
 	return isMember(node) && !node.computed && pathOf(node.object)

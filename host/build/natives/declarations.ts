@@ -1,8 +1,8 @@
 /** Finds the functions of a bundle that a native can replace: those of its top level, and the methods of its classes. */
 import type * as t from "@babel/types";
-import { getBindingIdentifiers, isClassExpression, isIdentifier, traverseFast } from "@babel/types";
+import { getBindingIdentifiers, isIdentifier, traverseFast } from "@babel/types";
 import type { Bundle } from "../toolchain/bundle";
-import { assignedNames, programOf } from "../toolchain/source";
+import { assignedNames, classesOf, programOf } from "../toolchain/source";
 import { type Class, describeClasses } from "./classes";
 import { Meaning } from "./meaning";
 import { PROBE, SELF_TEST_CODE } from "./self-test";
@@ -41,14 +41,6 @@ export function hasThis(node: t.Node): boolean {
 		isFound ||= inner.type === "ThisExpression";
 	});
 	return isFound;
-}
-
-function classesOf(statement: t.Statement): [name: string, node: t.Class][] {
-	if (statement.type === "ClassDeclaration") return [[statement.id?.name ?? "", statement]];
-	if (statement.type !== "VariableDeclaration") return [];
-	return statement.declarations.flatMap(({ id, init }) =>
-		isIdentifier(id) && isClassExpression(init) ? [[id.name, init] as [string, t.Class]] : [],
-	);
 }
 
 const namesOf = (statement: t.Statement) => Object.keys(getBindingIdentifiers(statement, false, true));

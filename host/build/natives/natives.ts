@@ -13,7 +13,7 @@ import { type Class, type Owners, ownersIn } from "./classes";
 import { type Declaration, type Declarations, findDeclarations } from "./declarations";
 import { OPERATORS } from "./operators";
 import { numberFields } from "./private-fields";
-import { findPrivateMethods, type PrivateMethods, withoutNames } from "./private-methods";
+import { findInnerMethods, findPrivateMethods, type PrivateMethods, withoutNames } from "./private-methods";
 import { findReached } from "./reach";
 import { PROBE_DECLARATION, SELF_TEST, SELF_TEST_CODE } from "./self-test";
 import { translateFunction } from "./statements";
@@ -191,12 +191,14 @@ function withoutBodies(code: string, unused: readonly Declaration[], blocks: rea
  * @param chooses says by its title, "FILE NAME", whether a function is translated
  * @param isPreloaded true if the classes are frozen after the top level has run
  * @param foreign the names by which other modules may call a method
+ * @param isInner as for `findInnerMethods`
  */
 export function translateToNatives(
 	bundle: Bundle,
 	chooses: (title: string) => boolean,
 	isPreloaded: boolean,
 	foreign: readonly string[] = [],
+	isInner: (file: string) => boolean = () => false,
 ): Natives {
 	const declarations = findDeclarations(bundle);
 	const refused: string[] = [];
@@ -212,7 +214,11 @@ export function translateToNatives(
 			return false;
 		}
 	});
-	const direct = findPrivateMethods(bundle, declarations, isPreloaded ? chosen : [], foreign);
+	const frozen = isPreloaded ? chosen : [];
+	const direct = new Map([
+		...findPrivateMethods(bundle, declarations, frozen, foreign),
+		...findInnerMethods(declarations, frozen, foreign, isInner),
+	]);
 	const linker = new Linker(declarations, chosen, isPreloaded, direct);
 	const blocks = linker.blocks();
 	const offsets = offsetsOf(blocks);

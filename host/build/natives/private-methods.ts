@@ -10,6 +10,7 @@ import type { Bundle } from "../toolchain/bundle";
 import { propertyOf } from "../toolchain/names";
 import { namesInUse, ownKeyOf, privacyIn } from "../toolchain/private";
 import { apply, type Edit } from "../toolchain/source";
+import { pathOf } from "./classes";
 import type { Declaration, Declarations } from "./declarations";
 
 /** Each method with its calls. */
@@ -53,6 +54,32 @@ export function findPrivateMethods(
 }
 
 /**
+ * Finds the methods that are private to a group of files: nothing else in the program has their name, and only compact code
+ * of those files calls them.
+ * @param isInner says whether a file is of that group. It must be TypeScript, which proves that an object has the method
+ */
+export function findInnerMethods(
+	{ program }: Declarations,
+	translated: readonly Declaration[],
+	foreign: Iterable<string>,
+	isInner: (file: string) => boolean,
+): PrivateMethods {
+	const inner = translated.filter(({ title }) => isInner(title.split(" ")[0]));
+	const methods = inner.filter(({ node }) => node.type === "ClassMethod" && node.kind === "method");
+	// If two methods have the name, the key of the first then counts as another use.
+	const byName = new Map(methods.map((each) => [each.name, [each, [] as t.CallExpression[]] as const]));
+	const known = new Set<t.Node>(Array.from(byName.values(), ([each]) => keyOf(each)));
+	for (const { node } of inner)
+		traverseFast(node, (call) => {
+			if (call.type !== "CallExpression" || pathOf(call.callee) === undefined) return;
+			const key = propertyOf(call.callee);
+			if (isIdentifier(key) && byName.get(key.name)?.[1].push(call)) known.add(key);
+		});
+	const used = namesInUse(program, foreign, (key) => known.has(key));
+	return new Map([...byName.values()].filter(([{ name }]) => !used.has(name)));
+}
+
+/**
  * Moves the methods from their prototypes into a list. Their JavaScript must still work, because a program's top level may
  * call Balsa in the SDK's linker. Once the natives are installed, nothing refers to the list.
  * @param others more edits of the bundle
@@ -62,11 +89,10 @@ export function withoutNames(code: string, methods: PrivateMethods, others: read
 	const edits = [...methods].flatMap(([method, calls], row) => [
 		{ start: method.node.start, end: keyOf(method).end, text: `static { $methods[${row}] = function` },
 		{ start: (method.node.end as number) - 1, end: method.node.end, text: "}; }" },
-		...calls.map(({ callee: { end, start } }) => ({
-			start,
-			end: code.indexOf("(", end as number) + 1,
-			text: `$methods[${row}].call(this, `,
-		})),
+		...calls.flatMap(({ callee: { end, start } }) => [
+			{ start, end: start, text: `$methods[${row}].call(` },
+			{ start: code.lastIndexOf(".", end as number), end: code.indexOf("(", end as number) + 1, text: ", " },
+		]),
 	]);
 	return `const $methods = []; ${apply(code, [...(edits as Edit[]), ...others])}`;
 }

@@ -6,11 +6,9 @@
  */
 import type * as t from "@babel/types";
 import { isIdentifier, traverseFast } from "@babel/types";
+import { OF_ENGINE } from "../toolchain/private";
 import { isMember } from "./classes";
 import { type Declaration, hasThis } from "./declarations";
-
-/** The engine calls these methods by itself. */
-const OF_ENGINE = ["next", "return", "then", "throw", "toJSON", "toString", "valueOf"];
 
 /** @returns the functions of namespaces. Other modules copy them before natives replace them, so their JavaScript runs too */
 function handedOutBy(program: t.Program): Set<string> {

@@ -24,9 +24,13 @@ export function ownKeyOf(node: Node): Node | undefined {
 	return node.type === "MemberExpression" && node.object.type === "ThisExpression" ? propertyOf(node) : undefined;
 }
 
+/** The engine calls these methods by itself. */
+export const OF_ENGINE = ["next", "return", "then", "throw", "toJSON", "toString", "valueOf"];
+
 /** The SDK's linker strips a built-in that no module names, and a program may call one by a computed name. */
 const BUILT_IN = [
 	Array,
+	ArrayBuffer,
 	DataView,
 	Date,
 	Function,
@@ -40,13 +44,14 @@ const BUILT_IN = [
 	RegExp,
 	Set,
 	String,
+	Object.getPrototypeOf(Uint8Array),
 ]
 	.flatMap((each) => ("prototype" in each ? [each, each.prototype] : [each]))
 	.flatMap(Object.getOwnPropertyNames);
 
 /** @returns the names that must stay: the foreign ones, strings, and those of properties unless they are `isHarmless` */
 export function namesInUse(program: Program, foreign: Iterable<string>, isHarmless: (key: Identifier) => boolean) {
-	const names = new Set([...BUILT_IN, ...foreign]);
+	const names = new Set([...BUILT_IN, ...OF_ENGINE, ...foreign]);
 	traverseFast(program, (node) => {
 		const key = propertyOf(node);
 		if (isIdentifier(key) && !isHarmless(key)) names.add(key.name);

@@ -1,6 +1,14 @@
 /** Reads and edits the JavaScript of a bundle. */
 import { parse } from "@babel/parser";
-import { getAssignmentIdentifiers, type Node, type Program, traverseFast } from "@babel/types";
+import {
+	type Class,
+	getAssignmentIdentifiers,
+	isClassExpression,
+	isIdentifier,
+	type Node,
+	type Program,
+	traverseFast,
+} from "@babel/types";
 
 /** Text that replaces the source from `start` to `end`. */
 export interface Edit {
@@ -35,4 +43,13 @@ export function assignedNames(root: Node): Set<string> {
 		if (node.type === "ExportSpecifier") names.add(node.local.name);
 	});
 	return names;
+}
+
+/** @returns the classes that a statement declares */
+export function classesOf(statement: Node): [name: string, node: Class][] {
+	if (statement.type === "ClassDeclaration") return [[statement.id?.name ?? "", statement]];
+	if (statement.type !== "VariableDeclaration") return [];
+	return statement.declarations.flatMap(({ id, init }) =>
+		isIdentifier(id) && isClassExpression(init) ? [[id.name, init] as [string, Class]] : [],
+	);
 }

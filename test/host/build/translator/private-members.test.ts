@@ -72,6 +72,27 @@ describe("a private member", () => {
 	});
 });
 
+describe("a method that only inner files call", () => {
+	const kept = ["twice", "ofLiteral", "optional", "ofOuter", "subarray", "foreign"];
+	const code = `
+		class A { n = 1; only(a) { return this.n + a; } ${kept.map((name) => `${name}() { return this.n; }`).join(" ")} }
+		class B { a = new A(); b = { ofLiteral: () => 10 }; twice() { return this.a.only(this.a.only(2)); } }
+		function inner(b) { return b.twice() + b.b.ofLiteral() + (b.optional?.() ?? 0); }
+		function outer(a = new A()) { return inner(new B()) + a.ofOuter(); }`;
+	const origin = (line: number) => ({ file: line < 5 ? "inner.ts" : "outer.ts", line });
+	const isInner = (file: string) => file === "inner.ts";
+	const translate = () => translateToNatives({ code, natives: [], origin }, () => true, true, ["foreign"], isInner);
+
+	it("loses its name, unless the name may mean something else", () => {
+		const { c, install, withFewerNames } = translate();
+		assert.doesNotMatch(c + install + withFewerNames().code, /only/);
+		for (const name of kept) assert.ok(install.includes(`A.prototype, "${name}"`), name);
+	});
+
+	it("works before the natives are installed", () =>
+		assert.equal(new Function(`${translate().withFewerNames().code}; return outer();`)(), 15));
+});
+
 describeXs("a private method in compact code", () => {
 	it("gets its object and its arguments", async () => {
 		writeSource();

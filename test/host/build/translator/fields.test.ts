@@ -1,0 +1,47 @@
+/** Fields that move into the constructor give the same objects. */
+import assert from "node:assert/strict";
+import { importsOf } from "../../../../host/build/moddable/imports";
+import { assignFields } from "../../../../host/build/toolchain/fields";
+
+const BASE = "const top = 5; class Base { constructor(base) { this.base = base; } m() {} }\n";
+const MOVED = {
+	"no constructor": "class A { a = top;\n b;\n c = [\nthis.a];\n m() {} }",
+	"copies in another order": "class A { a;\n c = 0;\n b;\n constructor(b, a = 3) {\n this.b = b;\n this.a = a; } }",
+	"a base class": "class A extends Base { a = this.base;\n constructor(p) {\n super(p + 1);\n this.a++; } }",
+	"a field that is read before its copy": "class A { a; b = this.a; constructor(p) { this.a = p; } }",
+	"a parameter that changes": "class A { a; constructor(p) { p++; this.a = p; } }",
+	"two copies to one field": "class A { a; constructor(p, q = 2) { this.a = p; this.a = q; } }",
+};
+const KEPT = {
+	"a field that hides a method": "class A extends Base { m = 1; constructor() { super(); } }",
+	"a field that hides one of Object": "class A { valueOf = 1; }",
+	"an accessor in a subclass": "class A { a = 1; } class B extends A { get a() {} }",
+	"a method in a mixin": "class A { a = 1; } const mix = (Any) => class extends Any { a() {} };",
+	"a method in a subclass of the program": "class A { foreign = 1; }",
+	"an unknown base class": "class A extends Error { name = 1; constructor() { super(); } }",
+	"a late call of super": "class A extends Base { a; constructor(p) { p++; super(p); } }",
+	"a shadowed variable": "class A { a = top; constructor() { const top = 1; } }",
+	"a default that reads a field": "class A { a = 1; constructor(p = this.a) {} }",
+	"a function that gets its name": "class A { a = () => 1; }",
+	"a private name": "class A { #a = 1; b = 2; }",
+	"a method between its fields": "class A { a; m() {} b; }",
+};
+
+describe("the fields of a class", () => {
+	const { overrides } = importsOf("main", "class Mine extends Cluster { foreign() {} } class Other { a() {} }");
+	const entriesOf = (code: string) => new Function(`${code}; return Object.entries(new A(7));`)();
+
+	for (const [title, text] of Object.entries(MOVED))
+		it(`move into the constructor, with ${title}`, () => {
+			const [before, after] = [BASE + text, assignFields(BASE + text, overrides)];
+			assert.match(after, /class A[\w ]*\{ constructor/);
+			assert.deepEqual(entriesOf(after), entriesOf(before));
+			assert.equal(after.split("\n").length, before.split("\n").length);
+		});
+
+	it("get a parameter at once", () =>
+		assert.doesNotMatch(assignFields(MOVED["copies in another order"], []), /undefined/));
+
+	for (const [title, text] of Object.entries(KEPT))
+		it(`stay, with ${title}`, () => assert.equal(assignFields(BASE + text, overrides), BASE + text));
+});
