@@ -1,4 +1,5 @@
 /** Runs main.js on simulated boards with the real firmware, in simulated time. */
+import assert from "node:assert/strict";
 import { it } from "node:test";
 import { Boards, tryFaults } from "balsa/testing";
 
@@ -27,6 +28,8 @@ it("stops the pump and sends a message when the well is dry", async () => {
 	for (const board of boards.all) board.setPin(1, 0);
 	await boards.until(() => boards.high(4).length === 0, 1000);
 	await boards.until(() => messages().includes("Well: dry: the well has no water"));
+	await boards.advance(5000);
+	assert.equal((await boards.usePage(boards.all[0]))["pump/record"], "off");
 });
 
 it("never runs two pumps under random faults", () =>

@@ -396,7 +396,7 @@ export class Boards {
 	/**
 	 * Uses the page that a board serves with `servePage`, as the owner would. Simulated time passes meanwhile.
 	 * @param changes for each entity to change first, its new value
-	 * @returns the value that the page then shows for each entity
+	 * @returns the value that the page then shows for each entity. For an `output`, that is its state, such as "on"
 	 * @throws an `Error` with the page's words if it refuses a change, or shows no values for ten seconds
 	 */
 	usePage(board: Board, changes: Readonly<Record<string, string>> = {}): Promise<Record<string, string | undefined>> {

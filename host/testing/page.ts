@@ -1,6 +1,7 @@
 /** The boards' own page in a test. */
 import { clusterKeysOf } from "../../core/application/member/roster";
 import { LINKS_KEY, type State, tokensOf } from "../../core/application/page/protocol";
+import { outputReading } from "../../core/application/record/value";
 import { CURRENT } from "../../core/secure/keys";
 import type { Board } from "./board";
 
@@ -58,5 +59,7 @@ export async function usePage(time: Time, board: Board, changes: Readonly<Record
 		const { status, text } = await askPage(time, board, "POST /control", { token, key, value, seen });
 		if (status !== 200) throw refusal(text);
 	}
-	return Object.fromEntries((await look()).entities.map(({ key, value }) => [key, value]));
+	const shown = ({ front, type, value }: State["entities"][number]) =>
+		type === "output" ? outputReading(value, front).state : value;
+	return Object.fromEntries((await look()).entities.map((row) => [row.key, shown(row)]));
 }
