@@ -30,7 +30,8 @@ function callbacks({ Timer }: Kit, { health }: World, id: number) {
 
 /** A job whose output follows the need for water. */
 function pumping({ cluster, outputRecord }: Kit, world: World, name: "pump" | "sump", restMs: number, options: object) {
-	const record = world.keepsRecords(cluster.id) && outputRecord(cluster, `${name}/record`);
+	// A blank board of the last release has no id yet, and lacks the recipe.
+	const record = world.keepsRecords(cluster.id) && outputRecord?.(cluster, `${name}/record`);
 	const rest = { ...(restMs > 0 && { restMs }), ...(record && { record }) };
 	let job = cluster.lead(name, options);
 	let output = job.output(PINS[name], rest);

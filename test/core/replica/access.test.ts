@@ -180,6 +180,7 @@ describe("rights of clients", () => {
 		DRAIN: [[room.allowed(21, none), [ADMINISTRATOR]]],
 		KEYS: [[room.allowed(23, none), [ADMINISTRATOR]]],
 		UPDATE: [[room.allowed(26, none), [ADMINISTRATOR]]],
+		WIFI: [[room.allowed(29, none), [ADMINISTRATOR]]],
 		WRITE: [],
 		REGISTER: [],
 	};
