@@ -8,6 +8,7 @@ import { print } from "../../platform/qemu/board";
 import type { Guest } from "../../platform/qemu/device/loop";
 import { provided } from "../../platform/simulated/provided";
 import { sendAlerts } from "../application/alerts.js";
+import "../application/built-ins.js";
 import { servePage } from "../application/page";
 import * as recipes from "../application/recipes.js";
 import start from "../application/start.js";
