@@ -37,10 +37,10 @@ const PROGRAMS = {
 	subs r0, r0, r2
 	uxtb r0, r0
 	bl say
-	movs r0, #10
-	bl say
 	ldr r1, =0x60fff000
 	ldr r2, [r1]
+	movs r0, #10
+	bl say
 again:
 	ldr r3, [r1]
 	cmp r3, r2
