@@ -122,7 +122,7 @@ describe("an installed Balsa", () => {
 
 		const main = join(project, "main.js");
 		const sound = readFileSync(main, "utf8");
-		writeFileSync(main, sound.replace('lead("pump")', 'lead("pump" + cluster.id)'));
+		writeFileSync(main, sound.replace('lead("pump")', 'lead("pump" + cluster.id)').replace(", record }", " }"));
 		await assert.rejects(typeBlock(project, "npm test"), { stdout: /the rule does not hold/ });
 		writeFileSync(main, sound);
 
