@@ -2,6 +2,7 @@
 import { EVENTS, linesIn, serialOf, textOfLine } from "../../core/application/events/lines";
 import type { ProblemList } from "../../core/application/problems/list";
 import { Reporter } from "../../core/application/problems/reporter";
+import { DRIFT_PER_MILLE } from "../../core/configuration";
 import { RESET_POWER_ON, RESETS } from "../../core/text/resets";
 import { eventLinesAmong, eventsIn, type SiteEvent } from "../../host/entities/events";
 import type { Board } from "../../host/testing/board";
@@ -133,7 +134,9 @@ export const TRUE_EVENTS: SitePromise = {
 			const atMs = event.utcMs === null ? undefined : event.utcMs - boards.network.startMs;
 			world.onEvent(`  the list gets "${event.message}" with the time ${atMs}`);
 			world.noteWork();
-			if (!history.explains(event, (atMs ?? 0) - SLACK_MS, (atMs ?? nowMs) + SLACK_MS))
+			// The boards ask the time server once an hour, and their clocks drift meanwhile.
+			const slackMs = SLACK_MS + (nowMs * DRIFT_PER_MILLE) / 1000;
+			if (!history.explains(event, (atMs ?? 0) - slackMs, (atMs ?? nowMs) + slackMs))
 				judge.fail(`the list invents "${event.message}"`);
 			if (event.kind === "restart") history.unlisted.delete(event.board);
 		}
