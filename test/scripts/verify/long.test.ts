@@ -82,7 +82,8 @@ describe("npm run check -- long", () => {
 	it("lists the rows of the evidence, which are planned to take two hours", () => {
 		const words = ["scripts/check.mjs", "long", "--list"];
 		const { stderr, stdout } = spawnSync(process.execPath, words, { cwd: ROOT, encoding: "utf8" });
-		const rows = readFileSync(join(ROOT, PAGE), "utf8").match(/(?<=^\| `)[\w-]+(?=` \|)/gm) ?? [];
+		const [ofChecks] = readFileSync(join(ROOT, PAGE), "utf8").split("### The hardware check");
+		const rows = ofChecks.match(/(?<=^\| `)[\w-]+(?=` \|)/gm) ?? [];
 		assert.deepEqual(stdout.match(/^\S+(?= +(?:passed|failed|stale) )/gm), rows, stderr || undefined);
 		assert.ok(minutesOf(LONG_CHECKS, 2) <= 120);
 	});
