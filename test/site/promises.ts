@@ -158,7 +158,10 @@ const PAGE_WORKS: SitePromise = {
 		if (!plan.hasPage || !health.hasMajority || plan.freeKeys !== undefined) return;
 		const { problems, shown, wish } = browser;
 		if (problems === undefined) judge.allow(30 * SECOND, "the page does not answer");
-		if (wish !== undefined && (shown !== wish || health.reachable.some(({ id }) => displays.get(id) !== wish)))
+		// A program that the setting has crashed may be left out before its last boot has seen the setting.
+		const isFatal = plan.dividesBySetting && wish === "0";
+		const lacksWish = (id: number) => displays.get(id) !== wish && !(isFatal && !displays.has(id));
+		if (wish !== undefined && (shown !== wish || health.reachable.some(({ id }) => lacksWish(id))))
 			judge.allow(MINUTE, `the setting ${wish} does not arrive`);
 	},
 };
