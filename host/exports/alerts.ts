@@ -32,7 +32,8 @@ export type { AlertOptions };
  *   held back after 16. A problem with a new name still goes out at once, from a reserve of 24 that gains one every two
  *   hours. Together that makes 212 posts a day.
  * - A message may come more than once if a sender dies, an answer is lost, or the store is full. A post that gets no
- *   answer, or that the store cannot record, counts towards the limit once for each member.
+ *   answer, or that the store cannot record, counts towards the limit once for each member. The reserve then grows so
+ *   far that a board can post 17 problems. If all boards of a large site do that, five stay below 250 a day, but six may not.
  *
  * A URL has at most 234 bytes. HTTPS needs TLS 1.2, and a certificate for the server's name that leads to one of the roots
  * in ESP-IDF's bundle. The certificate's dates are not checked, because a board may not know the date. A post begins only

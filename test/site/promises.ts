@@ -168,10 +168,11 @@ const PAGE_WORKS: SitePromise = {
 
 const BOUNDS: SitePromise = {
 	sentence:
-		"A site posts at most 56 messages, and 6.5 an hour; with the last release, each boot may do so. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site or a record one, the list of events four, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage.",
+		"A site posts at most 56 messages, and 6.5 an hour; with the last release, each boot may do so. If the store cannot record them, it may post 17 for each board instead. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site or a record one, the list of events four, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage.",
 	check({ garage, health, idleWrites, keys, nowMs, orders, phone, plan, workMs }, { all }, judge) {
 		const senders = plan.causes.includes("storm of posts") ? 1 : all.reduce((sum, board) => sum + board.boots, 0);
-		if (phone.messages > senders * (BURST + RESERVE + (6.5 * nowMs) / (60 * MINUTE)))
+		const ownProblems = judge.latch("unrecorded posts", !phone.isRecorded, false) ? 17 * plan.boards : 0;
+		if (phone.messages > senders * (Math.max(BURST + RESERVE, ownProblems) + (6.5 * nowMs) / (60 * MINUTE)))
 			judge.fail(`there are ${phone.messages} posts`);
 		if (idleWrites > 10 * plan.boards + (plan.boards * (nowMs - workMs)) / (10 * SECOND))
 			judge.fail(`the boards have written ${idleWrites} times without a reason`);

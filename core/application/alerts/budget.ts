@@ -12,6 +12,8 @@ const PAUSE_MS = 600_000;
 const BURST_OF_LESSER = 16;
 const RESERVE = 24;
 const RESERVE_PAUSE_MS = 7_200_000;
+/** The 16 alarms of a board, and its lack of a majority. */
+const OWN_PROBLEMS = 17;
 
 /** How urgent a post is. Lower ranks go first. */
 export const NEWS = 0;
@@ -53,10 +55,17 @@ export class Budget {
 		return this.drawn.length > 0 && this.drawn.includes(checksumOf(subject));
 	}
 
-	/** The last posts must be affordable at their whole price. The common allowance also pays for that of the reserve. */
+	/** The last post must be affordable at its whole price. */
 	private get burst(): number {
-		const { price } = this;
-		return BURST - (price - 1) - (Math.ceil(RESERVE / price) * price - RESERVE);
+		return BURST - (this.price - 1);
+	}
+
+	/**
+	 * A board that is cut off can post all its own problems, at any price. If each member does that, a site of five still
+	 * stays below 250 a day, but a larger one may not.
+	 */
+	private get reserveBurst(): number {
+		return Math.max(RESERVE, OWN_PROBLEMS * this.price - BURST);
 	}
 
 	/** While the store takes no line, each member may send the same post. That includes the posts on credit. */
@@ -76,7 +85,7 @@ export class Budget {
 	/** @returns from when a post of this rank is allowed */
 	freeMs(rank: number): number {
 		const commonMs = this.common.freeMs(rank > BEGIN ? BURST_OF_LESSER : this.burst);
-		return rank === NEWS ? Math.min(commonMs, this.reserve.freeMs(RESERVE)) : commonMs;
+		return rank === NEWS ? Math.min(commonMs, this.reserve.freeMs(this.reserveBurst)) : commonMs;
 	}
 
 	/** @param count more than 1 if other boards may send the same post without this board's knowledge */
@@ -84,7 +93,7 @@ export class Budget {
 		const { common, reserve } = this;
 		if (nowMs >= common.freeMs(BURST_OF_LESSER)) this.drawn = [];
 		if (!isNews || nowMs >= common.freeMs(this.burst)) return common.spend(nowMs, count, BURST + count);
-		reserve.spend(nowMs, count, RESERVE + count);
+		reserve.spend(nowMs, count, this.reserveBurst + count);
 		this.drawn = [...this.drawn.slice(1 - RESERVE), checksumOf(subject)];
 	}
 }

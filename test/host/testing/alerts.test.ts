@@ -130,6 +130,22 @@ describe("sendAlerts", () => {
 			assert.ok(messages().length > 48 && messages().length <= 56, `${messages().length} posts`);
 		});
 
+	for (const members of [4, 5, 7])
+		it(`posts all alarms of a board that is cut off from a site of ${members}, and then holds further ones back`, async () => {
+			const { alarm, boards } = await start({ boards: members });
+			const [board] = boards.all;
+			const begun = () => board.posts.filter(({ state }) => state === "begun").length;
+			board.setLink({ loss: 1 });
+			await boards.until(() => begun() === 1);
+			for (let room = 0; room < 16; room++) alarm(1, `room ${room}`, "cold");
+			await boards.advance(MINUTE_MS);
+			assert.equal(begun(), 17);
+			alarm(1, "room 0");
+			alarm(1, "room 16", "cold");
+			await boards.advance(30_000);
+			assert.equal(begun(), 17);
+		});
+
 	it("counts the posts of a board that browns out during each of them", async () => {
 		const { alarm, boards, messages } = await start({ boards: 1 });
 		alarm(1, "pit", "full");
