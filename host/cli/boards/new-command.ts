@@ -59,9 +59,11 @@ function applicationFiles(name: string, main: string, from: Example): Record<str
 }
 
 /** @returns by name, the files of which the project may have its own */
-function projectFiles(name: string, main: string): Record<string, string> {
+function projectFiles(name: string, main: string, from: Example): Record<string, string> {
 	const isTyped = main.endsWith(".ts");
 	return {
+		// The site's program imports this file. The pump needs it only for `balsa view`, so it comes last, with that hint.
+		...(from === "well" && { [ENTITIES]: read(from, ENTITIES) }),
 		"package.json": json({
 			name,
 			private: true,
@@ -111,7 +113,7 @@ function write(given: string, main: string, from: Example, output: Output): void
 	const hasOwn = has("package.json");
 	const hasBalsa = hasOwn && existsSync(join(folder, "node_modules/balsa"));
 	if (!hasBalsa && !has(PACKAGE)) pack(folder);
-	const files = Object.entries({ ...application, ...projectFiles(name, main) }).filter(([file]) => !has(file));
+	const files = Object.entries({ ...application, ...projectFiles(name, main, from) }).filter(([file]) => !has(file));
 	for (const [file, text] of files) writeFileSync(join(folder, file), text, { flag: "wx" });
 	const lacking = Object.entries(TOOLS).filter(([tool]) => !has(`node_modules/${tool}`));
 	const installs = [

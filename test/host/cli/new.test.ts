@@ -53,6 +53,13 @@ describe("balsa new", () => {
 		assert.match(read("main.test.mjs"), /well is dry.*router is off/s);
 	});
 
+	it("lists each file of a whole site that it has written", async () => {
+		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
+		const { out } = await runCommand(["new", folder, "--site"]);
+		const [, listed] = /^wrote (.*)\. Next/.exec(out) ?? assert.fail(out);
+		assert.deepEqual([...listed.split(", "), `balsa-${VERSION}.tgz`].sort(), readdirSync(folder).sort());
+	});
+
 	it("writes no main.ts beside a main.js", async () => {
 		writeFileSync(join(folder, "main.js"), "existing");
 		assert.match((await runCommand(["new", folder, "--typescript"])).error, /EXISTS: .* has main.js already/);
