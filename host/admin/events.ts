@@ -20,7 +20,7 @@ export interface ClusterEvent {
 	readonly text: string;
 }
 
-type Told = Omit<ClusterEvent, "node">;
+type MemberEvent = Omit<ClusterEvent, "node">;
 
 /** A ring has ids in place of peer slots. */
 const IDS = Array.from({ length: 0x100 }, (_, id) => id);
@@ -31,12 +31,14 @@ export function eventName(event: number): string {
 	return name.slice("EVENT_".length).toLowerCase().replaceAll("_", "-");
 }
 
-function eventsOf({ bootMs, missed, rows }: Ring): Told[] {
-	const told = rows.map(([moment, event, ...numbers]) => {
+function eventsOf({ bootMs, missed, rows }: Ring): MemberEvent[] {
+	const events = rows.map(([moment, event, ...numbers]) => {
 		const [a, b, c] = numbers.map((number, column) => (column === SLOT_COLUMNS[event] && number === 0 ? -1 : number));
 		return { timeMs: bootMs + moment / 1000, event: eventName(event), text: eventText(event, a, b, c, IDS) };
 	});
-	return missed === 0 ? told : [{ ...told[0], event: "forgotten", text: `has forgotten ${missed} events` }, ...told];
+	return missed === 0
+		? events
+		: [{ ...events[0], event: "forgotten", text: `has forgotten ${missed} events` }, ...events];
 }
 
 export class ClusterLog {
@@ -54,13 +56,13 @@ export class ClusterLog {
 
 	/** @returns what has happened since the last call, by time; at the first, all that the members remember */
 	async next(timeoutMs?: number): Promise<ClusterEvent[]> {
-		const told = await Promise.all(this.#ids.map((id) => this.#ask(id, timeoutMs)));
-		const events = this.#ids.flatMap((node, at) => told[at].map((event) => ({ node, ...event })));
+		const byMember = await Promise.all(this.#ids.map((id) => this.#ask(id, timeoutMs)));
+		const events = this.#ids.flatMap((node, at) => byMember[at].map((event) => ({ node, ...event })));
 		const asked = this.#ids.map((id) => ({ id, status: this.#silent.has(id) ? undefined : this.#statuses.get(id) }));
 		return [...events.sort((one, other) => one.timeMs - other.timeMs), ...this.#problemsOf(asked)];
 	}
 
-	async #ask(id: number, timeoutMs?: number): Promise<Told[]> {
+	async #ask(id: number, timeoutMs?: number): Promise<MemberEvent[]> {
 		const metrics = await this.#client.metrics(id, timeoutMs);
 		const timeMs = Date.now();
 		const wasSilent = this.#silent.delete(id);
@@ -68,25 +70,29 @@ export class ClusterLog {
 			this.#silent.add(id);
 			return wasSilent ? [] : [{ timeMs, event: "silent", text: "does not answer" }];
 		}
-		const told: Told[] = wasSilent ? [{ timeMs, event: "answers", text: "answers again" }] : [];
+		const events: MemberEvent[] = wasSilent ? [{ timeMs, event: "answers", text: "answers again" }] : [];
 		const { samples, status } = metrics;
 		// It does not know the number of its boot yet.
-		if (status.journal === STARTING) return told;
+		if (status.journal === STARTING) return events;
 		const before = this.#statuses.get(id);
 		this.#statuses.set(id, status);
 		if (before?.bootEpoch !== status.bootEpoch || before.incarnation !== status.incarnation) {
 			const [, , reset = 0] = samples.find(([metric]) => metric === METRIC_RESET_REASON) ?? [];
 			const why = reset === 0 ? "" : `, reset: ${RESETS[reset] ?? reset}`;
-			told.push({ timeMs: timeMs - status.uptimeMs, event: "boots", text: `starts (boot ${status.bootEpoch}${why})` });
+			events.push({
+				timeMs: timeMs - status.uptimeMs,
+				event: "boots",
+				text: `starts (boot ${status.bootEpoch}${why})`,
+			});
 			this.#rings.delete(id);
 		} else if (status.snapshotsTaken > before.snapshotsTaken) {
 			// Snapshots are too frequent for the ring.
-			told.push({ timeMs, event: "snapshot", text: `wrote a snapshot of all up to entry ${status.snapshotIndex}` });
+			events.push({ timeMs, event: "snapshot", text: `wrote a snapshot of all up to entry ${status.snapshotIndex}` });
 		}
 		const ring = await this.#client.records(id, RING_EVENTS, this.#rings.get(id), timeoutMs);
-		if (ring === undefined) return told;
+		if (ring === undefined) return events;
 		this.#rings.set(id, ring);
-		return [...told, ...eventsOf(ring)];
+		return [...events, ...eventsOf(ring)];
 	}
 
 	/** @returns the problems that have begun or ended */
