@@ -5,7 +5,7 @@
 import { PUT, REGISTER } from "../../core/command";
 import { gapEnd, movesMax } from "../../core/journal/slot-moves";
 import { ERASES_MAX } from "../../core/journal/wear";
-import { OPENINGS_LEVEL } from "../../core/level";
+import { OPENINGS_LEVEL, SITE_LEVEL } from "../../core/level";
 import { PROFILE_A, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
 import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import { LsmReplica } from "../../core/replica/lsm/replica";
@@ -35,6 +35,8 @@ const PROFILES = Object.freeze({
 	M: { limits: PROFILE_M, bytes: 1024 * 1024 },
 	// With two firmware slots in 4 MB.
 	A: { limits: PROFILE_A, bytes: 448 * 1024 },
+	// As in a new project.
+	"A, 1 MiB": { limits: PROFILE_A, bytes: 1024 * 1024 },
 	F: { limits: PROFILE_F, bytes: PROFILE_F_PARTITION_BYTES },
 });
 
@@ -51,6 +53,7 @@ export const WEAR_LOADS: readonly WearLoad[] = Object.freeze([
 		] as const
 	).flatMap((load) => [FIRST_LEVEL, MOVING_SLOTS_LEVEL].map((level) => ({ ...load, level }))),
 	{ profile: "M", valueBytes: 8, keys: 200, level: OPENINGS_LEVEL, opensSessions: true },
+	{ profile: "A, 1 MiB", valueBytes: 8, keys: 100, level: SITE_LEVEL },
 ]);
 
 /** A node that is a majority alone, and takes one put a second. */

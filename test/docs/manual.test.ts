@@ -7,6 +7,7 @@ import { RELEASES } from "../release/released";
 import { matchesIn, page, ROOT, rowsOf } from "./references";
 
 const MANUAL = /^(README|(\.github|docs|examples)\/(?!reference\/).*)\.md$/;
+const ROUNDED = /(?<=over )\d+,000/g;
 
 /** Asserts that the pattern occurs in the manual, and that each match is one of the names. */
 function assertAmong(pattern: RegExp, names: readonly string[]): void {
@@ -36,12 +37,22 @@ describe("the manual", () => {
 	it("has the README's figures among its measurements, in the section of their command", () => {
 		const [figures] = readFileSync(join(ROOT, "README.md"), "utf8").split("\n## Figures\n")[1].split("\n## ");
 		const sections = ["measurements.md", "esp32-budget.md"].flatMap((name) => page(name).split("\n## "));
-		const numbersIn = (text: string): string[] => text.match(/\d+([.,]\d+)*/g) ?? [];
+		const numbersIn = (text: string): string[] => text.match(/\b\d+([.,]\d+)*/g) ?? [];
 		const rows = rowsOf(figures);
 		assert.ok(rows.length > 0);
 		for (const [what, figure, peer, command] of rows) {
 			const measured = sections.filter((section) => section.includes(command)).flatMap(numbersIn);
-			for (const number of numbersIn(`${figure} ${peer}`)) assert.ok(measured.includes(number), `${what}: ${number}`);
+			const exact = `${figure} ${peer}`.replace(ROUNDED, "");
+			for (const number of numbersIn(exact)) assert.ok(measured.includes(number), `${what}: ${number}`);
 		}
+	});
+
+	it("rounds the README's free memory down from what the budget leaves beside the spare path", () => {
+		const bytes = (text: string) => Number(text.replace(",", ""));
+		const budget = (pattern: RegExp) => bytes(pattern.exec(page("esp32-budget.md"))?.[1] ?? assert.fail(`${pattern}`));
+		const [c6, c3] = Array.from(page("../README.md").matchAll(ROUNDED), ([text]) => bytes(text));
+		const spare = budget(/spare path\S* takes ([\d,]+)/);
+		assert.ok(c6 < budget(/^\| A .*C6.* ([\d,]+) \|$/m) - spare);
+		assert.ok(c3 < budget(/^\| A \|.* ([\d,]+) \|$/m) - spare);
 	});
 });
