@@ -7,6 +7,7 @@ import { SerialPort } from "../../host/cli/boards/adopt/serial-port";
 import { pause } from "../../host/emulator/expect";
 import { readState, statePath } from "../../host/emulator/state";
 import { consolePath } from "../../host/emulator/terminal";
+import { commandsIn } from "../docs/commands";
 import { membersIn, Program } from "./program";
 
 const GUARDED = { NODE_OPTIONS: `--import=${new URL("loopback-only.mjs", import.meta.url)}` };
@@ -42,11 +43,13 @@ describe("balsa adopt on blank emulated boards", () => {
 		return program.output;
 	}
 
+	const secrets = () => ["--password", "not in any log", "--secret-file", join(folder, "own.key")];
+
 	/** The consoles' paths alone lead it to their launcher. */
 	function adopt(ids: number[], words: string[], code = 0): Promise<string> {
-		const network = ["--ssid", "barn", "--password", "not in any log", "--spare-channel", "6"];
+		const network = ["--ssid", "barn", "--spare-channel", "6"];
 		const ports = ids.map((id) => consolePath(folder, id));
-		return balsa(["adopt", ...ports, ...network, "--secret-file", join(folder, "own.key"), ...words], code, {});
+		return balsa(["adopt", ...ports, ...network, ...secrets(), ...words], code, {});
 	}
 
 	/** Types a line as a person does, again and again until the answer comes. */
@@ -69,7 +72,8 @@ describe("balsa adopt on blank emulated boards", () => {
 
 	before(async () => {
 		folder = mkdtempSync(join(tmpdir(), "ba-"));
-		launcher = start("--blank", "4");
+		const [[, ...options]] = commandsIn("docs/esp32.md", "--blank", { rehearsal: folder, 3: "4" });
+		launcher = start(...options);
 		await launcher.until(() => /The boards are blank/.test(launcher.output) || launcher.child.exitCode !== null);
 		assert.equal(launcher.child.exitCode, null, launcher.output);
 	});
@@ -90,7 +94,9 @@ describe("balsa adopt on blank emulated boards", () => {
 	});
 
 	it("forms a cluster of three, which the usual commands reach without an address of the switch's network", async () => {
-		const printed = await adopt(FIRST, []);
+		const consoles = { "rehearsal/console/*": FIRST.map((id) => consolePath(folder, id)) };
+		const [rehearse] = commandsIn("docs/esp32.md", "rehearsal.env", consoles);
+		const printed = await balsa([...rehearse, ...secrets()], 0, {});
 		assert.ok(printed.includes(`export BALSA_STATE='${statePath(folder)}'`), printed);
 		assert.doesNotMatch(printed, /10\.77\./);
 		await launcher.until(/^Ready after/m);
@@ -110,12 +116,13 @@ describe("balsa adopt on blank emulated boards", () => {
 		await pumpRuns();
 		const before = pumpEvents();
 		const joins = FIRST.map((id) => count(id, /^joined the network/m));
-		await balsa(["net", "router", "off"]);
+		const [off, on] = commandsIn("docs/radio.md", "net router");
+		await balsa(off);
 		await launcher.until(() => FIRST.every((id) => count(id, /^left the network/m) > 0));
 		await pause(OUTAGE_MS);
 		assert.deepEqual(pumpEvents(), before);
 		await balsa(["get", "hello", "--timeout", "500"], 1);
-		await balsa(["net", "router", "on"]);
+		await balsa(on);
 		await launcher.until(() => FIRST.every((id, at) => count(id, /^joined the network/m) > joins[at]));
 		assert.equal(await balsa(["get", "hello", "--timeout", "60000"]), "world\n");
 		assert.deepEqual(pumpEvents(), before);
@@ -130,7 +137,8 @@ describe("balsa adopt on blank emulated boards", () => {
 			await launcher.until(() => FIRST.every((id, at) => count(id, /^joined the network/m) > joins[at]));
 		};
 		await balsa(["member", "set", "--level", "6"]);
-		await balsa(["wifi", "add", ...farm.slice(1, 4), "--cable", consolePath(folder, 2)]);
+		const own = { "new network": "farm", "/dev/ttyUSB0": consolePath(folder, 2) };
+		await balsa([...commandsIn("docs/network.md", "--cable", own)[0], ...farm.slice(2, 4)]);
 		await move([], farm);
 		assert.match(await balsa(["wifi", "list"]), /^(member \d: uses "farm", and also has "barn"\n){3}$/);
 		await move(farm, []);

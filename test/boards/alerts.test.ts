@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { main } from "../../host/cli/main";
 import { statePath } from "../../host/emulator/state";
+import { commandsIn } from "../docs/commands";
 import { Program } from "./program";
 
 const TOPIC = "secret-topic";
@@ -68,8 +69,13 @@ describe("alerts from emulated boards", () => {
 			assert.match(await balsa("alerts", "--url", bad), /^2 balsa: --url /);
 		assert.equal(posts.length, 0);
 
+		const [setOne] = commandsIn("docs/tutorial.md", "balsa alerts", { "https://ntfy.sh/YOUR-TOPIC": url });
+		const [setBoth] = commandsIn("docs/alerts.md", "balsa alerts", {
+			"https://ntfy.sh/a-topic-that-nobody-guesses": url,
+			"https://hc-ping.com/YOUR-UUID": `${url}/alive`,
+		});
 		status = 429;
-		assert.match(await balsa("alerts", "--url", url), /^1 problems: board 1 cannot post: .* 429\n.*NOT_POSTED/s);
+		assert.match(await balsa(...setOne), /^1 problems: board 1 cannot post: .* 429\n.*NOT_POSTED/s);
 		status = 200;
 		const sent = /^0 problems: board 1 has sent a trial message\nsign of life: board 1 has sent/;
 		assert.match(await balsa("alerts", "--alive-url", `${url}/alive`), sent);
@@ -82,6 +88,7 @@ describe("alerts from emulated boards", () => {
 		await launcher.until(() => messages().length > 1);
 		assert.deepEqual(messages(), [`/${TOPIC} cellar: 41 °C 🌱  " (board 3)`, `/${TOPIC} Over: cellar (board 3)`]);
 
+		assert.match(await balsa(...setBoth), sent);
 		assert.match(await balsa("get", "--prefix", "balsa/"), /^0 .*alerts\/url\/problems/s);
 		for (const words of [["status", "--json"], ["log"]]) assert.match(await balsa(...words), /^0/);
 		assert.equal(await balsa("alerts", "--url", "off", "--alive-url", "off"), "0 problems: off\nsign of life: off");

@@ -13,6 +13,7 @@ import { BUILD, ROOT } from "../../host/paths";
 import { BalsaClient } from "../../platform/node/client/client";
 import { Writer } from "../../scripts/harness/boards/writer";
 import { CHROMIUM, launch, newPage, visit } from "../../scripts/harness/browser";
+import { commandsIn } from "../docs/commands";
 import { HAS_MOSQUITTO, Mosquitto } from "../host/mqtt/mosquitto";
 import { button, PHONE, see } from "../host/page/panes";
 import { Program } from "./program";
@@ -262,9 +263,9 @@ describe("the pump on five emulated boards", () => {
 	/** Sends the changed program, whose job fails while this pin is low. The last board must return, and take the job. */
 	async function sendFailingJob(pin: number): Promise<string> {
 		for (const id of MEMBERS) await done("node", "pin", id, pin, 0);
-		const { code, text } = await balsa(["update", join(folder, "update.elf"), "--trial", "0"]);
+		const { code, text } = await balsa([...updatesOf("update.elf").all, "--trial", "0"]);
 		assert.equal(code, 1, text);
-		const images = await done("update", join(folder, "application.elf"), "--check", "--json");
+		const images = await done(...updatesOf("application.elf").check, "--json");
 		const old = [...images.matchAll(/"member":(\d),[^}]*"isCurrent":true/g)].map(([, id]) => Number(id));
 		assert.equal(old.length, 1, images);
 		assert.match(
@@ -276,10 +277,17 @@ describe("the pump on five emulated boards", () => {
 		return text;
 	}
 
+	/** @returns the commands of docs/update.md for an image, of which `one` updates only the board `id` */
+	function updatesOf(image: string, id = 3) {
+		const own = { "build/image/xs_esp32.bin": join(folder, image), 3: `${id}` };
+		const [one, all, check] = commandsIn("docs/update.md", "--only", own);
+		return { one, all, check };
+	}
+
 	it("says that the job has not been tried if only a waiting board is updated", async () => {
 		const holder = await pumpBut();
 		const [first] = MEMBERS.filter((id) => id !== holder);
-		const only = await done("update", join(folder, "update.elf"), "--trial", 0, "--only", first);
+		const only = await done(...updatesOf("update.elf", first).one, "--trial", 0);
 		assert.match(only, /the job "pump" has not been tried with the new image, because a board without that image/);
 		assert.equal(pumping(), holder);
 	});
@@ -295,7 +303,8 @@ describe("the pump on five emulated boards", () => {
 	});
 
 	it("takes the changed program on the last board too, once its job runs", async () => {
-		assert.doesNotMatch(await done("update", join(folder, "main.js"), "--trial", 0), /although the job/);
+		const [update] = commandsIn("docs/testing.md", "node pin", { "main.js": join(folder, "main.js") }).slice(-1);
+		assert.doesNotMatch(await done(...update, "--trial", 0), /although the job/);
 		for (const id of MEMBERS) {
 			await launcher.until(new RegExp(`board ${id}: edition 2 ü on ${id}\n`));
 			await launcher.until(new RegExp(`board ${id}: +at onMode \\(.*main\\.js:\\d+`));

@@ -7,7 +7,7 @@ import { ROOT } from "../../host/paths";
 /** @returns a function that gives the lines of the page's first block of code with a text */
 export function blocksOf(page: string): (text: string) => string[] {
 	const blocks = readFileSync(join(ROOT, page), "utf8")
-		.split(/^```\w*\n/m)
+		.split(/^ *```\w*\n/m)
 		.filter((_, at) => at % 2 === 1);
 	return (text) => {
 		const block = blocks.find((each) => each.includes(text));

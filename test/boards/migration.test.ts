@@ -11,6 +11,7 @@ import { waitFor } from "../../host/emulator/expect";
 import { startLocalCluster } from "../../host/emulator/local-cluster";
 import { BalsaClient } from "../../platform/node/client/client";
 import { firmware } from "../../scripts/harness/boards/boards";
+import { commandsIn } from "../docs/commands";
 import { runCommand } from "../host/cli/in-process";
 import { assertGoesOn, unpack } from "../migration/old-clusters";
 import { OLD_DATAGRAMS } from "../migration/old-datagrams";
@@ -39,7 +40,8 @@ describe("five boards of de8e51d", () => {
 
 	it("serve every key after the migration, take new writes, and count the old release's datagrams", async () => {
 		const data = join(folder, "new");
-		const { code, error } = await runCommand(["migrate", old, "--data", data]);
+		const [migrate] = commandsIn("docs/migration.md", "migrate", { "build/cluster-old": old, "build/cluster": data });
+		const { code, error } = await runCommand(migrate);
 		assert.equal(code, 0, error);
 		cluster = await startLocalCluster(await firmware(), { folder: data });
 		const { clusterHigh, clusterLow, members } = cluster.state();

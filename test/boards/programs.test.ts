@@ -6,6 +6,8 @@ import { join } from "node:path";
 import { main } from "../../host/cli/main";
 import { waitFor } from "../../host/emulator/expect";
 import { statePath } from "../../host/emulator/state";
+import { commandsIn } from "../docs/commands";
+import { runCommand } from "../host/cli/in-process";
 import { Program } from "./program";
 
 const PATIENCE_MS = 60_000;
@@ -63,6 +65,18 @@ describe("the examples on emulated boards", () => {
 		return text.trim();
 	}
 
+	/** Runs commands that must succeed. @returns what they print */
+	async function follow(commands: string[][]): Promise<string> {
+		let text = "";
+		for (const words of commands) {
+			const patience = words[0] === "member" ? ["--timeout", `${PATIENCE_MS}`] : [];
+			const { code, error, out } = await runCommand([...words, ...patience]);
+			assert.equal(code, 0, `${words.join(" ")}: ${error}`);
+			text += out;
+		}
+		return text;
+	}
+
 	function untilValue(key: string, isWanted: (value: string) => boolean) {
 		return waitFor(key, PATIENCE_MS, () => balsa(`get ${key}`), isWanted, String);
 	}
@@ -88,10 +102,12 @@ describe("the examples on emulated boards", () => {
 	});
 
 	it("the sensor on a client board writes its reading, and the door counts on after a restore", async () => {
-		await start("--app", DOOR, "--client", "examples/sensor/main.js");
+		const sensor = { "main.js": "examples/sensor/main.js" };
+		const [[, ...client], analog, get] = commandsIn("docs/programs.md", "start --client", sensor);
+		await start("--app", DOOR, ...client);
 		await launcher.until(/board 99: sleeps for 60000 ms/);
-		assert.equal(await balsa("get sensors/1"), "0");
-		await balsa("node analog 99 0 1.25");
+		assert.equal(await balsa(get.join(" ")), "0");
+		await balsa(analog.join(" "));
 		await balsa("node kill 99");
 		await balsa("node start 99");
 		await untilValue("sensors/1", (value) => Number(value) > 0);
@@ -104,16 +120,19 @@ describe("the examples on emulated boards", () => {
 		const [backup, cluster] = [join(folder, "door.balsa"), join(folder, "cluster")];
 		await balsa(`backup ${backup}`);
 		await end();
-		launch("--app", DOOR, "--restore", backup);
+		const [[, ...restore]] = commandsIn("docs/operate.md", "--restore", { "cluster.balsa": backup, "main.js": DOOR });
+		launch(...restore);
 		assert.equal(await launcher.ended(), 1);
 		assert.match(launcher.output, /CLUSTER_THERE/);
 
 		renameSync(cluster, `${cluster}-old`);
-		await start("--app", DOOR, "--restore", backup);
+		await start(...restore);
 		await balsa("node pin 1 5 0");
 		await untilValue("door/entries", (value) => value === "2");
-		await balsa("node renew 3");
-		assert.match(await balsa(`member replace 3 3 --timeout ${PATIENCE_MS}`), /3\.2 has replaced 3\.1/);
+		assert.match(await follow(commandsIn("docs/members.md", "node renew")), /6\.1 votes.*2\.2 has replaced 2\.1/s);
+		assert.match(await follow(commandsIn("docs/members.md", "member list")), /^2 +2 +voter/m);
+		// application.test.ts runs the last command, an update.
+		assert.match(await follow(commandsIn("docs/testing.md", "node pin").slice(0, -1)), /board 3 is off/);
 	});
 
 	it("three chargers share the fuse, and a client board wakes from its sleep as from a reset", async () => {

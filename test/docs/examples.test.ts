@@ -4,9 +4,10 @@ import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFile
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { readEntities } from "../../host/entities/entities-file";
 import { Boards } from "../../host/exports/testing";
 import { partsOf } from "../../scripts/build/reference/docstring";
-import { blocksOf, ROOT } from "./references";
+import { blocksOf, page, ROOT } from "./references";
 
 const END = "the example has ended";
 
@@ -16,6 +17,11 @@ const ON_A_BOARD = 'import OwnCluster from "balsa"; const cluster = new OwnClust
 const AROUND_RECIPES = `import { ageOf, fairShare } from "balsa/recipes"; import Timer from "timer";
 const say = (name) => (value) => trace(name, " ", value, "\\n");
 const [setPilot, setHeater, heater, measuredAmperes] = [say("pilot"), say("heater"), { write: say("heating") }, () => 0];`;
+/** Sends a thermometer's reading to a modem, and prints the answer. */
+const WITH_DEVICES = `import I2C from "embedded:io/i2c"; import Serial from "embedded:io/serial";
+function onReadable() { trace("echo ", new Uint8Array(this.read()).join(), "\\n"); }
+const modem = new Serial({ port: 1, receive: 4, transmit: 5, baud: 115_200, format: "buffer", onReadable });
+modem.write(new I2C({ data: 6, clock: 7, hz: 100_000, address: 0x48 }).read(2));`;
 const IN_A_TEST = `
 import { Boards as OwnBoards } from "balsa/testing";
 const boards = await OwnBoards.start({ program: new URL("./main.js", import.meta.url), key: false });
@@ -46,6 +52,11 @@ describe("the examples in docstrings", () => {
 		const path = join(folder, `example-${++files}.mjs`);
 		writeFileSync(path, text);
 		return path;
+	}
+
+	async function runTest(text: string): Promise<void> {
+		const testing = pathToFileURL(join(ROOT, "host/exports/testing.ts")).href;
+		await import(pathToFileURL(write(text.replaceAll("balsa/testing", testing))).href);
 	}
 
 	before(() => {
@@ -107,7 +118,10 @@ describe("the examples in docstrings", () => {
 	it("run to their end on a board, also the other programs of the guide", async () => {
 		const around = `import { lastKnown, share } from "balsa/recipes";
 			const [onStart, onStop, heater, warning] = [() => {}, () => {}, { write() {} }, { write() {} }];`;
-		const blocks = ["application", "debugging"].flatMap((name) => blocksOf(`docs/${name}.md`));
+		copyFileSync(join(ROOT, "examples/pump/entities.json"), join(folder, "entities.json"));
+		const blocks = ["alerts", "application", "debugging", "entities", "events", "record", "view"].flatMap((name) =>
+			blocksOf(`docs/${name}.md`),
+		);
 		for (const code of [...blocks, ...blocksOf("docs/recipes.md", /lastKnown\(|share\(/)]) {
 			const start = code.includes("new Cluster(") ? 'import Cluster from "balsa";' : ON_A_BOARD;
 			const program = write(`${around} ${code.includes(start) ? "" : start}\n${code}\ntrace("${END}\\n");`);
@@ -125,6 +139,35 @@ describe("the examples in docstrings", () => {
 		}
 	});
 
+	it("pass the test of docs/programs.md, with fewer sensors", async () => {
+		const [code] = blocksOf("docs/programs.md", /Boards\.start/);
+		const sensor = JSON.stringify(join(ROOT, "examples/sensor/main.js"));
+		await runTest(`import { Boards } from "balsa/testing";
+			const [program, sensor] = [new URL("./main.js", import.meta.url), ${sensor}];
+			${code.replace("boards: 30", "boards: 2")}`);
+	});
+
+	it("pass the tests of docs/testing.md, with one seed", async () => {
+		const [code] = blocksOf("docs/testing.md", /node:test/);
+		const collected = code.replace(/.*"node:test";/, "const tests = []; const it = (_, test) => tests.push(test);");
+		await runTest(`${collected.replace("seeds: 20", "seeds: 1")} for (const test of tests) await test();`);
+	});
+
+	it("talk to the simulated devices of docs/testing.md", async () => {
+		const program = join(folder, "wired.js");
+		writeFileSync(join(folder, "wired.devices.js"), blocksOf("docs/testing.md", /attachI2C/)[0]);
+		writeFileSync(program, ON_A_BOARD + WITH_DEVICES);
+		const boards = await Boards.start({ program, boards: 1, key: false, strict: true });
+		boards.all[0].setAnalog(1, 2.1);
+		await boards.until(() => boards.all[0].lines.includes("echo 21,0"));
+	});
+
+	it("are good files of entities, those of docs/entities.md and docs/record.md", () => {
+		const blocks = [...(page("entities.md") + page("record.md")).matchAll(/^```jsonc?\n(.*?)^```/gms)];
+		assert.ok(blocks.length >= 3);
+		for (const [, json] of blocks) assert.notDeepEqual(readEntities(write(json), "", assert.fail), []);
+	});
+
 	it("overflow the tank of docs/testing.md with a pump that ignores the float switch", async () => {
 		const { model, rule } = new Function(`${blocksOf("docs/testing.md", /function model/)} return { model, rule };`)();
 		const program = write(`${ON_A_BOARD} cluster.lead("pump").output(4).write(1);`);
@@ -133,9 +176,6 @@ describe("the examples in docstrings", () => {
 	});
 
 	for (const { code, title } of tests)
-		it(`pass as a test: ${title}`, async () => {
-			const text = `import assert from "node:assert/strict";${code.includes("import ") ? "" : IN_A_TEST}\n${code}`;
-			const testing = pathToFileURL(join(ROOT, "host/exports/testing.ts")).href;
-			await import(pathToFileURL(write(text.replaceAll("balsa/testing", testing))).href);
-		});
+		it(`pass as a test: ${title}`, () =>
+			runTest(`import assert from "node:assert/strict";${code.includes("import ") ? "" : IN_A_TEST}\n${code}`));
 });

@@ -1,13 +1,16 @@
 /**
- * The commands of the pages on members, witnesses, recovery and operation, typed as written for a cluster with a key.
+ * The commands of the pages on running members, typed as written for a cluster with a key.
  * Only addresses, folders and the cluster's id are replaced. test/boards/operate.test.ts types those for boards.
  */
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BalsaMember } from "../../platform/node/member/member";
+import { blocksOf } from "../boards/blocks";
 import { CLUSTER_ID, HostCluster } from "../host/cli/host-cluster";
 import { runCommand } from "../host/cli/in-process";
+import { commandsIn } from "./commands";
 import { ROOT } from "./references";
 
 const PATH = /^(\.\/\w+|a|b|new|[\w/-]+\.(key|balsa|flash))$/;
@@ -96,5 +99,20 @@ describe("the pages, for a cluster with a key", () => {
 		assert.match(await follow("recovery.md", "Recover"), /^done: 1\.1 votes$/m);
 		const first = "--cluster 1=192.168.1.11:7000,3=192.168.1.13:7000 --cluster-id NEW";
 		assert.equal(await type(`get colour ${first} --secret-file new-door.key`), "blue\n");
+	});
+
+	it("ops/README.md makes a key and a member, to which security.md adds a client", async () => {
+		stopAll();
+		execFileSync("sh", ["-ec", blocksOf("ops/README.md")("openssl").join("\n")], { cwd: cluster.folder });
+		const [format] = commandsIn("ops/README.md", "systemctl", {
+			"/var/lib/balsa": "./server",
+			"1=192.168.1.11:7000,2=192.168.1.12:7000,3=192.168.1.13:7000": `1=${cluster.address(1)}`,
+		});
+		await type(format.join(" "));
+		await type("serve --id 1 --data ./server --peers 1=192.168.1.11:7000");
+		const at = "--cluster 1=192.168.1.11:7000 --cluster-id NEW --timeout 60000";
+		const keys = { "cluster.key": "keys/cluster.key", "door.key": "keys/door.key" };
+		for (const words of commandsIn("docs/security.md", "user add", keys)) await type(`${words.join(" ")} ${at}`);
+		assert.equal(await type(`get door/1 --secret-file keys/cluster.key ${at}`), "open\n");
 	});
 });

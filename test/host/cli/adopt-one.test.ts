@@ -10,6 +10,7 @@ import { compileFirmware } from "../../../host/testing/esp32/firmware";
 import { readSecretFile } from "../../../platform/node/files/secret-file";
 import { bridge } from "../../../scripts/harness/esp32/bridge";
 import { Desk } from "../../../scripts/harness/esp32/desk";
+import { commandsIn } from "../../docs/commands";
 import { describeXs } from "../../xs-tools";
 import { runCommand } from "./in-process";
 
@@ -32,6 +33,12 @@ function sense(cluster: Cluster): void {
 	const balsa = (...words: string[]) => runCommand([...words, ...cluster]);
 	const adoptOne = (chip: number, ...words: string[]) =>
 		balsa("adopt", desk.cables[chip - 1].path, "--ssid", desk.air.ssid, "--password", desk.air.password, ...words);
+
+	/** Adopts the client board with a command of docs/programs.md. */
+	function adoptClient(text: string, own: Record<string, string>) {
+		const site = { "/dev/ttyUSB0": desk.cables[CHIPS - 1].path, barn: desk.air.ssid };
+		return balsa(...commandsIn("docs/programs.md", text, { ...site, ...own })[0], "--password", desk.air.password);
+	}
 
 	async function assertMembers(...expected: string[]): Promise<void> {
 		const rows = (await balsa("member", "list")).out.matchAll(/^(\d) +(\d) +(\w+) +127\.\d+\.\d+\.1(\d):/gm);
@@ -77,7 +84,7 @@ function sense(cluster: Cluster): void {
 		for (const prefix of ["sensors/", "sensors/c"]) {
 			await balsa("delete", "sensors/cellar");
 			cable.plug();
-			const { error, out } = await adoptOne(CHIPS, "--client", "cellar", "--prefix", prefix);
+			const { error, out } = await adoptClient("--client cellar", { "sensors/": prefix });
 			assert.match(out, /^# client 1 is the board /, error);
 			assert.equal((await balsa("user", "list")).out, `cellar\tread,write\t${prefix}\n`);
 			// A chip that sleeps takes its port with it.
@@ -100,10 +107,10 @@ function sense(cluster: Cluster): void {
 		assert.match((await adoptOne(CHIPS, "--client", "barn")).error, /USER_EXISTS: .* give --id 2/);
 		assert.match((await adoptOne(CHIPS, "--client", "attic", "--id", "2")).error, /USER_EXISTS: .* the id 2/);
 		assert.equal((await adoptOne(CHIPS, "--id", "2")).code, 2);
-		const { error, out } = await adoptOne(CHIPS, "--client", "barn", "--id", "2");
+		const { error, out } = await adoptClient("--id 2", { cellar: "barn" });
 		assert.match(out, /^# client 2 is the board /, error);
 		const listed = JSON.parse((await balsa("user", "list", "--json")).out);
-		assert.deepEqual(listed, { id: 2, name: "barn", rights: "read,write", prefix: "" });
+		assert.deepEqual(listed, { id: 2, name: "barn", rights: "read,write", prefix: "sensors/" });
 	});
 
 	it("keeps the data if a lost key is replaced as docs/security.md says, and ends the old keys", async () => {

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { commandsIn } from "../../docs/commands";
 import { HostCluster } from "./host-cluster";
 import { type Outcome, runCommand } from "./in-process";
 
@@ -56,7 +57,8 @@ describe("keys beside the records of users", () => {
 			const [, command] = /four bytes that begin with 00 75.*`balsa (range [^`]*)`/.exec(error) ?? assert.fail(line);
 			assert.match(await done(command), /^0075abcd\tbeef$/m);
 		}
-		await done("delete --hex 0075abcd");
+		for (const words of commandsIn("docs/compatibility.md", "--hex")) await done(words.join(" "));
+		assert.equal(await done("get --hex 0175abcd"), "beef\n");
 		assert.equal((await run("range")).error, "");
 	});
 

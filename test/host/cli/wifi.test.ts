@@ -4,7 +4,9 @@ import type { Socket } from "node:dgram";
 import { adopt } from "../../../host/cli/boards/adopt/adopt";
 import { bridge } from "../../../scripts/harness/esp32/bridge";
 import { Desk } from "../../../scripts/harness/esp32/desk";
+import { commandsIn } from "../../docs/commands";
 import { describeXs } from "../../xs-tools";
+import { withVariables } from "../connect/variables";
 import { runCommand } from "./in-process";
 
 const LONGEST = { ssid: "é".repeat(16), password: "€".repeat(21) };
@@ -60,7 +62,8 @@ const LONGEST = { ssid: "é".repeat(16), password: "€".repeat(21) };
 	it("gets a second network and loses it again, but never the one in use", async () => {
 		for (const wrong of [[], ["--password", "short"], ["--password", "a line end\r"]])
 			assert.equal((await balsa("wifi", "add", "farm", ...wrong)).code, 2);
-		const { out } = await balsa("wifi", "add", LONGEST.ssid, "--password", LONGEST.password);
+		const [add] = commandsIn("docs/network.md", "wifi add", { "new network": LONGEST.ssid });
+		const { out } = await withVariables({ BALSA_WIFI_PASSWORD: LONGEST.password }, () => balsa(...add));
 		assert.equal(out, forAll(`uses "barn", and also has "${LONGEST.ssid}"`));
 		assert.match((await balsa("wifi", "remove", "barn")).error, /IN_USE/);
 		assert.match((await balsa("wifi", "add", "barn", "--password", "mistyped")).out, /another password for it/);

@@ -10,6 +10,7 @@ import { ROOT, VERSION } from "../../../host/paths";
 import { BalsaClient, type Data } from "../../../platform/node/client/client";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
 import { Program } from "../../boards/program";
+import { commandsIn } from "../../docs/commands";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
 import { report } from "../entities/failed-program";
 import { putWaiter } from "../entities/waiter";
@@ -40,7 +41,8 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 
 	function startBridge(): void {
 		const files = ["--entities", file("entities.json"), "--secret-file", file("bridge.key")];
-		bridge = start(broker.url, "--prefix", "pump/", ...files, "--timeout", `${WAIT_MS}`);
+		const [[, url, ...options]] = commandsIn("docs/mqtt.md", "balsa mqtt", { "mqtt://192.168.1.5": broker.url });
+		bridge = start(url, ...options, ...files, "--timeout", `${WAIT_MS}`);
 	}
 
 	async function addUser(name: string, rights: string): Promise<void> {
@@ -344,7 +346,17 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 				secure.url.replace("mqtt", "mqtts"),
 				...["--username", "balsa", "--password-file", file(password), "--cert-file", cert, "--key-file", key, ...more],
 			);
-		const [right, wrong, wary] = [login("right", "--ca-file", cert), login("wrong", "--ca-file", cert), login("right")];
+		const [addKey, [, url, ...options]] = commandsIn("docs/mqtt.md", "mqtts:", {
+			"mqtts://broker.local": secure.url.replace("mqtt", "mqtts"),
+			bridge: "secure",
+			"bridge.key": file("secure.key"),
+			"cluster.key": file("key"),
+			"ca.pem": cert,
+			"password.txt": file("right"),
+		});
+		assert.equal((await cluster.balsa(...addKey, "--timeout", `${WAIT_MS}`)).code, 0);
+		const right = start(url, ...options, "--cert-file", cert, "--key-file", key);
+		const [wrong, wary] = [login("wrong", "--ca-file", cert), login("right")];
 		await right.until(/^connected to mqtts:/m);
 		await start(secure.url).until(/may expect TLS: try mqtts:/);
 		assert.deepEqual([await wrong.ended(), await wary.ended()], [1, 1]);

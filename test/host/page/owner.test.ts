@@ -11,6 +11,7 @@ import { BUILD, ROOT } from "../../../host/paths";
 import type { BalsaClient } from "../../../platform/node/client/client";
 import { launch, newPage, visit } from "../../../scripts/harness/browser";
 import { Program } from "../../boards/program";
+import { commandsIn } from "../../docs/commands";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
 import { report, withProgram } from "../entities/failed-program";
 import { putRecord, putWaiter } from "../entities/waiter";
@@ -294,7 +295,8 @@ describeInBrowser("the owner's page", () => {
 			new Program(process.execPath, ["host/cli/balsa.mjs", "view", ...words], { BALSA_STATE: file("none") });
 		await end();
 		assert.equal(await withoutCluster().ended(), 2);
-		view = withoutCluster("--allow-writes", "--share", file("links.json"), "--listen", `127.0.0.1:${port}`);
+		const [[, ...share]] = commandsIn("docs/view.md", "--share", { "links.json": file("links.json") });
+		view = withoutCluster(...share, "--listen", `127.0.0.1:${port}`);
 		await view.until(/revoke/);
 		await visit(page, link);
 		await seeTitle("No board answers");
