@@ -6,7 +6,7 @@ import { isHidden, mayBeHidden } from "../client/keys";
 import { reasonName } from "../reasons";
 import { CALLBACK_WATCH } from "../text/thrown";
 import { textOf, valueAs } from "./data";
-import { guarded } from "./errors";
+import { report } from "./errors";
 import { KeySet } from "./key-set";
 import type { Activity, Runtime } from "./runtime";
 import { type Entry, type Listener, NO_STATE, type View } from "./view";
@@ -89,6 +89,16 @@ export class Watcher implements Activity, Listener {
 	private report(key: Uint8Array, entry: Entry | undefined): void {
 		const name = textOf(key);
 		const value = entry && valueAs(entry.value, this.asBytes);
-		guarded(this.runtime, CALLBACK_WATCH, `the watch of ${name}`, () => this.onChange(name, value as never));
+		// `guarded` would allocate two closures and a text for each key.
+		try {
+			const result = this.onChange(name, value as never);
+			if (result && result instanceof Promise) result.then(undefined, this.fail.bind(this, name));
+		} catch (error) {
+			this.fail(name, error);
+		}
+	}
+
+	private fail(name: string, error: unknown): void {
+		report(this.runtime, CALLBACK_WATCH, `the watch of ${name}`, error);
 	}
 }
