@@ -15,6 +15,14 @@ static uint32_t stringFromUtf8(uint8_t *target, uint32_t room, const uint8_t *at
 {
 	uint32_t length = 0;
 
+	/* Most text is ASCII, for which one check of the room is enough. */
+	if (room >= (uint32_t)(end - at)) {
+		uint8_t *to = target;
+
+		while (at < end && (int8_t)*at > 0)
+			*to++ = *at++;
+		length = (uint32_t)(to - target);
+	}
 	while (at < end) {
 		uint32_t first = *at++, later, missing, word;
 
