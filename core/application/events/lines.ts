@@ -39,6 +39,14 @@ export function isSameCause(one: Cause, other: Cause): boolean {
 	return one.kind === other.kind && one.board === other.board && one.name === other.name;
 }
 
+/** A plain loop becomes compact code, and a callback does not. @param skips how many of the repeats to pass over */
+export function repeatIn<One extends Cause>(all: readonly One[], cause: Cause, skips: number): One | undefined {
+	const { name } = cause;
+	for (let at = 0, left = skips, end = all.length; at < end; at++)
+		if (all[at].name === name && isSameCause(all[at], cause) && left-- === 0) return all[at];
+	return undefined;
+}
+
 export function stampOf(serial: number, utcMs: number): string {
 	return `${serial.toString(36)}.${Math.floor(utcMs / 1000).toString(36)}`;
 }
@@ -61,7 +69,8 @@ export function textOfLine({ begin, board, end, kind, name, text }: Line): strin
 export function linesIn(sheet: string): Line[] {
 	const lines: Line[] = [];
 	for (const row of sheet.split("\n")) {
-		const [kind, board, begin, end, name, text] = row.split("\t");
+		// An array pattern would make XS run an iterator.
+		const { 0: kind, 1: board, 2: begin, 3: end, 4: name, 5: text } = row.split("\t");
 		if (text !== undefined && serialOf(begin) > 0 && +board >= 0 && begin.length + end.length <= 2 * STANDING.length)
 			lines.push({ kind, board: +board, begin, end, name, text });
 	}

@@ -4,7 +4,7 @@
  */
 import { decodeReport, encodeReport } from "../../text/problem-report";
 import { PROBLEM_CODES, type Problem, THE_SITE } from "../../wire/problems";
-import { type Cause, isSameCause, type Line, STANDING, serialOf } from "./lines";
+import { type Cause, isSameCause, type Line, repeatIn, STANDING, serialOf } from "./lines";
 
 /** Of problems, and likewise of other events. */
 const NOTICES_MAX = 12;
@@ -93,7 +93,7 @@ export class Notices {
 		this.all = this.all.filter((notice) => {
 			if (!notice.isProblem)
 				return !lines.some((one) => isSameCause(one, notice) && serialOf(one.begin) === notice.serial);
-			return !notice.isListed || standing.some((line) => isSameCause(line, notice));
+			return !notice.isListed || repeatIn(standing, notice, 0);
 		});
 		for (const line of standing) {
 			// A board that was removed cannot end its own problems.
@@ -122,7 +122,7 @@ export class Notices {
 	}
 
 	private find(cause: Cause): Notice | undefined {
-		return this.all.find((notice) => isSameCause(notice, cause));
+		return repeatIn(this.all, cause, 0);
 	}
 
 	private begin(cause: Cause & { text: string }, isShared: boolean, nowMs: number): Notice {

@@ -33,6 +33,8 @@ const NO_ROOM_MS = 60_000;
 const CLOCK_MS = 10_000;
 /** A board that was held up for so long may have missed an outage. */
 const HELD_UP_MS = 5000;
+/** With more problems, a whole look is too long for one turn. */
+const CROWD = 8;
 const SPACE = 0x20;
 
 class EventWriter extends Chore implements Activity, EventList {
@@ -93,19 +95,37 @@ class EventWriter extends Chore implements Activity, EventList {
 	}
 
 	turn(nowMs: number): number {
-		if (!this.isOver && nowMs >= this.lookedMs + LOOK_MS) this.look(nowMs);
-		return this.lookedMs + LOOK_MS;
+		if (this.isOver || nowMs < this.lookMs) return this.lookMs;
+		if (this.isCrowded && this.readNext(this.runtime.side.local(), nowMs)) return nowMs;
+		this.look(nowMs);
+		return this.lookMs;
+	}
+
+	private get isCrowded(): boolean {
+		return (this.list.problems?.length ?? 0) > CROWD;
+	}
+
+	/** In a crowd, the problems and the alerts fill the first turns of each second, so the look moves to its middle. */
+	private get lookMs(): number {
+		const { lookedMs } = this;
+		return lookedMs + LOOK_MS + (this.isCrowded ? LOOK_MS / 2 - (lookedMs % LOOK_MS) : 0);
+	}
+
+	/** Reads the sheets or else the problems. @returns false if neither has changed */
+	private readNext(view: View | undefined, nowMs: number): boolean {
+		const { revision } = this;
+		if (view) this.revision = view.revision;
+		if (view && view.revision !== revision && !view.isUnchanged?.(this.prefix, revision)) this.readSheets(view, nowMs);
+		else if (this.list.problems !== this.problems) this.readProblems(nowMs);
+		else return false;
+		return true;
 	}
 
 	/** It allocates nothing while nothing happens. */
 	private look(nowMs: number): void {
 		const { activities, calls, side } = this.runtime;
 		const view = side.local();
-		if (view && view.revision !== this.revision) {
-			if (!view.isUnchanged?.(this.prefix, this.revision)) this.readSheets(view, nowMs);
-			this.revision = view.revision;
-		}
-		if (this.list.problems !== this.problems) this.readProblems(nowMs);
+		if (this.readNext(view, nowMs)) this.readNext(view, nowMs);
 		this.takeovers.look(activities, this.notices, nowMs);
 		const isLed = view && calls.link.hasLeader && this.problems && !this.lacksMajority;
 		const isSteady = isLed && side.term === this.term && nowMs < this.lookedMs + HELD_UP_MS;

@@ -1,6 +1,6 @@
 /** Decides which lines give way to a new one. */
 import { bytesOf } from "../../client/recipes/names";
-import { isSameCause, type Line, SHEET_BYTES, SHEETS, STANDING, serialOf, textOfLine } from "./lines";
+import { type Line, repeatIn, SHEET_BYTES, SHEETS, STANDING, serialOf, textOfLine } from "./lines";
 
 /** A cause can push other lines out only to keep so many of its own. */
 export const REPEATS = 3;
@@ -33,8 +33,11 @@ function victimsAmong(lines: readonly Line[], added: Line): Line[] {
 	const [surplus, kept]: Line[][] = [[], [added]];
 	const ranked = lines.map((line) => ({ line, serial: lastSerialOf(line) }));
 	for (const { line } of ranked.sort((one, other) => other.serial - one.serial))
-		(kept.filter((newer) => isSameCause(newer, line)).length < REPEATS ? kept : surplus).unshift(line);
-	return surplus.concat(kept).filter((line) => line !== added && line.end !== STANDING);
+		(repeatIn(kept, line, REPEATS - 1) ? surplus : kept).push(line);
+	return kept
+		.concat(surplus)
+		.reverse()
+		.filter((line) => line !== added && line.end !== STANDING);
 }
 
 /** Only the first sheet that gets enough room really loses its lines. @returns undefined if none does */
@@ -43,13 +46,14 @@ export function withLine(sheets: Sheets, added: Line): Edit | undefined {
 	const standing = all.concat(added).filter(({ end }) => end === STANDING);
 	if (added.end === STANDING && bytesOfLines(standing).length > STANDING_BYTES_MAX) return undefined;
 	const edits = sheets.flatMap((lines, sheet) => (lines ? { sheet, lines: lines.concat(added) } : []));
-	const fits = ({ lines }: Edit) => bytesOfLines(lines).length <= SHEET_BYTES;
-	const roomy = edits.find(fits);
+	const sizes = edits.map(({ lines }) => bytesOfLines(lines).length);
+	const roomy = edits.find((_, at) => sizes[at] <= SHEET_BYTES);
 	if (roomy) return roomy;
 	for (const victim of victimsAmong(all, added)) {
-		const [edit] = edits.filter(({ lines }) => lines.includes(victim));
-		edit.lines.splice(edit.lines.indexOf(victim), 1);
-		if (fits(edit)) return edit;
+		const at = edits.findIndex(({ lines }) => lines.includes(victim));
+		const { lines } = edits[at];
+		sizes[at] -= bytesOfLines(lines.splice(lines.indexOf(victim), 1)).length;
+		if (sizes[at] <= SHEET_BYTES) return edits[at];
 	}
 	return undefined;
 }

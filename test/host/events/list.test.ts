@@ -116,6 +116,19 @@ describe("the list of events", function () {
 		assert.deepEqual([...all.slice(0, 3).sort(), all.at(-1)], [...BOOTS, `pit: ${"🌊".repeat(15)}… (board 1)`]);
 	});
 
+	it("lists the begin and the end of each problem while they are too many for one turn", async () => {
+		const { alarm, boards, events } = await site();
+		const names = [..."abcdefghij"];
+		const listed = async (wanted: string) =>
+			(await events()).flatMap(({ kind, name }) => (kind === wanted ? name : []));
+		for (const name of names) alarm(1, name, "wet");
+		await boards.advance(15_000);
+		assert.deepEqual((await listed("begun")).sort(), names);
+		alarm(1, "a", undefined);
+		await boards.advance(45_000);
+		assert.deepEqual(await listed("ended"), ["a"]);
+	});
+
 	it("uses the one sheet for which the store has room, whatever stood there", async () => {
 		let isKept = false;
 		const { boards, fill, put, words } = await site({ isKept: () => isKept });
