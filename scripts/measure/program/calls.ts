@@ -33,6 +33,7 @@ export async function calls(meter: Meter, cluster: Cluster): Promise<void> {
 	await meter.row("delete", () => cluster.delete(KEY), { prepare: () => cluster.put(KEY, "1") });
 	await meter.row("ready", () => cluster.ready());
 	await meter.row("lead", (round) => new Promise((onStart) => cluster.lead(`job${round}`, { onStart, onStop() {} })));
+	await meter.row("declareUnhealthy", () => cluster.declareUnhealthy("no sensor"), { rounds: 1 });
 	await meter.row("close", () => cluster.close(), { rounds: 1 });
 }
 

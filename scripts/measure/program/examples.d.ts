@@ -5,3 +5,4 @@ export const door: () => void;
 export const greenhouse: () => void;
 export const pump: () => void;
 export const sump: () => void;
+export const well: () => void;

@@ -18,8 +18,8 @@ import type { Row } from "./meter";
 import type { Suite } from "./program.firmware";
 
 export const SUITES: readonly Suite[] = [
-	...(["calls", "store", "keys", "machine", "recipes", "queue", "page", "alerts"] as const),
-	...(["chargers", "door", "greenhouse", "pump", "sump"] as const),
+	...(["calls", "store", "keys", "machine", "recipes", "queue", "outputs", "page", "alerts", "events"] as const),
+	...(["chargers", "door", "greenhouse", "pump", "sump", "well"] as const),
 ];
 
 /** The pool of a C6, and room for the scenario and for the reports that it makes in place of other boards. */
@@ -29,7 +29,6 @@ const MODULES: readonly (readonly [RegExp, string])[] = [
 	[/^balsa\/alerts$/, "firmware/application/alerts.js"],
 	[/^balsa\/page$/, "firmware/application/page-module.js"],
 	[/^balsa\/recipes$/, "firmware/application/recipes.js"],
-	[/^entities$/, "examples/sump/entities.json"],
 	[/^timer$/, "scripts/measure/program/timer.ts"],
 	[/^embedded:io\/|\/natives$/, "scripts/measure/program/devices.ts"],
 ];
@@ -37,6 +36,7 @@ const MODULES: readonly (readonly [RegExp, string])[] = [
 const RESOLVING: Plugin = {
 	name: "program",
 	setup({ onResolve }) {
+		onResolve({ filter: /^entities$/ }, ({ resolveDir }) => ({ path: join(resolveDir, "entities.json") }));
 		for (const [filter, path] of MODULES)
 			onResolve({ filter }, ({ importer }) => (importer.endsWith(path) ? undefined : { path: join(ROOT, path) }));
 	},
@@ -59,7 +59,8 @@ export function buildProgram(): Promise<BuildResult> {
 }
 
 function flashOf(suite: Suite): Uint8Array {
-	return Buffer.concat([imageOf("A", HIGHEST_LEVEL, suite === "alerts" ? 5 : 1), Buffer.from(suite.padEnd(4096))]);
+	const members = suite === "alerts" || suite === "events" ? 5 : 1;
+	return Buffer.concat([imageOf("A", HIGHEST_LEVEL, members), Buffer.from(suite.padEnd(4096))]);
 }
 
 function rowsOf(output: string): Row[] {

@@ -9,14 +9,25 @@ import { exit, flashRead, print, setTurn, stopWatchdog } from "../../../platform
 import { CLUSTER } from "../esp32/budget.firmware";
 import { calls, fullStore, longKeys, machine } from "./calls";
 import Pin, { partitionOpen } from "./devices";
-import { Counter, chargers, door, greenhouse, pump, sump } from "./examples.js";
+import { Counter, chargers, door, greenhouse, pump, sump, well } from "./examples.js";
 import { Meter, sleep } from "./meter";
-import { fullQueue, recipes } from "./recipes";
-import { alerts, page } from "./site";
+import { fullQueue, outputs, recipes } from "./recipes";
+import { alerts, events, page } from "./site";
 
 /** These are functions, because a class that the top level can reach is not translated. */
-const scenarios = () => ({ calls, store: fullStore, keys: longKeys, machine, recipes, queue: fullQueue, page, alerts });
-const examples = () => ({ chargers, door, greenhouse, pump, sump });
+const scenarios = () => ({
+	calls,
+	store: fullStore,
+	keys: longKeys,
+	machine,
+	recipes,
+	queue: fullQueue,
+	outputs,
+	page,
+	alerts,
+	events,
+});
+const examples = () => ({ chargers, door, greenhouse, pump, sump, well });
 type Scenario = keyof ReturnType<typeof scenarios>;
 type Example = keyof ReturnType<typeof examples>;
 export type Suite = Scenario | Example;

@@ -8,6 +8,8 @@ import {
 	fairShare,
 	faultContact,
 	lastKnown,
+	onPress,
+	outputRecord,
 	problems,
 	pulseCounter,
 	Queue,
@@ -15,6 +17,7 @@ import {
 	timeOfDay,
 	update,
 } from "../../../core/application/recipes/all";
+import { PRESS } from "../../../core/application/recipes/press";
 import { KEY, TEXTS } from "./inputs";
 import { type Meter, sleep } from "./meter";
 
@@ -69,4 +72,23 @@ export async function fullQueue(meter: Meter, cluster: Cluster): Promise<void> {
 		() => new Promise((resolve) => queue.work((item) => item.finish().then(resolve))),
 		ONCE,
 	);
+}
+
+export async function outputs(meter: Meter, cluster: Cluster): Promise<void> {
+	const record = outputRecord(cluster, "pump/record");
+	const job = cluster.lead("pump");
+	const [plain, recorded] = [job.output(5), job.output(4, { record })];
+	await sleep(3000);
+	await meter.row("output.write", (round) => plain.write(round !== 1));
+	for (const state of ["on", "off"]) {
+		const second = () => Promise.all([recorded.write(state === "on"), sleep(1000)]);
+		await meter.row(`output with a record, the second in which it goes ${state}`, second, ONCE);
+		if (record.state !== state) throw new Error(`the output is ${record.state}`);
+	}
+	await meter.row("outputRecord.hours", () => record.hours, OFTEN);
+	let act = () => {};
+	onPress(cluster, "reset", () => act());
+	await sleep(3000);
+	const acted = () => new Promise<void>((resolve) => (act = resolve));
+	await meter.row("onPress, with the put", () => Promise.all([acted(), cluster.put("reset", PRESS)]));
 }

@@ -2,6 +2,16 @@
 import { sealUrl, URLS } from "../../../core/application/alerts/records";
 import { beginAlerts } from "../../../core/application/alerts/sender";
 import { Cluster } from "../../../core/application/cluster";
+import {
+	CHANGE,
+	EVENTS,
+	SHEET_BYTES,
+	SHEETS,
+	STANDING,
+	stampOf,
+	textOfLine,
+} from "../../../core/application/events/lines";
+import { keepEvents } from "../../../core/application/events/recorder";
 import { clusterKeysOf } from "../../../core/application/member/roster";
 import { LINKS_KEY, tokensOf } from "../../../core/application/page/protocol";
 import { problems } from "../../../core/application/problems/recipes";
@@ -44,7 +54,7 @@ export async function page(meter: Meter, cluster: Cluster): Promise<void> {
 }
 
 /** Needs five members. */
-export async function alerts(meter: Meter, cluster: Cluster): Promise<void> {
+export async function alerts(meter: Meter, cluster: Cluster, suffix = ""): Promise<void> {
 	const token = await linkOf(cluster);
 	const secret = { id: 1, bytes: new Uint8Array(SECRET_BYTES) };
 	await cluster.put(
@@ -56,9 +66,30 @@ export async function alerts(meter: Meter, cluster: Cluster): Promise<void> {
 	beginAlerts(cluster, { postBegin, postOutcome });
 	servePage(cluster, "house", {});
 	for (const count of [1, 16]) {
+		const input = `${5 * count} problems${suffix}`;
 		const prepare = (round: number) => raise(cluster, count, round);
-		await meter.row(`alerts, two seconds with ${5 * count} problems`, () => sleep(2000), { prepare, rounds: 9 });
-		await meter.row(`page, ${5 * count} problems`, () => request(`GET /state?token=${token}`), { prepare, rounds: 1 });
+		await meter.row(`alerts, two seconds with ${input}`, () => sleep(2000), { prepare, rounds: 9 });
+		await meter.row(`page, ${input}`, () => request(`GET /state?token=${token}`), { prepare, rounds: 1 });
 	}
 	if (listed !== 80 || !world().hasPosted) throw new Error(`${listed} problems are listed, or none was posted`);
+}
+
+/** Fills the list of events with as many lines as fit, each of another cause. */
+async function fillEvents(cluster: Cluster): Promise<void> {
+	for (let sheet = 0, serial = 1; sheet < SHEETS; sheet++) {
+		let text = "";
+		for (; text.length + 15 <= SHEET_BYTES; serial++)
+			text += textOfLine({ kind: CHANGE, board: 1, begin: stampOf(serial, 0), end: "", name: `${serial}`, text: "1" });
+		await cluster.put(EVENTS + sheet, text.padEnd(SHEET_BYTES));
+	}
+}
+
+/** The rows of `alerts`, while each new event must push others out of the list. */
+export async function events(meter: Meter, cluster: Cluster): Promise<void> {
+	await fillEvents(cluster);
+	await meter.row("keepEvents, first two seconds", () => Promise.all([keepEvents(cluster), sleep(2000)]), {
+		rounds: 1,
+	});
+	await alerts(meter, cluster, " and events");
+	if (![...cluster.list(EVENTS)].join().includes(STANDING)) throw new Error("the events have no problem");
 }

@@ -12,14 +12,15 @@ const MEASURED = {
 	"put, 256 bytes of JSON": [702, 3736],
 	"put, 256 bytes beyond ASCII": [706, 3736],
 	"refused put, 3,000 letters": [160, 4156],
-	"get, 256 bytes of JSON": [47, 3736],
+	"get, 256 bytes of JSON": [46, 3736],
 	"get, 256 bytes beyond ASCII": [54, 3736],
-	"watch, 256 bytes of JSON": [67, 4712],
-	"watch, 256 bytes beyond ASCII": [73, 4712],
+	"watch, 256 bytes of JSON": [57, 4712],
+	"watch, 256 bytes beyond ASCII": [65, 4712],
 	"transaction, 256 bytes of JSON": [1001, 4024],
 	lead: [928, 4408],
-	"list, 128 keys of 12 bytes": [3173, 4312],
-	"start of a watch, 128 keys of 12 bytes": [8008, 3864],
+	"list, 128 keys of 12 bytes": [3149, 4312],
+	"start of a watch, 128 keys of 12 bytes": [7039, 3864],
+	"start of a watch, 128 keys of 64 bytes": [9154, 3864],
 	add: [2055, 6856],
 	"push, short text": [3114, 6856],
 	"take and finish, short text": [3828, 6376],
@@ -33,7 +34,7 @@ describeRiscv("a program on RV32IMC", () => {
 
 	before(async () => {
 		const image = await buildProgram();
-		for (const suite of ["calls", "store", "recipes", "queue", "page", "pump"] as const)
+		for (const suite of ["calls", "store", "keys", "recipes", "queue", "page", "pump"] as const)
 			rows.push(...(await measureSuite(image, suite)));
 	});
 
