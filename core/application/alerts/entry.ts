@@ -46,15 +46,6 @@ export function isTold(state: State): boolean {
 	return state !== UNTOLD && state !== DOUBTFUL;
 }
 
-/** The posts that have failed in a row. */
-interface Failure {
-	/** The backoff after the last one, and its end. */
-	readonly backoffMs: number;
-	readonly retryMs: number;
-	/** How many of them may have arrived. */
-	readonly unanswered: number;
-}
-
 /** A site may have a hundred entries, and each field takes an XS slot. So some exist only once they are needed. */
 export class Entry {
 	/** The board, and then the subject. */
@@ -69,7 +60,11 @@ export class Entry {
 	declare sheet?: number;
 	/** When the owner has heard of it last. */
 	declare toldMs?: number;
-	declare failure?: Failure | undefined;
+	/** The backoff after a post that has failed, and its end. */
+	declare backoffMs?: number;
+	declare retryMs?: number;
+	/** How many of the posts that have failed in a row may have arrived. */
+	declare unanswered?: number;
 
 	constructor(id: string) {
 		const first = id.indexOf(" ");
@@ -86,10 +81,6 @@ export class Entry {
 	/** The code and the name, which the copies of a problem on other boards share. */
 	get subject(): string {
 		return this.id.slice(this.id.indexOf(" ") + 1);
-	}
-
-	get unanswered(): number {
-		return this.failure?.unanswered ?? 0;
 	}
 
 	/** The post that comes next, sooner or later. */
@@ -132,8 +123,9 @@ export class Entry {
 
 	failed(kind: Kind, mayHaveArrived: boolean, nowMs: number): void {
 		if (kind === "end" || (mayHaveArrived && this.state === UNTOLD)) this.doubt();
-		const backoffMs = doubled(this.failure?.backoffMs ?? 0, RETRY_MS_MIN, RETRY_MS_MAX);
-		this.failure = { backoffMs, retryMs: nowMs + backoffMs, unanswered: this.unanswered + Number(mayHaveArrived) };
+		this.backoffMs = doubled(this.backoffMs ?? 0, RETRY_MS_MIN, RETRY_MS_MAX);
+		this.retryMs = nowMs + this.backoffMs;
+		if (mayHaveArrived) this.unanswered = (this.unanswered ?? 0) + 1;
 	}
 
 	seen(): void {
@@ -150,6 +142,7 @@ export class Entry {
 
 	/** Ends the backoff. */
 	forgive(): void {
-		if (this.failure) this.failure = undefined;
+		if (this.backoffMs) this.backoffMs = this.retryMs = 0;
+		if (this.unanswered) this.unanswered = 0;
 	}
 }

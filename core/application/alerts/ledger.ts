@@ -23,18 +23,22 @@ export class Ledger {
 	remindMs = Infinity;
 	/** When another board has posted last. */
 	othersMs = 0;
-	/** Those of the entries. A `Map` would take three XS slots for each. */
-	private ids: string[] = [];
 
 	entryOf(id: string): Entry {
-		return this.entries[this.placeOf(id)];
+		const { entries } = this;
+		return entries.find((entry) => entry.id === id) ?? entries[entries.push(new Entry(id)) - 1];
+	}
+
+	/** For `indexOf`, which is quicker than a loop. To keep them, or a `Map`, would take RAM for each problem. */
+	private ids(): string[] {
+		return this.entries.map((entry) => entry.id);
 	}
 
 	/** Adds the entry if it is missing. */
-	private placeOf(id: string): number {
-		const at = this.ids.indexOf(id);
+	private placeOf(id: string, ids: string[]): number {
+		const at = ids.indexOf(id);
 		if (at >= 0) return at;
-		this.ids.push(id);
+		ids.push(id);
 		return this.entries.push(new Entry(id)) - 1;
 	}
 
@@ -44,7 +48,8 @@ export class Ledger {
 	 */
 	read(sheet: number, lines: ReadonlyMap<string, State>, isFirst: boolean, nowMs: number): void {
 		this.budget.onCredit = 0;
-		for (const id of lines.keys()) this.entryOf(id);
+		const ids = this.ids();
+		for (const id of lines.keys()) this.placeOf(id, ids);
 		for (const entry of this.entries) {
 			const state = lines.get(entry.id) ?? UNTOLD;
 			// Of two lines for one problem, that in the earlier sheet counts.
@@ -65,13 +70,14 @@ export class Ledger {
 	 */
 	see(list: readonly Problem[], sightOf: (entry: Entry) => Sight, nowMs: number): boolean {
 		const { entries } = this;
+		const ids = this.ids();
 		const listed = new Uint8Array(entries.length + ADDED_MAX);
 		for (const problem of list) {
 			const start = `${problem.board} ${problem.code} `;
-			let at = this.ids.indexOf(start + problem.name);
+			let at = ids.indexOf(start + problem.name);
 			if (at < 0 && entries.length === listed.length) return false;
 			// All boards must find the same id, whether the problem is their own or not.
-			if (at < 0) at = this.placeOf(start + tidy(problem.name));
+			if (at < 0) at = this.placeOf(start + tidy(problem.name), ids);
 			entries[at].problem = problem;
 			listed[at] = 1;
 		}
@@ -85,7 +91,6 @@ export class Ledger {
 		if (!this.entries.some(isLeftover)) return;
 		let excess = this.entries.length - ENTRIES_MAX;
 		this.entries = this.entries.filter((one) => !isLeftover(one) || (excess-- <= 0 && one.state !== UNTOLD));
-		this.ids = this.entries.map(({ id }) => id);
 	}
 
 	/** True if no problem has stood lately, and none may still stand out of sight. */
@@ -100,7 +105,7 @@ export class Ledger {
 
 	/** @returns the subjects of which the owner has heard, or may have */
 	private heardSubjects(): string[] {
-		return this.entries.filter((one) => isTold(one.state) || one.failure?.unanswered).map((one) => one.subject);
+		return this.entries.filter((one) => isTold(one.state) || one.unanswered).map((one) => one.subject);
 	}
 
 	private isNews({ subject }: Entry): boolean {
@@ -119,9 +124,10 @@ export class Ledger {
 			const entry = entries[at];
 			const kind = entry.next;
 			const readyMs = kind === undefined ? Infinity : entry.readyMs(kind, this.remindMs);
-			if (nowMs < readyMs || nowMs < (entry.failure?.retryMs ?? 0)) continue;
+			if (nowMs < readyMs || nowMs < (entry.retryMs ?? 0)) continue;
 			heard ??= this.heardSubjects();
-			let rank = kind === "end" ? END : kind === "reminder" || entry.unanswered >= UNANSWERED_MAX ? REPETITION : BEGIN;
+			const isRepeated = kind === "reminder" || (entry.unanswered ?? 0) >= UNANSWERED_MAX;
+			let rank = kind === "end" ? END : isRepeated ? REPETITION : BEGIN;
 			const mayBeNews = rank === BEGIN && !heard.includes(entry.subject);
 			const isDueAsNews = mayBeNews && nowMs >= turns.turnMs(entry, Math.max(readyMs, budget.freeMs(NEWS)));
 			if (isDueAsNews && !budget.hasDrawn(entry.subject)) rank = NEWS;

@@ -55,7 +55,8 @@ export class Memo {
 	/** Call it when a post begins or ends, and when a sheet has changed or an entry has gone. */
 	save(nowMs: number): void {
 		const { budget, current, entries } = this.ledger;
-		const isOpen = (one: Entry) => one.recorded === UNTOLD && (one.state !== UNTOLD || one === current || one.failure);
+		const isOpen = (one: Entry) =>
+			one.recorded === UNTOLD && (one.state !== UNTOLD || one === current || one.backoffMs);
 		const open = entries.filter(isOpen).slice(0, ENTRIES_MAX);
 		const told = entries.filter((one) => one.recorded !== UNTOLD).slice(0, ENTRIES_MAX);
 		const times = this.times.length > 0 ? this.times : told.map(({ id, toldMs }) => [id, toldMs]);

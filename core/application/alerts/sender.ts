@@ -135,7 +135,7 @@ class Sender implements Activity, Reminders {
 		const { entries } = this.ledger;
 		let text = this.problemsUrl.isUnreadable || this.aliveUrl.isUnreadable ? UNREADABLE : "";
 		for (let at = 0; at < entries.length && text === ""; at++)
-			if ((entries[at].failure?.backoffMs ?? 0) >= FAILING_MS && entries[at].next) text = outcomeText(this.lastFailure);
+			if ((entries[at].backoffMs ?? 0) >= FAILING_MS && entries[at].next) text = outcomeText(this.lastFailure);
 		return text === "" ? undefined : { code: "ALARM", name: OWN_ALARM, text };
 	}
 
@@ -280,7 +280,7 @@ class Sender implements Activity, Reminders {
 		const { ledger, runtime } = this;
 		ledger.current = entry;
 		// Retries are left out, because they would wear the flash during a long outage.
-		this.memo.costIfCut = entry.failure ? 0 : this.members;
+		this.memo.costIfCut = entry.backoffMs ? 0 : this.members;
 		this.memo.save(this.nowMs);
 		const post = this.wording.post(kind, entry.problem, ledger.copyOf(entry));
 		this.post(this.problemsUrl, post, (outcome, nowMs) => {

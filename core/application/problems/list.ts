@@ -45,8 +45,13 @@ export interface EventList {
 /** A member's part of the leader's answer. */
 interface Part {
 	readonly board: number;
-	readonly bytes: Uint8Array;
+	/** Its offset in the answer. */
+	readonly at: number;
 	readonly problems: readonly Problem[];
+}
+
+function partAt(answer: Uint8Array, at: number): Uint8Array {
+	return answer.slice(at, at + MEMBER_HEAD_BYTES + 256 * answer[at + 2] + answer[at + 3]);
 }
 
 function problemOf(board: number, { code, name, text }: Finding): Problem {
@@ -133,7 +138,8 @@ export class ProblemList implements Reader {
 		if (levelOf(runtime.host) >= SITE_LEVEL) noteSpareMisses(runtime, noteLasting);
 		else if (!this.site) return own;
 		let isSure = this.hasMajority === true && runtime.nowMs < this.answeredMs + RECENT_MS;
-		for (let at = 0; at < this.parts.length; at++) if (this.parts[at].bytes[1] === MEMBER_UNSURE) isSure = false;
+		for (let at = 0; at < this.parts.length; at++)
+			if (this.answer[this.parts[at].at + 1] === MEMBER_UNSURE) isSure = false;
 		const { count } = this.siteAlarms;
 		const found = this.siteAlarms.look(own, isSure);
 		if (this.siteAlarms.count !== count || this.problems === undefined) this.own = undefined;
@@ -171,13 +177,14 @@ export class ProblemList implements Reader {
 	private take(answer: typeof this.answer): void {
 		const parts: Part[] = [];
 		for (let at = 0; at + MEMBER_HEAD_BYTES <= answer.length; ) {
-			const bytes = answer.slice(at, at + MEMBER_HEAD_BYTES + 256 * answer[at + 2] + answer[at + 3]);
+			const bytes = partAt(answer, at);
 			const known = this.parts.find(({ board }) => board === bytes[0]);
+			const before = known && partAt(this.answer, known.at);
 			if (bytes[0] === this.runtime.host.id) this.sharedNames = problemsIn(bytes).map(({ name }) => name);
-			else if (known && compare(known.bytes, 0, known.bytes.length, bytes, 0, bytes.length) === 0) parts.push(known);
+			else if (before && compare(before, 0, before.length, bytes, 0, bytes.length) === 0) parts.push({ ...known, at });
 			// A healthy board takes no RAM.
 			else if (bytes[1] !== MEMBER_KNOWN || bytes.length > MEMBER_HEAD_BYTES)
-				parts.push({ board: bytes[0], bytes, problems: problemsIn(bytes, known?.problems) });
+				parts.push({ board: bytes[0], at, problems: problemsIn(bytes, known?.problems) });
 			at += bytes.length;
 		}
 		this.answer = answer;
