@@ -39,8 +39,8 @@ export class Columns {
 		return new Uint16Array(this.buffer, this.take(2 * each), each * this.length);
 	}
 
-	uint8(): Uint8Array {
-		return new Uint8Array(this.buffer, this.take(1), this.length);
+	uint8(each = 1): Uint8Array {
+		return new Uint8Array(this.buffer, this.take(each), each * this.length);
 	}
 
 	/**

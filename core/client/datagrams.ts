@@ -42,7 +42,8 @@ export class Datagrams {
 	readonly response = new ClientMessage();
 	/** The frame, with its count of dropped datagrams. */
 	readonly frame: Frame;
-	private readonly codec = new Codec();
+	/** It has only constant tables, so a client on a member's board replaces it with that of the node. */
+	codec = new Codec();
 	private readonly request = new ClientMessage();
 	private readonly command = new Command();
 	private readonly commandBytes: Uint8Array;

@@ -103,7 +103,7 @@ export class Member implements Driver {
 	readonly inbox: Uint8Array;
 	private readonly network: Network;
 	private readonly frame: Frame;
-	private readonly codec: Codec;
+	readonly codec: Codec;
 	private readonly message: Message;
 	private readonly bootMs: number;
 

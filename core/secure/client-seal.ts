@@ -1,5 +1,6 @@
 /** Seals the datagrams of a client that has a key, and opens those of nodes. It keeps a ticket of each node. */
 import { copy } from "../bytes";
+import { Columns } from "../columns";
 import { DATAGRAM_BYTES } from "../limits";
 import type { Cipher, Entropy } from "../ports";
 import { BODY_OFFSET, RECEIVER_AT, SENDER_AT } from "../wire/frame";
@@ -44,16 +45,16 @@ export class ClientSeal {
 	private readonly entropy: Entropy;
 	private readonly key: ClientKey;
 	/** By slot: the node's id, 0 for none. */
-	private readonly ids = new Uint8Array(TICKETS);
+	private readonly ids: Uint8Array;
 	/** By slot: the node's incarnation, in two bytes. */
-	private readonly incarnations = new Uint8Array(2 * TICKETS);
+	private readonly incarnations: Uint8Array;
 	/** By slot: the ticket that the node issued. */
-	private readonly tickets = new Uint8Array(TICKETS * TICKET_BYTES);
+	private readonly tickets: Uint8Array;
 	/** By slot: the nonce of the last datagram to the node. */
-	private readonly echoes = new Uint8Array(TICKETS * CLIENT_NONCE_BYTES);
+	private readonly echoes: Uint8Array;
 	/** By slot: that datagram before it was sealed, in case it must be sent again with a new ticket. */
-	private readonly last: (Uint8Array | null)[] = [];
-	private readonly lastLengths = new Uint16Array(TICKETS);
+	private readonly last: (Uint8Array | undefined)[] = [];
+	private readonly lastLengths: Uint16Array;
 	private readonly keptBytes: number;
 	private counter = 0;
 
@@ -67,7 +68,13 @@ export class ClientSeal {
 		this.entropy = entropy;
 		this.key = key;
 		this.keptBytes = keptBytes;
-		for (let slot = 0; slot < TICKETS; slot++) this.last.push(null);
+		const columns = new Columns(TICKETS, 5 + TICKET_BYTES + CLIENT_NONCE_BYTES);
+		this.lastLengths = columns.uint16();
+		this.ids = columns.uint8();
+		this.incarnations = columns.uint8(2);
+		this.tickets = columns.uint8(TICKET_BYTES);
+		this.echoes = columns.uint8(CLIENT_NONCE_BYTES);
+		columns.end();
 	}
 
 	/**
@@ -77,7 +84,7 @@ export class ClientSeal {
 	seal(target: Uint8Array, buffer: Uint8Array, length: number): number {
 		const { cipher, echoes, key } = this;
 		const slot = buffer[RECEIVER_AT] & (TICKETS - 1);
-		this.keep(slot, buffer, length);
+		if (this.keptBytes > 0) this.keep(slot, buffer, length);
 		copy(target, 0, buffer, 0, BODY_OFFSET);
 		target[0] = SEALED;
 		target[1] = key.id;
@@ -106,7 +113,7 @@ export class ClientSeal {
 		const slot = id & (TICKETS - 1);
 		const kept = this.last[slot];
 		const length = this.lastLengths[slot];
-		return kept === null || length === 0 ? 0 : this.seal(target, kept, length);
+		return kept === undefined || length === 0 ? 0 : this.seal(target, kept, length);
 	}
 
 	private writeNonce(target: Uint8Array): void {

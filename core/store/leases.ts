@@ -4,6 +4,7 @@
  * replicas have no common clock.
  */
 import { hash } from "../bytes";
+import { Columns } from "../columns";
 import type { Limits } from "../limits";
 import type { Keys } from "./keys";
 
@@ -53,9 +54,11 @@ export class Leases {
 	constructor(keys: Keys, limits: Limits) {
 		this.ids = keys.leaseIds;
 		this.bytes = keys.bytes;
-		this.seconds = new Uint32Array(limits.leases + 1);
-		this.remaining = new Uint32Array(limits.leases + 1);
-		this.isRecorded = new Uint8Array(limits.leases + 1);
+		const columns = new Columns(limits.leases + 1, 9);
+		this.seconds = columns.uint32();
+		this.remaining = columns.uint32();
+		this.isRecorded = columns.uint8();
+		columns.end();
 	}
 
 	clear(): void {

@@ -67,7 +67,7 @@ export class Link implements Network {
 		this.repeat(this.client);
 	}
 
-	private connect({ journal }: Member): Client {
+	private connect({ codec, journal }: Member): Client {
 		const { entropy, limits, node } = this.host;
 		const keys = node?.status.sealed?.keys;
 		if (keys !== undefined) {
@@ -79,6 +79,7 @@ export class Link implements Network {
 		const room = { members: 1, writes: 1, reads: 2, requestBytes: limits.commandBytes - COMMAND_OVERHEAD_BYTES };
 		const random = () => entropy.random32();
 		const client = new Client(room, journal.clusterHigh, journal.clusterLow, random(), random(), random());
+		client.datagrams.codec = codec;
 		client.members.set(journal.id, OWN_NODE, OWN_PORT);
 		return client;
 	}

@@ -13,7 +13,6 @@ import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
 import { BAD_REQUEST } from "../../reasons";
 import { ADDRESS_COLUMNS } from "../../wire/client-messages";
-import { ConfigurationCodec } from "../../wire/configuration";
 
 /** Numbers before the match indexes: the commit index and the last index. */
 const INDICES = 2;
@@ -28,15 +27,11 @@ export interface AddressBook {
 
 export class Members {
 	readonly addresses: AddressBook;
-	private readonly codec = new ConfigurationCodec();
-	private readonly asked: Configuration;
 	private readonly fields: Float64Array;
 	private readonly row: DataView;
 
 	constructor(addresses: AddressBook, limits: Limits) {
 		this.addresses = addresses;
-		// Room for one member too many, so that the change is refused as MEMBER_LIMIT.
-		this.asked = new Configuration(limits.members + 1);
 		this.fields = new Float64Array(INDICES + limits.members);
 		this.row = new DataView(this.fields.buffer);
 	}
@@ -76,7 +71,7 @@ export class Members {
 	write(target: Uint8Array, limit: number): number {
 		const { fields, raft } = this;
 		const { configuration, log, progress } = raft;
-		const at = this.codec.write(target, 0, limit, configuration);
+		const at = raft.change.encoding.write(target, 0, limit, configuration);
 		if (at === NO_ROOM) return 0;
 		let columns = 0;
 		fields[columns++] = raft.commitIndex;
@@ -94,12 +89,12 @@ export class Members {
 	 * next leader continues it.
 	 */
 	succeed(): void {
-		const { asked, raft } = this;
+		const { raft } = this;
 		const { configuration } = raft;
 		const later = raft.findSuccessor();
 		if (later === NOBODY || configuration.isJoint()) return;
 		const earlier = configuration.predecessorOf(later);
-		asked.clear();
+		const asked = this.emptyConfiguration();
 		for (let slot = configuration.slotAfter(NOBODY); slot !== NOBODY; slot = configuration.slotAfter(slot)) {
 			if (slot === earlier) continue;
 			const { addresses, ids, incarnations, ports, priorities, roles } = configuration;
@@ -117,8 +112,16 @@ export class Members {
 	 * @returns DONE, or the reason why it is refused
 	 */
 	change(bytes: Uint8Array, offset: number, length: number, call: number): number {
-		const { asked } = this;
-		if (!this.codec.read(bytes, offset, length, asked)) return BAD_REQUEST;
+		const asked = this.emptyConfiguration();
+		if (!this.raft.change.encoding.read(bytes, offset, length, asked)) return BAD_REQUEST;
 		return this.raft.changeConfiguration(asked, asked.index, call);
+	}
+
+	/**
+	 * It has room for one member too many, so that such a change is refused as MEMBER_LIMIT. Changes are rare, and to keep
+	 * one for them would cost a board 900 bytes.
+	 */
+	private emptyConfiguration(): Configuration {
+		return new Configuration(this.raft.limits.members + 1);
 	}
 }
