@@ -28,11 +28,7 @@
 esp_transport_handle_t esp_transport_ssl_init(void);
 void esp_transport_ssl_crt_bundle_attach(esp_transport_handle_t transport, esp_err_t (*attach)(void *configuration));
 esp_err_t esp_crt_bundle_attach(void *configuration);
-typedef int Verify(void *context, void *certificate, int depth, uint32_t *flags);
-Verify esp_crt_verify_callback;
-void mbedtls_ssl_conf_verify(void *configuration, Verify *verify, void *context);
-/* MBEDTLS_X509_BADCERT_NOT_TRUSTED */
-#define NOT_TRUSTED 0x08u
+int esp_crt_verify_callback(void *context, mbedtls_x509_crt *certificate, int depth, uint32_t *flags);
 
 /* As in core/application/alerts/post.ts. */
 enum { UNDER_WAY, NO_URL, NO_MEMORY, NO_CONNECTION, NO_TLS, NO_STATUS };
@@ -65,12 +61,12 @@ static int gLacksIssuer;
  * So a certificate without a known issuer is skipped, and the next one must have the signature of a known root itself.
  * ESP-IDF's own option CROSS_SIGNED_VERIFY leaks memory in each handshake up to 6.0.2 (espressif/esp-idf#18550).
  */
-static int verify(void *context, void *certificate, int depth, uint32_t *flags)
+static int verify(void *context, mbedtls_x509_crt *certificate, int depth, uint32_t *flags)
 {
 	int error;
 
 	if (gLacksIssuer)
-		*flags |= NOT_TRUSTED;
+		*flags |= MBEDTLS_X509_BADCERT_NOT_TRUSTED;
 	error = esp_crt_verify_callback(context, certificate, depth, flags);
 	gLacksIssuer = error && depth > 0;
 	if (!gLacksIssuer)

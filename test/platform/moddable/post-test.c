@@ -18,7 +18,7 @@ static int fails(void) { return 0 == --gFailing; }
 
 #include "../../../platform/moddable/alerts/post.c"
 
-struct Transport { int isSecure, hasRoots; int (*verify)(void *, void *, int, uint32_t *); size_t read; __typeof__(*(esp_tls_error_handle_t)0) errors; };
+struct Transport { int isSecure, hasRoots; int (*verify)(void *, mbedtls_x509_crt *, int, uint32_t *); size_t read; __typeof__(*(esp_tls_error_handle_t)0) errors; };
 struct Client { esp_http_client_config_t config; };
 
 static char gAnswer[100], gRequest[500];
@@ -60,18 +60,18 @@ void esp_transport_ssl_crt_bundle_attach(esp_transport_handle_t transport, esp_e
 enum { WRONG_NAME = 4, UNTRUSTED = 8 };
 
 /* As in esp_crt_bundle.c. */
-int esp_crt_verify_callback(void *context, void *certificate, int depth, uint32_t *flags)
+int esp_crt_verify_callback(void *context, mbedtls_x509_crt *certificate, int depth, uint32_t *flags)
 {
 	assert(!context && depth >= 0);
 	if (UNTRUSTED != *flags) return 0;
-	if (!strchr("kbw", *(char *)certificate)) return -1;
+	if (!strchr("kbw", *certificate)) return -1;
 	return *flags = 0;
 }
 
-void mbedtls_ssl_conf_verify(void *configuration, int (*callback)(void *, void *, int, uint32_t *), void *context)
+void mbedtls_ssl_conf_verify(mbedtls_ssl_config *configuration, int (*callback)(void *, mbedtls_x509_crt *, int, uint32_t *), void *context)
 {
 	assert(!context);
-	((struct Transport *)configuration)->verify = callback;
+	configuration->verify = callback;
 }
 
 esp_err_t esp_crt_bundle_attach(void *configuration)
