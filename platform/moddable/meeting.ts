@@ -190,8 +190,10 @@ export class Meeting {
 		if (channel < 0) this.noteFault();
 		else this.faults = 0;
 		if (names || this.formerChannel) this.formerChannel = this.seenChannel;
+		// With two names, every other scan misses a router that is there.
+		const missesMax = names ? 2 * MISSES_MAX : MISSES_MAX;
 		if (channel > 0) this.noteRouter(nowMs, channel);
-		else if (this.scannedChannel === this.seenChannel && ++this.misses >= MISSES_MAX) this.seenChannel = 0;
+		else if (this.scannedChannel === this.seenChannel && ++this.misses >= missesMax) this.seenChannel = 0;
 		this.scannedChannel = 0;
 		if (!names) return true;
 		if (this.mayJoin || this.hintsLeft > 0) this.nextChannel = 0;

@@ -17,6 +17,7 @@ import {
 	prepared,
 	replaceRouter,
 	startSite,
+	wrongPassword,
 } from "../../../scripts/verify/router/replacement";
 import { checkOut } from "../../release/builds";
 
@@ -41,6 +42,10 @@ describe("boards with a second network", () => {
 			assert.equal((await oneCable(THREE, ssid)).stoppedMs, 0);
 			assert.ok((await prepared({ ...THREE, hasSpare: false }, ssid)).joinMs < 30_000);
 		});
+
+	it("stay together on the channel of a router that refuses them, although a scan misses it", async () => {
+		assert.equal((await wrongPassword({ seed: 10, boards: 5 })).stoppedMs, 0);
+	});
 
 	it("return to the router that works if the other password is wrong", async () => {
 		for (const ssid of [OLD[0], NEW.ssid]) {
