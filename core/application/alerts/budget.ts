@@ -92,8 +92,10 @@ export class Budget {
 	spend(subject: string, isNews: boolean, count: number, nowMs: number): void {
 		const { common, reserve } = this;
 		if (nowMs >= common.freeMs(BURST_OF_LESSER)) this.drawn = [];
-		if (!isNews || nowMs >= common.freeMs(this.burst)) return common.spend(nowMs, count, BURST + count);
-		reserve.spend(nowMs, count, this.reserveBurst + count);
+		// Another board's post may find both spent. The reserve would forgive it, and leave this board a post of its own.
+		const isOfReserve = isNews && nowMs < common.freeMs(this.burst) && nowMs >= reserve.freeMs(this.reserveBurst);
+		if (!isOfReserve) return common.spend(nowMs, count, BURST + count);
+		reserve.spend(nowMs, count);
 		this.drawn = [...this.drawn.slice(1 - RESERVE), checksumOf(subject)];
 	}
 }
