@@ -29,6 +29,8 @@ export class Members {
 	readonly addresses: AddressBook;
 	private readonly fields: Float64Array;
 	private readonly row: DataView;
+	/** Only while a replacement is pending, which may last. */
+	private asked: Configuration | undefined = undefined;
 
 	constructor(addresses: AddressBook, limits: Limits) {
 		this.addresses = addresses;
@@ -92,9 +94,11 @@ export class Members {
 		const { raft } = this;
 		const { configuration } = raft;
 		const later = raft.findSuccessor();
+		if (later === NOBODY) this.asked = undefined;
 		if (later === NOBODY || configuration.isJoint()) return;
 		const earlier = configuration.predecessorOf(later);
-		const asked = this.emptyConfiguration();
+		const asked = (this.asked ??= this.emptyConfiguration());
+		asked.clear();
 		for (let slot = configuration.slotAfter(NOBODY); slot !== NOBODY; slot = configuration.slotAfter(slot)) {
 			if (slot === earlier) continue;
 			const { addresses, ids, incarnations, ports, priorities, roles } = configuration;
