@@ -62,6 +62,7 @@ const pumpWithAlarms: Feature = (kit, world, id) => {
 			const knows = sensor.board || (judgesRooms && (!sensor.isBad || world.nowMs >= warmMs));
 			if (isOfSite) kit.alarm(kit.cluster, sensor.name, knows ? text : null, { site: true });
 			else kit.alarm(kit.cluster, sensor.name, knows ? text : undefined);
+			if (isOfSite && alarms.areOfHolder && judgesRooms) sensor.holder = id;
 			if (knows && text && world.health.works(id)) sensor.raisedMs = world.nowMs;
 		}
 	};

@@ -98,7 +98,9 @@ const WORK_GETS_DONE: SitePromise = {
 function truthOf({ health, nowMs, plan, sensors }: World, { network }: Boards, judge: Judge): Map<string, boolean> {
 	const truth = new Map<string, boolean>();
 	const hasRoom = plan.freeKeys === undefined;
-	for (const { board, isBad, raisedMs = -Infinity, subject } of sensors) {
+	for (const { board, holder, isBad, raisedMs = -Infinity, subject } of sensors) {
+		// A removed board may keep the job, and is silent. No member then says that the cause is gone.
+		const isHeard = holder === undefined || network.members.some(({ id }) => id === holder);
 		const isRaised = isBad && nowMs < raisedMs + SECOND / 2 && health.isCalm;
 		const isStored =
 			isRaised &&
@@ -109,7 +111,7 @@ function truthOf({ health, nowMs, plan, sensors }: World, { network }: Boards, j
 			judge.lasted(`${subject} is raised`) > 20 * SECOND;
 		// Once it is stored, an alarm of the site stands until its cause is gone.
 		if (judge.latch(subject, Boolean(isStored), !isBad) || isRaised) truth.set(subject, true);
-		else if (!isBad && health.isWhole && (hasRoom || !plan.alarms?.areOfHolder)) truth.set(subject, false);
+		else if (!isBad && isHeard && health.isWhole && (hasRoom || !plan.alarms?.areOfHolder)) truth.set(subject, false);
 	}
 	if (plan.dividesBySetting)
 		for (const { id } of health.reachable) if (health.crashed.has(id)) truth.set(`PROGRAM_LEFT_OUT ${id}`, true);

@@ -27,6 +27,8 @@ export interface Sensor {
 	isBad: boolean;
 	/** When a working board has last raised its alarm. */
 	raisedMs?: number;
+	/** The board that has judged it last, if only a job's holder does. */
+	holder?: number;
 }
 
 /** A press of the button for a dose at one board. */
