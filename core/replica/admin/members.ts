@@ -11,6 +11,7 @@ import type { Limits } from "../../limits";
 import { NO_CALL } from "../../raft/data/proposals";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
+import { isCaughtUp } from "../../raft/rules/catch-up";
 import { BAD_REQUEST } from "../../reasons";
 import { ADDRESS_COLUMNS } from "../../wire/client-messages";
 
@@ -29,8 +30,6 @@ export class Members {
 	readonly addresses: AddressBook;
 	private readonly fields: Float64Array;
 	private readonly row: DataView;
-	/** Only while a replacement is pending, which may last. */
-	private asked: Configuration | undefined = undefined;
 
 	constructor(addresses: AddressBook, limits: Limits) {
 		this.addresses = addresses;
@@ -94,11 +93,11 @@ export class Members {
 		const { raft } = this;
 		const { configuration } = raft;
 		const later = raft.findSuccessor();
-		if (later === NOBODY) this.asked = undefined;
 		if (later === NOBODY || configuration.isJoint()) return;
 		const earlier = configuration.predecessorOf(later);
-		const asked = (this.asked ??= this.emptyConfiguration());
-		asked.clear();
+		// The learner may stay away for good, and that wait must not allocate.
+		if (configuration.isVoter(earlier) && !isCaughtUp(raft, later)) return;
+		const asked = this.emptyConfiguration();
 		for (let slot = configuration.slotAfter(NOBODY); slot !== NOBODY; slot = configuration.slotAfter(slot)) {
 			if (slot === earlier) continue;
 			const { addresses, ids, incarnations, ports, priorities, roles } = configuration;
