@@ -67,15 +67,16 @@ function isOwnerWarned({ browser, phone, plan }: World, boards: Boards, code: st
 
 const WORK_GETS_DONE: SitePromise = {
 	sentence:
-		"While a majority works and the store has room, a job starts within its lease, three elections and its rest, a dose within two minutes, and a car that fits within three. A job for many holders needs no majority. If work stays undone for longer, the owner is told within ten minutes and three rests.",
+		"While a majority works and the store has room, a job starts within its lease, three elections and its rest, a dose within two minutes, and a car that fits within three. A sick board may lose the job before it has written its record, which costs one more takeover. A job for many holders needs no majority. If work stays undone for longer, the owner is told within ten minutes and three rests.",
 	check(world, boards, judge) {
 		const { garage, health, needsWater, nowMs, orders, plan, whimMs } = world;
 		const { pump, sump } = plan;
 		const isSteady = plan.freeKeys === undefined && nowMs > whimMs + STEP_MS;
 		const lacks = (pin: number) => needsWater && boards.high(pin).length === 0;
+		const takeovers = judge.latch("sick recorder", plan.hasRecords && health.sick.size > 0, !lacks(PINS.pump)) ? 2 : 1;
 		if (lacks(PINS.pump)) {
 			const takeoverMs = SECOND * Math.max(pump.seconds, 5) + THREE_ELECTIONS;
-			if (isSteady && health.isCalm) judge.allow(takeoverMs + 1.03 * pump.restMs, NO_PUMP);
+			if (isSteady && health.isCalm) judge.allow(takeovers * takeoverMs + 1.03 * pump.restMs, NO_PUMP);
 			if ((health.isCalm || plan.causes.includes("endless rest")) && !isOwnerWarned(world, boards, "JOB_FAILS"))
 				judge.allow(10 * MINUTE + 3 * pump.restMs, "the owner does not learn that no pump runs");
 		}
