@@ -58,7 +58,8 @@ export class Judge {
 	/** Something is wrong in this step, which the promise allows for a time. */
 	allow(milliseconds: number, what: string): void {
 		const lastedMs = this.lasted(what);
-		this.pendingMs = this.#world.nowMs;
+		// A restless pump is off for a moment in each turn, which may fall on a step again and again.
+		if (lastedMs > 0) this.pendingMs = this.#world.nowMs;
 		this.longestMs.set(what, Math.max(lastedMs, this.longestMs.get(what) ?? 0));
 		if (lastedMs > milliseconds) this.fail(`${what} for more than ${seconds(milliseconds)}`);
 	}

@@ -171,7 +171,7 @@ const PAGE_WORKS: SitePromise = {
 
 const BOUNDS: SitePromise = {
 	sentence:
-		"A site posts at most 56 messages, and 6.5 an hour; with the last release, each boot may do so. If the store cannot record them, it may post 17 for each board instead. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site or a record one, the list of events four, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage.",
+		"A site posts at most 56 messages, and 6.5 an hour; with the last release, each boot may do so. If the store cannot record them, it may post 17 for each board instead. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site or a record one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage.",
 	check({ garage, health, idleWrites, keys, nowMs, orders, phone, plan, workMs }, { all }, judge) {
 		const senders = plan.causes.includes("storm of posts") ? 1 : all.reduce((sum, board) => sum + board.boots, 0);
 		const ownProblems = judge.latch("unrecorded posts", !phone.isRecorded, false) ? 17 * plan.boards : 0;
@@ -185,7 +185,9 @@ const BOUNDS: SitePromise = {
 		).length;
 		const alarms = plan.alarms?.site ? Math.min(plan.alarms.rooms, 16) : 0;
 		const records = plan.hasRecords ? (plan.sump ? 2 : 1) : 0;
-		if (keys > plan.boards * (jobs + 2) + 3 * undone + alarms + records + (plan.events ? 4 : 0) + 6)
+		// A sheet of the ledger has room for at least five lines.
+		const sheets = Math.min(5, Math.floor(phone.messages / 5));
+		if (keys > plan.boards * (jobs + 2) + 3 * undone + alarms + records + sheets + (plan.events ? 4 : 0) + 6)
 			judge.fail(`the store has ${keys} keys`);
 		const repeats = plan.queue?.countOutages && !plan.old ? 0 : health.dropouts;
 		for (const [at, { doses, jams }] of orders.entries())
