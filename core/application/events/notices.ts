@@ -89,17 +89,15 @@ export class Notices {
 
 	/** Forgets what the list has in full, and takes up the problems that stand in it. */
 	readLines(lines: readonly Line[], members: readonly number[], nowMs: number): void {
-		const standing = lines.filter(({ end }) => end === STANDING);
+		// A board that was removed cannot end its own problems, but one that takes its id can.
+		const isShared = ({ board, kind }: Line) => !members.includes(board) || kind === kindOf("NO_ANSWER");
+		const standing = lines.filter((line) => line.end === STANDING && (line.board === this.id || isShared(line)));
 		this.all = this.all.filter((notice) => {
 			if (!notice.isProblem)
 				return !lines.some((one) => isSameCause(one, notice) && serialOf(one.begin) === notice.serial);
 			return !notice.isListed || repeatIn(standing, notice, 0);
 		});
-		for (const line of standing) {
-			// A board that was removed cannot end its own problems.
-			const isShared = line.kind === kindOf("NO_ANSWER") || !members.includes(line.board);
-			if (isShared || line.board === this.id) (this.find(line) ?? this.begin(line, isShared, nowMs)).isListed = true;
-		}
+		for (const line of standing) (this.find(line) ?? this.begin(line, isShared(line), nowMs)).isListed = true;
 	}
 
 	readProblems(problems: readonly Problem[], nowMs: number): void {

@@ -1,0 +1,21 @@
+import assert from "node:assert/strict";
+import { STANDING, stampOf } from "../../../core/application/events/lines";
+import { Notices } from "../../../core/application/events/notices";
+import { PROBLEM_CODES, THE_SITE } from "../../../core/wire/problems";
+
+const standing = (code: "ALARM" | "NO_ANSWER", board: number, name: string) => {
+	return { kind: `${PROBLEM_CODES.indexOf(code)}`, board, begin: stampOf(1, 0), end: STANDING, name, text: "" };
+};
+
+describe("a board's notices for the list of events", () => {
+	it("cover the alarm of a removed board only until a member has its id again", () => {
+		const lines = [standing("ALARM", 1, "cold"), standing("NO_ANSWER", 1, ""), standing("ALARM", THE_SITE, "pit")];
+		const notices = new Notices(2);
+		const namesWith = (members: number[]) => {
+			notices.readLines(lines, members, 0);
+			return notices.all.map(({ name }) => name);
+		};
+		assert.deepEqual(namesWith([2, 3]), ["cold", "", "pit"]);
+		assert.deepEqual(namesWith([1, 2, 3]), ["", "pit"]);
+	});
+});
