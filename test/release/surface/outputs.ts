@@ -56,7 +56,6 @@ const WITH_CLUSTER = [
 	"status --json",
 	"log --json",
 	"member list --json",
-	"member set --priority 1=0 --json",
 	"backup ./backup",
 	"put",
 	"get a --no-such-option",
@@ -139,6 +138,8 @@ export async function outputLines(cluster: HostCluster, meanwhile: () => Promise
 	// Only boards serve the page, and the command asks one for its name.
 	const page = mock.method(globalThis, "fetch", async () => Response.json({ name: "pump" }));
 	await transcript.run("page --json", at).finally(() => page.mock.restore());
+	// It may move the leadership, and some metrics are missing without a leader.
+	await transcript.run("member set --priority 1=0 --json", at);
 	for (const id of [1, 2, 3]) cluster.crash(id);
 	for (const command of ["status --json --timeout 20", "put a 4 --timeout 20"]) await transcript.run(command, at);
 	for (const command of WITHOUT_CLUSTER) await transcript.run(command);
