@@ -58,6 +58,8 @@ export class StateComparison {
 	private dueMs = -Infinity;
 	/** When this node marked its state last. */
 	private markedMs = -Infinity;
+	/** The marked entry, if its hash was not ready at the leader's last question. Otherwise 0. */
+	private owedIndex = 0;
 
 	constructor(raft: Raft, applier: Applier, snapshots: Snapshots, slots: number) {
 		this.raft = raft;
@@ -85,9 +87,12 @@ export class StateComparison {
 		if (index === 0 || raft.isWitness || raft.isBlank) return false;
 		// Limit how often the state is marked, because hashing takes time and an attacker could replay questions.
 		const isSoon = raft.nowMs - this.markedMs < raft.configuration.electionMsMax;
-		if (slot === raft.leader && index >= raft.appliedIndex && !isSoon) this.mark(index);
+		// A large state takes several turns to hash, and a cluster that quiesces may ask for the result much later.
+		const isOwed = index === this.owedIndex && index === applier.markIndex;
+		if (slot === raft.leader && index >= raft.appliedIndex && !isSoon && !isOwed) this.mark(index);
 		if (index !== applier.markIndex) return false;
 		applier.takeMark();
+		if (slot === raft.leader) this.owedIndex = applier.markHash === 0 ? index : 0;
 		if (hash === 0 || applier.markHash === 0 || this.stepsLeft > 0 || this.isJudged) return false;
 		if (hash === applier.markHash && this.differsMs === Infinity) return false;
 		this.begin();
@@ -163,7 +168,8 @@ export class StateComparison {
 		// Rebuild before taking the snapshot, because the member that asks for it may be right and this node's memory
 		// wrong.
 		if (raft.takeSnapshotWish() && (this.isRebuilt || !this.rebuild())) snapshots.take();
-		if (raft.nowMs < this.dueMs) return;
+		// Finish a comparison that quiescence has interrupted, before the next one begins.
+		if (raft.nowMs < this.dueMs || (this.stepsLeft > 0 && applier.markHash !== 0)) return;
 		this.dueMs = raft.nowMs + this.periodMs;
 		// Compare after the last entry of the log, which other members can still mark before they apply it.
 		this.mark(raft.log.lastIndex);

@@ -31,8 +31,8 @@ export class Compared extends World {
 	/** HELLO datagrams as they were sent. */
 	readonly hellos: { readonly to: number; readonly from: number; readonly bytes: Uint8Array }[] = [];
 
-	constructor(nodes: number, witnesses = 0, seed = OPTIONS.seed) {
-		super({ ...OPTIONS, nodes, witnesses, seed });
+	constructor(nodes: number, witnesses = 0, seed = OPTIONS.seed, quietAfterMs = 0) {
+		super({ ...OPTIONS, nodes, witnesses, seed, quietAfterMs });
 		const nothing = () => undefined;
 		this.watcher = {
 			booted: nothing,

@@ -29,6 +29,24 @@ describe("states of members", () => {
 			for (const each of world.nodes) for (const other of world.nodes) assert.equal(world.difference(each, other), 0);
 		});
 
+		for (const pauseMs of [4000, 60_000])
+			it(`a ${name} with a changed bit in a large state rebuilds it, if the cluster wakes every ${pauseMs} ms`, () => {
+				const world = new Compared(3, 0, OPTIONS.seed, 300);
+				for (let key = 0; key < 100; key++) world.put(`key ${key}`, "value");
+				// Hashing then takes several turns, so the answer to the first question has no hash.
+				for (const node of world.nodes) memberOf(node).work.perTurn = 200;
+				world.run(world.nowMs + 1000);
+				const node = choose(world);
+				const right = hashOf(node);
+				spoil(world, node, false);
+				for (let wakes = 0; wakes < 8; wakes++) {
+					askNode(world, world.client, get(leaderOf(world).id, LINEARIZABLE));
+					world.run(world.nowMs + pauseMs);
+					assert.ok(memberOf(node).raft.isQuiesced);
+				}
+				assert.equal(hashOf(node), right);
+			});
+
 		it(`a ${name} whose snapshot is wrong too stands back, and fetches the state of the others`, () => {
 			const world = new Compared(3);
 			const node = choose(world);
