@@ -115,6 +115,15 @@ export class Sessions {
 		return this.begin(index, nonceHigh, nonceLow);
 	}
 
+	/**
+	 * @param session the open session that a command names, if any. A late registration may have opened it again
+	 * @param since as for `open`
+	 * @returns true if a session that has ended may have applied the command, and `session` cannot tell
+	 */
+	mayHaveForgotten(session: Session | undefined, since: number): boolean {
+		return since < this.forgottenIndex && (session === undefined || (session.sequence === 0 && since < session.id));
+	}
+
 	withNonce(nonceHigh: number, nonceLow: number): Session | undefined {
 		const { count, table } = this;
 		for (let at = 0; at < count; at++)

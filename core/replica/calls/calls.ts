@@ -6,7 +6,14 @@
 import { assert } from "../../assert";
 import { Columns } from "../../columns";
 import { NO_CALL } from "../../raft/data/proposals";
-import { NONCE_HIGH, NONCE_LOW, OPERATION_WATCH, REQUEST_NUMBER, REQUEST_OPERATION } from "../../wire/client-messages";
+import {
+	NONCE_HIGH,
+	NONCE_LOW,
+	OPERATION_REGISTER,
+	OPERATION_WATCH,
+	REQUEST_NUMBER,
+	REQUEST_OPERATION,
+} from "../../wire/client-messages";
 import { CallStrings } from "./call-strings";
 
 /** The call came from a client, in a datagram. */
@@ -102,6 +109,16 @@ export class Calls {
 			if (this.requests[call] === request && this.nonceLow[call] === nonceLow && this.nonceHigh[call] === nonceHigh)
 				return call;
 		return NO_CALL;
+	}
+
+	/** @returns true if the client of a request has a registration under way */
+	isRegistering(fields: Float64Array): boolean {
+		const { nonceHigh, operations, origins } = this;
+		const client = fields[NONCE_HIGH];
+		for (let call = origins.length - 1; call > this.keeping; call--)
+			if (nonceHigh[call] === client && origins[call] === ORIGIN_CLIENT && operations[call] === OPERATION_REGISTER)
+				return true;
+		return false;
 	}
 
 	/** @returns where the chain of a request begins in `chains` */

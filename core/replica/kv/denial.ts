@@ -27,7 +27,7 @@ export function deny(raft: Raft, store: Store, answers: Answers, bytes: Uint8Arr
 	// The clients of all releases report these two reasons as OUTCOME_UNKNOWN.
 	const { row } = store.reader;
 	const session = sessionOf(store, answers, bytes);
-	if (session === undefined && row[SESSION] < store.sessions.forgottenIndex) return answers.refuse(SESSION_EXPIRED);
+	if (store.sessions.mayHaveForgotten(session, row[SESSION])) return answers.refuse(SESSION_EXPIRED);
 	const isOwn = session !== undefined && session.nonceHigh % OWNER_UNIT === fields[NONCE_HIGH];
 	if (isOwn && row[SEQUENCE] <= session.sequence) return answers.refuse(SEQUENCE_STALE);
 	const isCertain = leads && (isOwn || bytes[offset] === OPENING);

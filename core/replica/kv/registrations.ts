@@ -1,8 +1,8 @@
 /**
  * At the leader, finds a session slot for a new client (docs/internals/design.md#sessions). The store measures a
  * session's age in log entries, and an idle log gets none. So the leader also uses its clock, and lets a client wait
- * until some session is idle. The clock decides only when a session may be evicted. The log alone makes sure that no
- * command is applied twice.
+ * until some session is idle. The clock decides only when a session may be evicted. That no command is applied twice
+ * does not depend on it.
  *
  * From cluster level 3 on, a client needs no log entry just to register. The leader answers with an "offer": its commit
  * index. The client then sends its first write with that index and an "opening", a prefix that opens the session
@@ -23,7 +23,7 @@ import {
 } from "../../opening";
 import { NO_CALL } from "../../raft/data/proposals";
 import type { Raft } from "../../raft/raft";
-import { BUSY, DONE, SESSION_LIMIT } from "../../reasons";
+import { BUSY, DONE, SESSION_EXPIRED, SESSION_LIMIT } from "../../reasons";
 import type { Store } from "../../store/store";
 import {
 	OPERATION_REGISTER,
@@ -137,6 +137,11 @@ export class Registrations {
 	private admitOpening(bytes: Uint8Array, offset: number): number {
 		setOwner(bytes, offset, this.owner);
 		const known = this.store.sessions.withNonce(openingHigh(bytes, offset), openingLow(bytes, offset));
+		const { row } = this.store.reader;
+		const since = row[0] === REGISTER ? Infinity : row[SESSION];
+		// The store trusts a session that a late registration has opened again. Its rules are released, so the leader checks.
+		if (known !== undefined && this.store.sessions.mayHaveForgotten(known, since)) return SESSION_EXPIRED;
+		if (this.mayReopen(since)) return BUSY;
 		const { admission } = this.answers;
 		if (known !== undefined && admission?.isGuest) admission.guestSession = known.id;
 		if (known !== undefined) return DONE;
@@ -144,6 +149,16 @@ export class Registrations {
 		if (this.offers === 0) return this.promise() === DONE ? DONE : BUSY;
 		this.offers--;
 		return DONE;
+	}
+
+	/** @returns true if an entry that is not applied yet may be such a late registration of the request's client */
+	private mayReopen(since: number): boolean {
+		const { answers, raft } = this;
+		// The write and the end of its session would lie between the offer and that entry.
+		const first = Math.max(raft.appliedIndex, since + 2) + 1;
+		if (first > raft.log.lastIndex) return false;
+		// An entry of this term has a call.
+		return first < raft.termStartIndex || answers.calls.isRegistering(answers.request.fields);
 	}
 
 	/**

@@ -1,5 +1,6 @@
 /** Clients that come and go, at whole members (docs/internals/design.md#sessions). */
 import assert from "node:assert/strict";
+import type { Call } from "../../../core/client/call";
 import { OPENINGS_LEVEL } from "../../../core/level";
 import { PROFILE_S } from "../../../core/limits";
 import { FIRST_LEVEL } from "../../../core/raft/data/levels";
@@ -8,9 +9,10 @@ import { type CrowdOptions, runCrowd } from "../../../sim/rights/crowd";
 import { Guest, OWNER, type Verb } from "../../../sim/rights/guest";
 import { put } from "../../../sim/rights/verbs";
 import { clientAddress } from "../../../sim/world/client-end";
-import { World } from "../../../sim/world/world";
+import { type SimulatedNode, World } from "../../../sim/world/world";
 import { cases } from "../../cases";
 import { leaderOf, OPTIONS, started } from "./asked-world";
+import { memberOf } from "./compared";
 
 function worldAt(level: number): World {
 	return started(new World({ ...OPTIONS, nodes: 3, limits: PROFILE_S, level }));
@@ -152,5 +154,60 @@ describe("a write that opens its session", () => {
 			world.run(world.nowMs + 5000);
 			assert.equal(leaderOf(world).replica?.member?.store.revision, 1);
 		}
+	});
+});
+
+describe("a late registration brings back an ended session, but its write is not applied again", () => {
+	/** @returns functions that deliver a copy of the registration and of the write, after the session has ended */
+	function endedSession() {
+		const world = worldAt(OPENINGS_LEVEL);
+		const guest = new Guest(world, 0, OWNER);
+		const { attempts, datagram, datagrams } = guest.client;
+		const copiesOf = (call: Call) =>
+			world.nodes.map(({ id }) => datagram.slice(0, datagrams.write(call, attempts.session, 0, id, 0)));
+		let last: Uint8Array[] = [];
+		guest.listener = { sends: (_, call) => (last = copiesOf(call)), reads() {} };
+		const recorded = (verb: Verb) => {
+			assert.equal(ask(world, guest, verb), DONE);
+			const copies = last;
+			return (node: SimulatedNode) => {
+				node.network.arrive({ fromAddress: 1, fromPort: 1, bytes: copies[node.id - 1] });
+				world.wake(node, 0);
+			};
+		};
+		const register = recorded((client, call) => client.register(call));
+		// After a pause, a write carries an opening.
+		world.run(world.nowMs + 1000);
+		const write = recorded(put("key", "x"));
+		recorded(put("key", "y"));
+		recorded((client, call) => client.close(call));
+		world.run(world.nowMs + 1000);
+		return { leader: leaderOf(world), register, world, write };
+	}
+
+	function assertAppliedOnce(world: World): void {
+		world.run(world.nowMs + 1000);
+		const { revision, sessions } = memberOf(leaderOf(world)).store;
+		assert.deepEqual({ revision, sessions: sessions.count }, { revision: 2, sessions: 1 });
+	}
+
+	for (const [state, pauseMs] of Object.entries({ applied: 100, "only in the log": 0 }))
+		it(`if the registration is ${state}`, () => {
+			const { leader, register, world, write } = endedSession();
+			register(leader);
+			world.run(world.nowMs + pauseMs);
+			write(leader);
+			assertAppliedOnce(world);
+		});
+
+	it("if a new leader has yet to commit the registration", () => {
+		const { leader, register, world, write } = endedSession();
+		for (const { address } of world.nodes) world.links.cut(address, leader.address);
+		register(leader);
+		world.run(world.nowMs + 50);
+		world.crash(leader);
+		assert.ok(world.runUntil(() => world.leader() !== undefined, world.nowMs + 10_000));
+		write(leaderOf(world));
+		assertAppliedOnce(world);
 	});
 });

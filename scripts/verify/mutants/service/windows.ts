@@ -133,4 +133,27 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
 			{ in: "outcome", find: "reason === SESSION_LIMIT", replace: "false" },
 		],
 	},
+	{
+		id: "161o",
+		name: "a session that a late registration has opened again is trusted",
+		oracle: "S5",
+		why: "it has no history, so a copy of a write is applied again",
+		edits: [{ in: "Sessions.mayHaveForgotten", find: "session.sequence === 0", replace: "false" }],
+	},
+	{
+		id: "161p",
+		name: "a write is proposed behind a late registration",
+		oracle: "S5",
+		why: "that opens its ended session again, and it is applied twice",
+		edits: [
+			{ in: "Registrations.mayReopen", find: "answers.calls.isRegistering(answers.request.fields)", replace: "false" },
+		],
+	},
+	{
+		id: "161q",
+		name: "a new leader proposes a write behind entries that it has not applied",
+		oracle: "S5",
+		why: "one of them may be a late registration",
+		edits: [{ in: "Registrations.mayReopen", find: "first < raft.termStartIndex", replace: "false" }],
+	},
 ];
