@@ -33,6 +33,7 @@ import { onChunkStored, onSnapshotInstalled, onSnapshotRejected } from "./handle
 import { receive } from "./receive";
 import { noteShared, noteStates } from "./refusal";
 import { askForVote, becomeFollower, countOwnVote, stepDown } from "./roles";
+import { isCaughtUp } from "./rules/catch-up";
 import { changeConfiguration } from "./rules/change";
 import { ignore, requestHello } from "./rules/credibility";
 import { addFollowerRead, releaseFollowerReads } from "./rules/follower-reads";
@@ -523,5 +524,10 @@ export class Raft extends RaftState {
 		const slot = this.configuration.successor();
 		this.quiescence.hasSuccessor = slot !== NOBODY;
 		return slot;
+	}
+
+	/** @returns true if the leader would now let the learner in `slot` vote */
+	isCaughtUp(slot: number): boolean {
+		return isCaughtUp(this, slot);
 	}
 }

@@ -11,7 +11,6 @@ import type { Limits } from "../../limits";
 import { NO_CALL } from "../../raft/data/proposals";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
-import { isCaughtUp } from "../../raft/rules/catch-up";
 import { BAD_REQUEST } from "../../reasons";
 import { ADDRESS_COLUMNS } from "../../wire/client-messages";
 
@@ -96,7 +95,7 @@ export class Members {
 		if (later === NOBODY || configuration.isJoint()) return;
 		const earlier = configuration.predecessorOf(later);
 		// The learner may stay away for good, and that wait must not allocate.
-		if (configuration.isVoter(earlier) && !isCaughtUp(raft, later)) return;
+		if (configuration.isVoter(earlier) && !raft.isCaughtUp(later)) return;
 		const asked = this.emptyConfiguration();
 		for (let slot = configuration.slotAfter(NOBODY); slot !== NOBODY; slot = configuration.slotAfter(slot)) {
 			if (slot === earlier) continue;
