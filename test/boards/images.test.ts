@@ -73,7 +73,7 @@ describe("the image for a chip", () => {
 			// The page and the alerts are not for a C3.
 			if (name === "sump" || name === "well") return assert.ok(freeBytes > 32_768, stdout);
 			const freeOnC3 = freeBytes - (targetIn(project)?.chip === "esp32c6" ? MORE_ON_C6_BYTES : 0);
-			assert.ok(freeOnC3 > 8192 && freeOnC3 < 32_768, stdout);
+			assert.ok(freeOnC3 > 11_264 && freeOnC3 < 35_840, stdout);
 		});
 
 	for (const [name, { line, ...options }] of Object.entries(PRINTS))
