@@ -24,6 +24,7 @@ const FOLDERS = {
 		programs: {},
 		others: /^(usr\/)?(s?bin|lib)\/(mosquitto\w*|[^/]+-linux-[^/]+)$/,
 	},
+	"mosquitto-clients": { packages: ["mosquitto-clients"], hasNeeds: true, programs: {}, others: /^usr\/(bin|lib)$/ },
 	prometheus: { packages: ["prometheus", "promtool"], programs: { prometheus: "--version", promtool: "--version" } },
 	systemd: {
 		packages: ["systemd", "libsystemd-shared", "libapparmor1", "libip4tc2", "libkmod2"],

@@ -9,6 +9,7 @@ import { waitFor } from "../../../host/emulator/expect";
 import { ROOT, VERSION } from "../../../host/paths";
 import { BalsaClient, type Data } from "../../../platform/node/client/client";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
+import { blocksOf } from "../../boards/blocks";
 import { Program } from "../../boards/program";
 import { commandsIn } from "../../docs/commands";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
@@ -114,6 +115,16 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 		assert.equal((await client.get("pump/speed")).version, 30);
 		await client.delete("pump/mode");
 		await see("balsa/state/", { "pump/speed": "30" });
+	});
+
+	it("works with the manual's commands for Mosquitto's clients", async () => {
+		const [, subscribe, publish] = blocksOf("docs/mqtt.md")("mosquitto_sub");
+		const subscriber = broker.type(subscribe);
+		programs.push(subscriber);
+		assert.equal(await broker.type(publish).ended(), 0);
+		await subscriber.until(/^balsa\/state\/pump\/mode off$/m);
+		assert.equal(await get("pump/mode"), "off");
+		await kill(subscriber);
 	});
 
 	it("gives each key a topic of its own, whatever its bytes", async () => {

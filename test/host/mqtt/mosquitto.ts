@@ -1,4 +1,5 @@
 /** Debian's Mosquitto on loopback, which the set-up has unpacked, and a client of it. */
+import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
@@ -11,12 +12,13 @@ import { Program } from "../../boards/program";
 
 const FOLDER = join(BUILD, "mosquitto");
 const PROGRAM = join(FOLDER, "usr/sbin/mosquitto");
+const CLIENTS = join(BUILD, "mosquitto-clients");
 
 /** `npm test -- --all` allows no skipped test. */
-export const HAS_MOSQUITTO = existsSync(PROGRAM);
+export const HAS_MOSQUITTO = existsSync(PROGRAM) && existsSync(CLIENTS);
 
-function environment(): NodeJS.ProcessEnv {
-	const folders = ["lib", "usr/lib"].map((name) => join(FOLDER, name)).filter(existsSync);
+function environment(root = FOLDER): NodeJS.ProcessEnv {
+	const folders = ["lib", "usr/lib"].map((name) => join(root, name)).filter(existsSync);
 	const libraries = folders.flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
 	return { LD_LIBRARY_PATH: libraries.join(delimiter) };
 }
@@ -81,6 +83,13 @@ export class Mosquitto {
 		const client = await connectAsync({ host: "127.0.0.1", port: this.port, reconnectPeriod: 0, ...options });
 		this.#clients.push(client.on("error", () => {}));
 		return client;
+	}
+
+	/** Runs a page's line with `mosquitto_sub` or `mosquitto_pub`, with this broker in place of the page's. */
+	type(line: string): Program {
+		const own = line.replace(/ -h \S+/, ` -h 127.0.0.1 -p ${this.port}`);
+		assert.notEqual(own, line);
+		return new Program("/bin/sh", ["-c", `exec ${own}`], { ...environment(CLIENTS), PATH: join(CLIENTS, "usr/bin") });
 	}
 
 	async publish(topic: string, payload: string | Buffer, retain = false): Promise<void> {
