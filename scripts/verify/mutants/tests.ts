@@ -28,7 +28,11 @@ const SUITE = /\bdescribe\(["`]([^"`$\\]*)/g;
 const SILENCE_SECONDS = 400;
 /** Always the same folder, so that the engine is compiled only once. It holds one mutant at a time. */
 const COPY = join(ROOT, "build/translator-mutants");
-const COPIED = ["core", "host", "platform", "scripts", "sim", "test", "package.json", "tsconfig.json", ".mocharc.json"];
+const COPIED = [
+	...["core", "firmware", "host", "platform", "scripts", "sim", "test"],
+	// The settings of the tools, and the manifests, which the tests with a real SDK read.
+	...readdirSync(ROOT).filter((name) => name.endsWith(".json")),
+];
 const COPY_MS = 1_800_000;
 
 export interface TestProgram {
