@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import type { Secrets } from "../../../core/journal/secret";
-import { BalsaClient } from "../../../platform/node/client/client";
+import { BalsaClient, type ClientOptions } from "../../../platform/node/client/client";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
 import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-file";
 import { formattedImage } from "../../../platform/node/member/image";
@@ -83,8 +83,8 @@ export class HostCluster {
 	}
 
 	/** Waits until all first members follow one leader. */
-	async settle(): Promise<void> {
-		const client = await this.client();
+	async settle(key?: ClientOptions["key"]): Promise<void> {
+		const client = await this.client(key);
 		const isSettled = async () => {
 			const leaders = (await client.statuses()).map(({ status }) => status?.["leader"] ?? 0);
 			return leaders[0] > 0 && leaders.every((leader) => leader === leaders[0]);
@@ -94,14 +94,14 @@ export class HostCluster {
 	}
 
 	/** Opens a client of the first members. */
-	async client(): Promise<BalsaClient> {
+	async client(key?: ClientOptions["key"]): Promise<BalsaClient> {
 		const members = Array.from({ length: this.#first }, (_, at) => ({
 			id: at + 1,
 			address: "127.0.0.1",
 			port: this.ports[at],
 		}));
 		const id = parseClusterId(this.#clusterId) ?? { clusterHigh: 0, clusterLow: 0 };
-		return BalsaClient.open({ ...id, members });
+		return BalsaClient.open({ ...id, members, key });
 	}
 
 	/** Runs the command with the first members as its cluster. */

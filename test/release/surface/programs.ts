@@ -19,7 +19,7 @@ async function clusterLines(): Promise<string[]> {
 		writeFileSync(file, "ab".repeat(32), { mode: 0o600 });
 		const members = [1, 2, 3].map((id) => ({ id, address: "127.0.0.1", port: cluster.port(id) }));
 		const options = { ...parseClusterId(CLUSTER_ID)!, members, key: readClientFile(file) };
-		return await outputLines(cluster, () => gatewayLines(options));
+		return await outputLines(cluster, () => gatewayLines(options, () => cluster.settle(options.key)));
 	} finally {
 		cluster.stop();
 	}

@@ -11,7 +11,7 @@ import type { ClientOptions } from "../../../platform/node/client/client";
 const GATEWAY = join(import.meta.dirname, "../../../host/gateway");
 /** `Lock` waits a minute for the lease of an earlier call. The server refuses an unknown method at once. */
 const LOCK_MS = 1000;
-/** They have a time limit, and share this process with the members. So they take turns, and the first one connects. */
+/** They have a time limit, and share this process with the members. So they take turns. */
 const PROBES = ["/metrics", "/ready", "/ready/1", "/health/1", "/health/9", "/health"];
 const VIEW_ROUTES = ["GET /", "GET /events", "POST /strike", "GET /overview.html"];
 /** They need a cluster. Without a token, a route that exists answers 403, and any other 404. */
@@ -77,9 +77,13 @@ async function jsonLines(port: number): Promise<string[]> {
 	return lines;
 }
 
-export async function gatewayLines(cluster: ClientOptions): Promise<string[]> {
+/** @param settle waits until the members follow one leader */
+export async function gatewayLines(cluster: ClientOptions, settle: () => Promise<void>): Promise<string[]> {
 	const gateway = await Gateway.open({ cluster, listen: "127.0.0.1:0", listenMetrics: "127.0.0.1:0" });
 	try {
+		// Loading the gateway and `fetch` blocks the members too. On a busy machine, that costs them their leader.
+		await probeLines(gateway.metricsPort, "/health");
+		await settle();
 		const probes = [];
 		for (const path of PROBES) probes.push(await probeLines(gateway.metricsPort, path));
 		return [...probes.flat(), ...(await methodLines(gateway.port)), ...(await jsonLines(gateway.port))];
