@@ -8,8 +8,10 @@ export const SHORT_LEASES_LEVEL = 4;
 export const PROBLEMS_LEVEL = 5;
 /** From this level on, members report more kinds of problem (core/wire/problems.ts). */
 export const SITE_LEVEL = 6;
+/** From this level on, a closed session refuses each of its writes that arrives late (core/store/sessions.ts). */
+export const OPERATIONS_LEVEL = 7;
 /** The highest level that this build speaks. */
-export const HIGHEST_LEVEL = SITE_LEVEL;
+export const HIGHEST_LEVEL = OPERATIONS_LEVEL;
 
 /** The head of an empty array in CBOR. */
 const ARRAY = 0x80;

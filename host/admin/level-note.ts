@@ -1,6 +1,6 @@
 /** Reports when the cluster's level can be raised, and what the higher level brings. */
 import { COMMANDS } from "../../core/command";
-import { OPENINGS_LEVEL, PROBLEMS_LEVEL, SHORT_LEASES_LEVEL, SITE_LEVEL } from "../../core/level";
+import { OPENINGS_LEVEL, OPERATIONS_LEVEL, PROBLEMS_LEVEL, SHORT_LEASES_LEVEL, SITE_LEVEL } from "../../core/level";
 import { MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import type { BalsaClient, Peer } from "../../platform/node/client/client";
 
@@ -16,6 +16,7 @@ const OTHER_GAINS: readonly Gain[] = [
 	{ level: SHORT_LEASES_LEVEL, gain: "a job can move sooner and boards share the time of day" },
 	{ level: PROBLEMS_LEVEL, gain: "each board knows the problems of the others" },
 	{ level: SITE_LEVEL, gain: "the boards report more kinds of problem" },
+	{ level: OPERATIONS_LEVEL, gain: "a closed session refuses late writes" },
 ];
 
 type Commands = readonly { readonly level: number }[];
