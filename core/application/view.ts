@@ -37,6 +37,8 @@ export interface View {
 	readonly revision: number;
 	/** Differs from its earlier value if a key or a lease may have changed. */
 	readonly changes: number;
+	/** No lease that a key of the view is attached to, or has been, has a higher id. */
+	readonly leaseIdMax: number;
 	/** Why the cluster refuses to show these keys, if it does. */
 	readonly refusal?: number;
 	/** @returns true if the view has this revision or a later one. Otherwise it tries to get there */
@@ -44,8 +46,8 @@ export interface View {
 	/** Finds a key without allocating. The result is valid until the next use of any view. */
 	find(key: Uint8Array): Revisions | undefined;
 	get(key: Uint8Array): Entry | undefined;
-	/** @returns the keys with a prefix, in the order of their bytes */
-	entries(prefix: Uint8Array): Iterable<Entry>;
+	/** @returns the keys of a range, in the order of their bytes. Without `to`, those that begin with `from` */
+	entries(from: Uint8Array, to?: Uint8Array): Iterable<Entry>;
 	/**
 	 * As `entries`, for a view that may have to pass thousands of deleted keys on flash. It yields undefined when those
 	 * have taken the work of a turn. Go on in a later turn, in which the view has a state.

@@ -77,7 +77,8 @@ export class Watcher implements Activity, Listener {
 	}
 
 	private shows(entry: Entry): boolean {
-		return !this.isOver && !(mayBeHidden(entry.key, 0, entry.key.length) && isHidden(entry, this.view));
+		const { view } = this;
+		return !this.isOver && !(mayBeHidden(entry.key, 0, entry.key.length, view.leaseIdMax) && isHidden(entry, view));
 	}
 
 	onEvent(key: Uint8Array, entry: Entry | undefined): void {

@@ -11,9 +11,13 @@
  *   sensors/receipt/c7        the receipt of client 7, whose prefix is "sensors/"
  *   sensors/receipt/t6        names the lease of the values that live for 64 to 127 seconds
  *
+ * No other module knows how the key of a waiter is spelled. The id of a lease is the log index of its grant, and may have
+ * all 48 bits, because a restored cluster takes its first index from the clock.
+ *
  * A program may use such a spelling too. So a key counts as Balsa's only if its lease or its value also fits.
  */
 import { asciiOf } from "../bytes";
+import { endOf, keyOf, sortable } from "./recipes/names";
 
 /** The letter in the key of a waiter that wants a job or lock alone. It waits for all earlier waiters. */
 export const EXCLUDING = "w";
@@ -33,8 +37,9 @@ export const OWN_PREFIX = "balsa/";
 /** What follows that prefix, or the prefix of a client. */
 export const RECEIPTS = "receipt/";
 
-/** A lease's id is a log index. At 1,000 entries a second, a log takes 35 years to get this far. */
-const LEASE_ID_MAX = 0xffffffffff;
+export const LEASE_ID_MAX = 0xffffffffffff;
+/** No cluster appends so many entries in its life: at 1,000 a second, that takes 35 years. */
+const ENTRIES_MAX = 0xffffffffff;
 /** No receipt and no note is longer. */
 const VALUE_BYTES_MAX = 64;
 
@@ -54,12 +59,61 @@ export function spellingOf(bytes: Uint8Array): string {
 	return text;
 }
 
+/** @param kind EXCLUDING or SHARING */
+export function waiterKey(name: string | Uint8Array, kind: string, lease: number): Uint8Array {
+	return keyOf(name, `/${kind}${sortable(lease)}`);
+}
+
+/** @returns what the keys of all waiters of one kind begin with. Many keys of a program may begin with it too */
+export function waiterPrefix(name: string | Uint8Array, kind: string): Uint8Array {
+	return keyOf(name, `/${kind}`);
+}
+
+/**
+ * @param leaseIdMax keeps the program's keys out of the range, such as thousands of NAME/reading/N or NAME/r202612291200
+ * @returns the start and the end of a range with all waiters of one kind
+ */
+export function waiterRange(name: string | Uint8Array, kind: string, leaseIdMax: number): [Uint8Array, Uint8Array] {
+	return [waiterKey(name, kind, 0), endOf(waiterKey(name, kind, leaseIdMax))];
+}
+
+/**
+ * Serves a reader that does not know the log's present index. A cluster's index and revision begin alike, also after a
+ * restore, and only its entries move them.
+ * @param known any index, revision or id of a lease that this cluster has given out
+ * @returns a number that no id of a lease in this cluster exceeds
+ */
+export function leaseIdBound(known: number): number {
+	return Math.min(known + ENTRIES_MAX, LEASE_ID_MAX);
+}
+
+/** @returns the name of the job in the key of a waiter */
+export function jobNameOf(key: Uint8Array): Uint8Array {
+	return key.subarray(0, key.length - WAITER_BYTES);
+}
+
+/**
+ * @param key begins with the name and a slash
+ * @returns false if the key can only be a waiter of another job, such as NAME/tray
+ */
+export function isInQueueOf(name: Uint8Array, key: Uint8Array): boolean {
+	return key.length === name.length + WAITER_BYTES;
+}
+
 /** @returns the id of the lease that a key spells in the manner of a waiter, or 0 */
 export function spelledLease(key: Uint8Array): number {
 	if (key[key.length - WAITER_BYTES] !== 0x2f) return 0;
 	const end = spellingOf(key.subarray(key.length - WAITER_BYTES));
-	const id = /^\/[wr][0-9a-f]+$/.test(end) ? Number.parseInt(end.slice(2), 16) : 0;
-	return id <= LEASE_ID_MAX ? id : 0;
+	return /^\/[wr][0-9a-f]+$/.test(end) ? Number.parseInt(end.slice(2), 16) : 0;
+}
+
+/** As `spelledLease`, but 0 for an id that the cluster cannot have reached. That spares a client a question for each key. */
+export function possibleLease(
+	key: Uint8Array,
+	stored: { readonly lease: number; readonly modRevision: number },
+): number {
+	const id = spelledLease(key);
+	return id === stored.lease || id <= leaseIdBound(stored.modRevision) ? id : 0;
 }
 
 /** @returns true if the key of a waiter has the letter SHARING */
@@ -146,12 +200,16 @@ export function isHidden(pair: Pair, leases: { hasLease(id: number): boolean }):
 }
 
 /** @returns true for each key that `isHidden` may accept, and for few others. It reads a few bytes, and allocates nothing */
-export function mayBeHidden(bytes: Uint8Array, key: number, length: number): boolean {
+export function mayBeHidden(bytes: Uint8Array, key: number, length: number, leaseIdMax: number): boolean {
 	let at = key + length - 1;
 	while (at > key && bytes[at] !== 0x2f) at--;
 	const tailBytes = key + length - at;
-	// "/w0…" or "/r0…"
-	if (bytes[key] === 0 || (tailBytes === WAITER_BYTES && bytes[at + 2] === 0x30)) return true;
+	if (bytes[key] === 0) return true;
+	// "/w" or "/r", and the first digit of an id
+	if (tailBytes === WAITER_BYTES && (bytes[at + 1] === 0x77 || bytes[at + 1] === 0x72)) {
+		const digit = bytes[at + 2] - (bytes[at + 2] > 0x39 ? 0x57 : 0x30);
+		if (digit * 0x100000000000 <= leaseIdMax) return true;
+	}
 	// "/takes" after an item
 	if (tailBytes === 6 && at - 13 >= key && bytes[at - 13] === 0x2f && bytes[at + 1] === 0x74) return true;
 	// The first and the last letter of "receipt"

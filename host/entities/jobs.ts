@@ -1,6 +1,6 @@
 /** Finds the holder of each job in the keys that `lead`, elections and locks store (core/client/keys.ts). */
 import { type Entity, recordedJob } from "../../core/application/page/entity";
-import { isSharing, isWaiter, spelledLease, WAITER_BYTES } from "../../core/client/keys";
+import { isSharing, isWaiter, jobNameOf, possibleLease } from "../../core/client/keys";
 import { DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../core/reasons";
 import type { BalsaClient, Pair } from "../../platform/node/client/client";
 
@@ -30,11 +30,11 @@ export class Leases {
 	}
 
 	/** Asks for each lease that a key spells without being attached to it. A lease that has ended never returns. */
-	async learn(pairs: Iterable<Pick<Pair, "key" | "lease">>): Promise<void> {
+	async learn(pairs: Iterable<Pick<Pair, "key" | "lease" | "modRevision">>): Promise<void> {
 		if (this.#exists.size > KNOWN_LEASES_MAX) this.#exists.clear();
-		for (const { key, lease } of pairs) {
-			const id = spelledLease(key);
-			if (id === 0 || id === lease || this.#exists.get(id) === false) continue;
+		for (const pair of pairs) {
+			const id = possibleLease(pair.key, pair);
+			if (id === 0 || id === pair.lease || this.#exists.get(id) === false) continue;
 			const { reason } = await this.#client.timeToLive(id);
 			// FORBIDDEN means that the lease has keys outside this client's prefix.
 			if (![DONE, FORBIDDEN, LEASE_NOT_FOUND].includes(reason)) return;
@@ -48,7 +48,7 @@ export function jobsOf(pairs: Iterable<Pair>, leases: Leases): Job[] {
 	const lines = new Map<string, { front: Pair; waiting: number }>();
 	const waiters = [...pairs].filter((pair) => isWaiter(pair, leases));
 	for (const waiter of waiters.sort((a, b) => a.createRevision - b.createRevision)) {
-		const name = Buffer.from(waiter.key.subarray(0, -WAITER_BYTES)).toString("hex");
+		const name = Buffer.from(jobNameOf(waiter.key)).toString("hex");
 		const line = lines.get(name);
 		if (line === undefined) lines.set(name, { front: waiter, waiting: 0 });
 		else line.waiting++;
@@ -56,7 +56,7 @@ export function jobsOf(pairs: Iterable<Pair>, leases: Leases): Job[] {
 	return [...lines.values()]
 		.filter(({ front }) => !isSharing(front.key))
 		.map(({ front, waiting }) => ({
-			name: front.key.subarray(0, -WAITER_BYTES),
+			name: jobNameOf(front.key),
 			holder: front.value,
 			token: front.createRevision,
 			waiting,

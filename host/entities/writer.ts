@@ -98,7 +98,7 @@ export class Writer {
 		if (isOfPageOrAlerts(key))
 			throw refused("KEY_OF_BALSA: this key belongs to the boards' page or alerts; use `balsa page` or `balsa alerts`");
 		const leases = new Leases(this.#client);
-		await leases.learn([{ key, lease: 0 }]);
+		await leases.learn([{ key, lease: 0, modRevision: Infinity }]);
 		if (leases.hasLease(spelledLease(key)))
 			throw refused("KEY_OF_A_JOB: `lead` or a lock owns this key; choose another");
 		// Most keys are spelled like none of Balsa's, and need no read.

@@ -1,7 +1,7 @@
 /** Turns the keys, the jobs and the health of the boards into retained messages. */
 
 import { outputReading } from "../../core/application/record/value";
-import { isHidden, spelledLease } from "../../core/client/keys";
+import { isHidden, possibleLease, spelledLease } from "../../core/client/keys";
 import type { Pair, WatchEvent } from "../../platform/node/client/client";
 import { frontOf, type Job, jobsOf, type Leases } from "../entities/jobs";
 import { type BoardHealth, type Entity, problemsAmong } from "../entities/model";
@@ -130,7 +130,7 @@ export class Publisher {
 		const isShown = !isDeletion && !isHidden(pair, this.#leases);
 		this.#setState(topic, isShown ? pair.value : undefined);
 		if (isDeletion) this.#waiters.delete(topic);
-		else if (spelledLease(pair.key) !== 0) this.#waiters.set(topic, pair);
+		else if (possibleLease(pair.key, pair) !== 0) this.#waiters.set(topic, pair);
 		return topic;
 	}
 

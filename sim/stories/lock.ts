@@ -1,8 +1,8 @@
 /** The story of a lock. It makes the calls of core/client/recipes/line.ts itself, because a world runs no promises. */
 import type { Call } from "../../core/client/call";
-import { EXCLUDING } from "../../core/client/keys";
+import { EXCLUDING, waiterKey } from "../../core/client/keys";
 import type { Verb } from "../../core/client/recipes/driver";
-import { bytesOf, keyOf, sortable } from "../../core/client/recipes/names";
+import { bytesOf } from "../../core/client/recipes/names";
 import { grant, transact } from "../../core/client/store-calls";
 import { TransactionBuilder } from "../../core/client/transaction-builder";
 import { EQUAL, TARGET_CREATE_REVISION } from "../../core/program";
@@ -29,7 +29,7 @@ class Contender {
 			this.answers.push({ createRevision, holds, lease });
 		});
 		const { lease } = this.ask((client, call) => grant(client, call, seconds));
-		const [key, value] = [keyOf("pump", `/${EXCLUDING}${sortable(lease)}`), bytesOf(name)];
+		const [key, value] = [waiterKey("pump", EXCLUDING, lease), bytesOf(name)];
 		this.key = key;
 		this.token = this.ask((client, call) =>
 			client.put(call, key, 0, key.length, value, 0, value.length, lease),

@@ -6,8 +6,8 @@
 import { compare } from "../../bytes";
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
-import { EXCLUDING, isWaiter, SHARING } from "../../client/keys";
-import { keyOf, sortable } from "../../client/recipes/names";
+import { EXCLUDING, leaseIdBound, SHARING, waiterKey, waiterRange } from "../../client/keys";
+import { keyOf } from "../../client/recipes/names";
 import { DELETE } from "../../command";
 import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../reasons";
 import { Chore } from "../chore";
@@ -15,6 +15,7 @@ import { textOf } from "../data";
 import { Lease } from "../lease";
 import type { Activity, Runtime } from "../runtime";
 import type { Entry, View } from "../view";
+import { waitersIn } from "./waiters";
 
 /*
  * The key stays for as long as the job runs or stops:
@@ -58,7 +59,7 @@ export class Place extends Chore {
 	private readonly options: PlaceOptions;
 	private state = WAITING;
 	private rank = BEHIND_OTHER_KIND;
-	/** Shows the waiters of the kind that `rank` names. */
+	/** While the board has a position, it shows the waiters of the kind that `rank` names. */
 	private view: View;
 	/** The id of the lease to which `key` is attached. */
 	private keyLease = 0;
@@ -70,7 +71,7 @@ export class Place extends Chore {
 		this.name = name;
 		this.key = name;
 		this.options = options;
-		this.view = runtime.view(this.waitersPrefix);
+		this.view = this.openView();
 		// Two places with one name and one lease would have the same key.
 		const isRival = ({ place }: Activity & { place?: Place }, lease: Lease) =>
 			place?.lease === lease && compare(place.name, 0, place.name.length, name, 0, name.length) === 0;
@@ -195,24 +196,28 @@ export class Place extends Chore {
 		return this.dueMs;
 	}
 
-	/** Begins the keys that the view shows. The id of a lease is short enough to begin with two zeros. */
-	private get waitersPrefix(): Uint8Array {
+	private get followedKind(): string {
 		const otherKind = this.kind === SHARING ? EXCLUDING : SHARING;
-		return keyOf(this.name, `/${this.rank === BEHIND_OTHER_KIND ? otherKind : this.kind}00`);
+		return this.rank === BEHIND_OTHER_KIND ? otherKind : this.kind;
+	}
+
+	private openView(): View {
+		const range = waiterRange(this.name, this.followedKind, leaseIdBound(this.keyLease));
+		return this.runtime.view(range[0], range[1]);
 	}
 
 	private forget(): void {
 		this.position = 0;
-		this.follow(BEHIND_OTHER_KIND);
+		this.lookedAt = 0;
+		this.rank = BEHIND_OTHER_KIND;
 	}
 
 	private follow(rank: typeof BEHIND_OTHER_KIND | typeof BEHIND_OWN_KIND): void {
-		const isSameView = rank === this.rank;
 		this.rank = rank;
 		this.lookedAt = 0;
-		if (isSameView || this.isClosed) return;
+		if (this.isClosed) return;
 		this.view.close?.();
-		this.view = this.runtime.view(this.waitersPrefix);
+		this.view = this.openView();
 	}
 
 	/** Moves up in the queue as far as the view allows, and checks that this board's key is still there. */
@@ -230,14 +235,18 @@ export class Place extends Chore {
 		if (this.rank !== FIRST && this.usedAhead() <= this.room) this.rank = FIRST;
 	}
 
-	/** @returns the total amount of the older waiters in the view */
+	/**
+	 * @returns the total amount of the older waiters in the view. It is Infinity if this board should be among the waiters
+	 * and is not, because a list that lacks one waiter may lack others too
+	 */
 	private usedAhead(): number {
-		const { key, position, view } = this;
 		let used = 0;
-		for (const other of view.entries(this.waitersPrefix))
-			if (other.createRevision < position && other.key.length === key.length && isWaiter(other, view))
-				used += this.amountOf(other);
-		return used;
+		let isComplete = this.rank === BEHIND_OTHER_KIND;
+		for (const waiter of waitersIn(this.view, this.name, this.followedKind)) {
+			if (waiter.createRevision < this.position) used += this.amountOf(waiter);
+			if (waiter.createRevision === this.position) isComplete = true;
+		}
+		return isComplete ? used : Infinity;
 	}
 
 	begin(client: Client, call: number): number {
@@ -247,7 +256,7 @@ export class Place extends Chore {
 		this.keyLease = this.lease.id;
 		// Without a lease the key would stay forever.
 		if (this.keyLease === 0) return LEASE_NOT_FOUND;
-		const key = keyOf(this.name, `/${this.kind}${sortable(this.keyLease)}`);
+		const key = waiterKey(this.name, this.kind, this.keyLease);
 		const label = keyOf(this.label, "");
 		this.key = key;
 		return client.put(call, key, 0, key.length, label, 0, label.length, this.keyLease);
@@ -258,7 +267,8 @@ export class Place extends Chore {
 		if (call === null || (reason !== DONE && reason !== KEY_NOT_FOUND)) return;
 		if (call.command === DELETE) this.keyLease = 0;
 		else if (call.createRevision !== this.position && this.keyLease === this.lease.id) {
-			this.forget();
+			this.position = 0;
+			this.follow(BEHIND_OTHER_KIND);
 			// A key that is older than its lease was somebody else's. Its create revision would overtake the holder.
 			// A board that still holds the job stops first, and then gets the same answer again.
 			if (call.createRevision > this.lease.grantRevision) this.position = call.createRevision;

@@ -57,6 +57,10 @@ export class Copy implements View {
 		return this.store === null ? NO_STATE : this.store.revision + this.store.leases.changes;
 	}
 
+	get leaseIdMax(): number {
+		return this.store === null ? 0 : this.store.appliedIndex;
+	}
+
 	/** Asks the leader for its revision, if the copy still waits for that. */
 	protected ask(calls: Calls, nowMs: number): void {
 		if (this.floor !== UNASKED || !calls.link.hasLeader || committedOf(this.host) === null) return;
@@ -105,12 +109,12 @@ export class Copy implements View {
 		return this.find(key) && valueIn(this.store as Store, asBytes);
 	}
 
-	entries(prefix: Uint8Array): Iterable<Entry> {
-		return this.scan(prefix, false) as Iterable<Entry>;
+	entries(from: Uint8Array, to?: Uint8Array): Iterable<Entry> {
+		return this.scan(from, false, to) as Iterable<Entry>;
 	}
 
-	*scan(prefix: Uint8Array, mayPause = true): Iterable<Entry | undefined> {
-		const listing = new Listing(prefix, this.host.limits);
+	*scan(from: Uint8Array, mayPause = true, to?: Uint8Array): Iterable<Entry | undefined> {
+		const listing = new Listing(from, this.host.limits, to);
 		for (let store = this.finish(); store !== null; store = this.finish()) {
 			if (listing.next(store, mayPause)) yield foundIn(store);
 			else if (listing.hasMore) yield undefined;
@@ -134,7 +138,7 @@ export class Copy implements View {
 		while (store !== null && listing.next(store, false)) {
 			const { bytes } = store.keys;
 			const { keyLength, keyOffset } = store.view.found;
-			if (!mayBeHidden(bytes, keyOffset, keyLength) || !isHidden(foundIn(store), this))
+			if (!mayBeHidden(bytes, keyOffset, keyLength, store.appliedIndex) || !isHidden(foundIn(store), this))
 				return textFrom(bytes, keyOffset, keyLength);
 		}
 		return undefined;

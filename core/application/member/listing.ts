@@ -1,5 +1,5 @@
 /**
- * A position among the keys with a prefix. Its user may read other keys in between, or await, so it cannot leave its
+ * A position in a range of keys. Its user may read other keys in between, or await, so it cannot leave its
  * position in the store's view. With keys in RAM, it keeps their index for as long as the store does not change. Otherwise
  * it seeks again, and an LSM tree goes on where its cursors are (core/lsm/merge.ts).
  */
@@ -20,8 +20,9 @@ export class Listing {
 	private revision = -1;
 	private size = 0;
 
-	constructor(prefix: Uint8Array, limits: Limits) {
-		this.rest = rangeOf(prefix);
+	/** @param to as for `rangeOf` */
+	constructor(from: Uint8Array, limits: Limits, to?: Uint8Array) {
+		this.rest = rangeOf(from, to);
 		this.bookmark = new Bookmark(limits.keyBytes + 1);
 		this.isInRam = limits.treeSectors === undefined;
 	}
@@ -74,11 +75,11 @@ export class Listing {
 	}
 }
 
-/** @returns the range of the keys that begin with a prefix */
-export function rangeOf(prefix: Uint8Array): Range {
-	const range = new Range(prefix);
-	range.length = prefix.length;
-	range.endBytes = endOf(prefix);
+/** @param to the end of the range. Without it, the range has the keys that begin with `from` */
+export function rangeOf(from: Uint8Array, to?: Uint8Array): Range {
+	const range = new Range(from);
+	range.length = from.length;
+	range.endBytes = to ?? endOf(from);
 	range.endLength = range.endBytes.length;
 	range.hideUsers();
 	return range;

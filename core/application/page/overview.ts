@@ -1,5 +1,3 @@
-/** Answers the requests of the boards' own page (protocol.ts). It reads and writes only the keys of the entities. */
-import { EXCLUDING, isWaiter, WAITER_BYTES } from "../../client/keys";
 import { bytesOf } from "../../client/recipes/names";
 import { TRANSACTION } from "../../command";
 import { PROBLEMS_LEVEL } from "../../level";
@@ -8,12 +6,12 @@ import { DONE } from "../../reasons";
 import { dottedAddress } from "../../text/address-check";
 import { keyFrom, textOf, valueFrom } from "../data";
 import { ClusterError } from "../errors";
+import { firstWaiter } from "../job/waiters";
 import { addressOf, levelOf, memberIdsOf } from "../member/roster";
-import { firstWaiter } from "../problems/jobs";
 import { ProblemList } from "../problems/list";
 import type { Runtime } from "../runtime";
 import { Draft } from "../transaction";
-import type { Entry, View } from "../view";
+import type { View } from "../view";
 import { checkCommand, completed, type Entity, isSensor, namesBoards, recordedJob } from "./entity";
 import { Gate, noMajority, PageRequest, type Pass, type Waiting } from "./gate";
 import { type HttpRequest, headOf, jsonOf, Refusal } from "./http";
@@ -31,12 +29,7 @@ const ROWS = 6;
 
 /** @returns the label of the job's oldest waiter */
 function holderOf(view: View, job: string): string | undefined {
-	const prefix = bytesOf(`${job}/${EXCLUDING}00`);
-	let front: Entry | undefined;
-	for (const entry of view.entries(prefix)) {
-		const isOfJob = entry.key.length === prefix.length - 4 + WAITER_BYTES && isWaiter(entry, view);
-		if (isOfJob && entry.createRevision < (front?.createRevision ?? Infinity)) front = entry;
-	}
+	const front = firstWaiter(view, bytesOf(job));
 	return front && textOf(front.value);
 }
 
@@ -144,7 +137,7 @@ export class Overview implements Site {
 		const entry = view.get(bytesOf(entity.key));
 		const value = entry ? textOf(entry.value) : entity.default?.toString();
 		const job = recordedJob(entity);
-		const front = job && firstWaiter(view, bytesOf(`${job}/${EXCLUDING}00`));
+		const front = job && (firstWaiter(view, bytesOf(job))?.createRevision ?? 0);
 		return { ...entity, value, front, holder: entity.job && holderOf(view, entity.job) };
 	}
 

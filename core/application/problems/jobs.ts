@@ -1,14 +1,12 @@
 /** The problems of a job: it keeps failing to start, or it runs without a majority. */
-import { EXCLUDING, isWaiter } from "../../client/keys";
-import { keyOf } from "../../client/recipes/names";
 import { SITE_LEVEL } from "../../level";
 import type { Finding } from "../../wire/problems";
 import type { Campaign } from "../campaign";
 import { textOf } from "../data";
+import { firstWaiter } from "../job/waiters";
 import type { LoneCampaign } from "../lone-campaign";
 import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
-import type { View } from "../view";
 import { keepNote, type Note, notesOf, placeOfNote } from "./notebook";
 
 /** A job counts as running when one board has held it for this much longer than a failed start has taken. */
@@ -22,14 +20,6 @@ function errorText(thrown: unknown): string {
 	} catch {
 		return "an object";
 	}
-}
-
-/** @returns the queue position of the oldest waiter with a prefix; 0 if there is none */
-export function firstWaiter(view: View, prefix: Uint8Array): number {
-	let first = 0;
-	for (const entry of view.entries(prefix))
-		if (isWaiter(entry, view) && (first === 0 || entry.createRevision < first)) first = entry.createRevision;
-	return first;
 }
 
 /**
@@ -90,8 +80,7 @@ class FailedJob implements Note {
 		const { campaign, runtime } = this;
 		// Without a leader, the copy may show a holder that has stopped long ago.
 		if (!runtime.calls.link.hasLeader) return 0;
-		const prefix = keyOf(campaign.name, `/${EXCLUDING}00`);
-		return firstWaiter(runtime.view(prefix), prefix);
+		return firstWaiter(runtime.view(campaign.name), campaign.name)?.createRevision ?? 0;
 	}
 }
 

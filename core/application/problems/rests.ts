@@ -1,13 +1,12 @@
 /** Finds an output that never runs, because its job is interrupted again and again before the rest is over. */
-import { EXCLUDING } from "../../client/keys";
-import { keyOf } from "../../client/recipes/names";
+import { EXCLUDING, waiterPrefix } from "../../client/keys";
 import { ENDLESS_REST, type Finding } from "../../wire/problems";
 import type { Campaign } from "../campaign";
 import { textOf } from "../data";
 import type { Outputs, RestingOutput } from "../job/output";
+import { firstWaiter } from "../job/waiters";
 import type { Runtime } from "../runtime";
 import { NO_STATE } from "../view";
-import { firstWaiter } from "./jobs";
 
 /** One takeover can cost two rests. It is a problem if the output has to wait for this much longer. */
 const GRACE_MS = 60_000;
@@ -28,7 +27,7 @@ class RestWatch {
 	private savedSteps: number;
 
 	constructor(name: Uint8Array, pin: number, { host, nowMs }: Runtime) {
-		this.prefix = keyOf(name, `/${EXCLUDING}00`);
+		this.prefix = waiterPrefix(name, EXCLUDING);
 		const saved = (host.memos?.read(`rest${pin}`) || "0 0 0").split(" ");
 		this.savedSteps = +saved[0];
 		// If only this board has restarted, the holder's rest has gone on.
@@ -37,11 +36,11 @@ class RestWatch {
 		this.freeMs = nowMs - this.savedSteps * STEP_MS;
 	}
 
-	isEndless({ runtime }: Outputs, { startedMs }: Campaign, output: RestingOutput): boolean {
+	isEndless({ runtime }: Outputs, { name, startedMs }: Campaign, output: RestingOutput): boolean {
 		const { nowMs } = runtime;
 		const view = runtime.view(this.prefix);
 		const isSame = view.revision === NO_STATE || view.isUnchanged?.(this.prefix, this.revision);
-		const front = isSame ? this.front : firstWaiter(view, this.prefix);
+		const front = isSame ? this.front : (firstWaiter(view, name)?.createRevision ?? 0);
 		if (front !== this.front || startedMs !== this.startedMs) this.changedMs = nowMs;
 		this.front = front;
 		this.startedMs = startedMs;

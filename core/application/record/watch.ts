@@ -1,8 +1,8 @@
 /** Follows an output's record and its job's queue, to know since when the output is certainly off (rules 4 to 6 of record.ts). */
 import { compare } from "../../bytes";
-import { EXCLUDING, isWaiter, SHARING, spelledLease, WAITER_BYTES } from "../../client/keys";
-import { keyOf } from "../../client/recipes/names";
+import { EXCLUDING, isInQueueOf, SHARING, spelledLease } from "../../client/keys";
 import { textOf } from "../data";
+import { waitersIn } from "../job/waiters";
 import { type Entry, type Listener, NO_STATE, type View } from "../view";
 import { isOff, type RecordValue, recordOf } from "./value";
 
@@ -20,12 +20,18 @@ export class RecordWatch implements Listener {
 	offSinceMs = Infinity;
 	/** All fields are as of this revision. */
 	revision = NO_STATE;
+	leaseIdMax = 0;
 	private leaseChanges = 0;
 	private isOutdated = false;
 
 	constructor(key: Uint8Array, prefix: Uint8Array) {
 		this.key = key;
 		this.prefix = prefix;
+	}
+
+	/** The name of the job. */
+	get name(): Uint8Array {
+		return this.prefix.subarray(0, -1);
 	}
 
 	/** The queue position of the holder; 0 if there is none. */
@@ -37,6 +43,7 @@ export class RecordWatch implements Listener {
 	look(view: View, nowMs: number): boolean {
 		const { changes, revision } = view;
 		if (revision === NO_STATE) return false;
+		this.leaseIdMax = view.leaseIdMax;
 		// An overwritten waiter leaves the queue with its lease, and its key stays.
 		this.isOutdated = changes - revision !== this.leaseChanges;
 		if (revision !== this.revision && !view.replay(this.prefix, this.revision, this)) {
@@ -62,7 +69,8 @@ export class RecordWatch implements Listener {
 	}
 
 	private isOfQueue(key: Uint8Array): boolean {
-		return key.length === this.prefix.length - 1 + WAITER_BYTES && spelledLease(key) !== 0;
+		const id = spelledLease(key);
+		return id !== 0 && id <= this.leaseIdMax && isInQueueOf(this.name, key);
 	}
 
 	/** It needs the record as it was before, because `enrolled` says nothing of the waiters that had left by its write. */
@@ -70,8 +78,7 @@ export class RecordWatch implements Listener {
 		const before = this.queue;
 		this.queue = [];
 		for (const kind of [EXCLUDING, SHARING])
-			for (const entry of view.entries(keyOf(this.prefix, `${kind}00`)))
-				if (this.isOfQueue(entry.key) && isWaiter(entry, view)) this.queue.push(entry.createRevision);
+			for (const waiter of waitersIn(view, this.name, kind)) this.queue.push(waiter.createRevision);
 		this.queue.sort((a, b) => a - b);
 		const [enrolled, front] = [this.value?.enrolled ?? 0, this.front || Infinity];
 		if (before.some((position) => position > enrolled && position < front)) this.offSinceMs = Infinity;

@@ -1,8 +1,8 @@
 /** Writes an output's record. Each write adds the time and the starts that this board has counted, at most once. */
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
-import { EXCLUDING } from "../../client/keys";
-import { bytesOf, endOf, keyOf } from "../../client/recipes/names";
+import { EXCLUDING, leaseIdBound, waiterRange } from "../../client/keys";
+import { bytesOf } from "../../client/recipes/names";
 import { TRANSACTION } from "../../command";
 import { TARGET_CREATE_REVISION, TARGET_MOD_REVISION } from "../../program";
 import { DONE, OUTCOME_UNKNOWN } from "../../reasons";
@@ -105,9 +105,9 @@ export class RecordWriter extends Chore {
 
 	/** Lets the write fail if another board may hold the job by then. */
 	private fence(draft: Draft, place: Place): void {
-		const { front, prefix, revision } = this.watch;
-		const waiters = keyOf(prefix, `${EXCLUDING}00`);
-		if (front === 0) draft.expectNoNewKey(waiters, endOf(waiters), revision);
+		const { front, leaseIdMax, name, revision } = this.watch;
+		const [from, to] = waiterRange(name, EXCLUDING, leaseIdBound(leaseIdMax));
+		if (front === 0) draft.expectNoNewKey(from, to, revision);
 		else draft.expect(place.key, TARGET_CREATE_REVISION, front);
 	}
 

@@ -12,12 +12,12 @@
 import { U32_MAX } from "../../command";
 import { BAD_REQUEST, DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../reasons";
 import { PAGE_PAIR, PageReader } from "../../wire/page";
-import { EXCLUDING, isSharing, spelledLease, WAITER_BYTES } from "../keys";
+import { EXCLUDING, isInQueueOf, isSharing, possibleLease, waiterKey } from "../keys";
 import { timeToLive } from "../leases";
 import { isWhole } from "../limits";
 import { type CallAnswer, checkDriver, type Driver, insist, RecipeFailure, type Verb } from "./driver";
 import { KeptLease } from "./kept-lease";
-import { bytesOf, keyOf, nextKey, sortable } from "./names";
+import { bytesOf, keyOf, nextKey } from "./names";
 import { Wait, type WaitOptions } from "./wait";
 
 const SECONDS = 10;
@@ -81,21 +81,18 @@ export interface Place {
 
 export class Line {
 	private readonly driver: Driver;
-	private readonly name: string | Uint8Array;
+	private readonly name: Uint8Array;
 	/** The start of the range that has the waiters' keys. */
 	private readonly from: Uint8Array;
 	/** The end of that range, exclusive. */
 	private readonly to: Uint8Array;
-	/** The length of a waiter's key. */
-	private readonly keyBytes: number;
 
 	constructor(driver: Driver, name: string | Uint8Array) {
 		checkDriver(driver);
 		this.driver = driver;
-		this.name = name;
+		this.name = bytesOf(name);
 		this.from = keyOf(name, "/");
 		this.to = keyOf(name, "0");
-		this.keyBytes = this.from.length - 1 + WAITER_BYTES;
 	}
 
 	/**
@@ -130,7 +127,7 @@ export class Line {
 		checkMs: number,
 	): Promise<Ownership | undefined> {
 		const { driver } = this;
-		const key = keyOf(this.name, `/${kind}${sortable(lease.id)}`);
+		const key = waiterKey(this.name, kind, lease.id);
 		const patience = {
 			leftMs: () => Math.min(lease.leftMs(), wait.leftMs()),
 			hear: (reason: number) => wait.hear(reason),
@@ -160,7 +157,7 @@ export class Line {
 	 * @returns an empty array if a read fails, because a part of the queue could show the wrong holder
 	 */
 	async waiters(read: (verb: Verb) => Promise<CallAnswer>): Promise<Place[]> {
-		const { keyBytes, to } = this;
+		const { name, to } = this;
 		const found: Place[] = [];
 		const reader = new PageReader();
 		let { from } = this;
@@ -174,7 +171,7 @@ export class Line {
 				const key = value.slice(reader.keyOffset, reader.keyOffset + reader.keyLength);
 				from = nextKey(key);
 				// Other keys may have the same prefix: "printer/tray" can be another lock, or a setting.
-				const id = key.length === keyBytes ? spelledLease(key) : 0;
+				const id = isInQueueOf(name, key) ? possibleLease(key, reader) : 0;
 				if (id === 0 || (id !== reader.lease && !(await mayExist(id, read)))) continue;
 				const content = value.slice(reader.valueOffset, reader.valueOffset + reader.valueLength);
 				found.push({ key, token: reader.createRevision, value: content, revision });

@@ -1,9 +1,17 @@
 /** What an update reads to follow the jobs. */
-import { spelledLease, WAITER_BYTES } from "../../../core/client/keys";
+import {
+	EXCLUDING,
+	jobNameOf,
+	leaseIdBound,
+	possibleLease,
+	SHARING,
+	spelledLease,
+	waiterRange,
+} from "../../../core/client/keys";
 import { DONE } from "../../../core/reasons";
 import { METRIC_RESET_REASON } from "../../../core/wire/records";
 import type { BalsaClient } from "../../../platform/node/client/client";
-import { withPrefix } from "../../../platform/node/client/data";
+import { nextKey } from "../../../platform/node/client/data";
 import {
 	type JobState,
 	type ProgramFailure,
@@ -37,14 +45,14 @@ export interface JobSite {
 
 export function waitersAmong(keys: readonly Uint8Array[]): Waiter[] {
 	return keys
-		.map((key) => ({ name: Buffer.from(key.subarray(0, -WAITER_BYTES)), lease: spelledLease(key) }))
+		.map((key) => ({ name: Buffer.from(jobNameOf(key)), lease: spelledLease(key) }))
 		.filter(({ lease }) => lease !== 0);
 }
 
 export function jobSiteOf(client: BalsaClient): JobSite {
 	const keysOf = async (from: Uint8Array, to: Uint8Array) => {
 		const { pairs, reason } = await client.range(from, to, { keysOnly: true }, ASK_MS);
-		return reason === DONE ? pairs.map(({ key }) => key) : [];
+		return reason === DONE ? pairs.filter((pair) => possibleLease(pair.key, pair) !== 0).map(({ key }) => key) : [];
 	};
 	return {
 		nowMs: () => performance.now(),
@@ -58,9 +66,10 @@ export function jobSiteOf(client: BalsaClient): JobSite {
 		async waiters(name) {
 			// A zero byte begins the records of client keys.
 			if (name === undefined) return waitersAmong(await keysOf(Uint8Array.of(1), new Uint8Array()));
+			const { revision } = await client.range(name, nextKey(name), { keysOnly: true }, ASK_MS);
 			// Two ranges, because any number of the program's own keys may lie between them.
-			const prefixes = ["/r00", "/w00"].map((end) => Buffer.concat([name, Buffer.from(end)]));
-			const keys = await Promise.all(prefixes.map((prefix) => keysOf(...withPrefix(prefix))));
+			const ranges = [SHARING, EXCLUDING].map((kind) => waiterRange(name, kind, leaseIdBound(revision)));
+			const keys = await Promise.all(ranges.map((range) => keysOf(...range)));
 			return waitersAmong(keys.flat()).filter((waiter) => waiter.name.equals(name));
 		},
 	};

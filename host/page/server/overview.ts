@@ -1,7 +1,7 @@
 /** Answers the overview page. It asks the cluster only while a page asks. */
 
 import { checkCommand, recordedJob } from "../../../core/application/page/entity";
-import { EXCLUDING, isHidden } from "../../../core/client/keys";
+import { EXCLUDING, isHidden, leaseIdBound, waiterRange } from "../../../core/client/keys";
 import { DONE, FORBIDDEN } from "../../../core/reasons";
 import { type BalsaClient, type Pair, type RangeAnswer, withPrefix } from "../../../platform/node/client/client";
 import { nextKey } from "../../../platform/node/client/data";
@@ -181,7 +181,9 @@ export class Overview {
 		if (more && this.#behind.revision !== revision) {
 			const ranges = this.#entities.flatMap((entity): Range[] => [
 				[Buffer.from(entity.key), nextKey(Buffer.from(entity.key))],
-				...[entity.job, recordedJob(entity)].flatMap((job) => (job ? [withPrefix(`${job}/${EXCLUDING}00`)] : [])),
+				...[entity.job, recordedJob(entity)].flatMap((job) =>
+					job ? [waiterRange(job, EXCLUDING, leaseIdBound(revision))] : [],
+				),
 			]);
 			const start = nextKey(pairs[pairs.length - 1].key);
 			const found = await scan(ranges, start, (from, to) => this.#read(this.#client.rangePage(from, to)));

@@ -11,7 +11,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isPassing } from "../../../core/application/errors";
 import { type Entry, type Listener, NO_STATE, type View } from "../../../core/application/view";
-import { type Pair, spelledLease, spellingOf } from "../../../core/client/keys";
+import { LEASE_ID_MAX, possibleLease, spellingOf } from "../../../core/client/keys";
 import { timeToLive } from "../../../core/client/leases";
 import { RETRY_MS_MIN } from "../../../core/client/timing";
 import { COMPACTED, DONE, LEASE_NOT_FOUND } from "../../../core/reasons";
@@ -41,8 +41,8 @@ interface Contents {
  * Asks for the leases that keys spell without being attached to them (core/client/keys.ts).
  * @returns the ids of those that may exist
  */
-export async function strayLeases(connection: Connection, pairs: readonly Pair[]): Promise<Set<number>> {
-	const ids = pairs.flatMap(({ key, lease }) => ([0, lease].includes(spelledLease(key)) ? [] : spelledLease(key)));
+export async function strayLeases(connection: Connection, pairs: readonly Entry[]): Promise<Set<number>> {
+	const ids = pairs.flatMap((pair) => [possibleLease(pair.key, pair)].filter((id) => id !== 0 && id !== pair.lease));
 	return existing(connection, ids);
 }
 
@@ -61,6 +61,7 @@ export class RemoteView implements View {
 	revision = NO_STATE;
 	changes = 0;
 	refusal = DONE;
+	readonly leaseIdMax = LEASE_ID_MAX;
 	readonly #connection: Connection;
 	readonly #from: Uint8Array;
 	readonly #to: Uint8Array;
@@ -100,8 +101,10 @@ export class RemoteView implements View {
 		return this.#contents.entries.get(spellingOf(key));
 	}
 
-	entries(prefix: Uint8Array): Entry[] {
-		const found = [...this.#contents.entries.values()].filter(({ key }) => begins(key, prefix));
+	entries(from: Uint8Array, to?: Uint8Array): Entry[] {
+		const found = [...this.#contents.entries.values()].filter(({ key }) =>
+			to ? Buffer.compare(key, from) >= 0 && Buffer.compare(key, to) < 0 : begins(key, from),
+		);
 		return found.sort((one, other) => Buffer.compare(one.key, other.key));
 	}
 

@@ -64,6 +64,25 @@ function membersOf(roles: Record<number, number>): Configuration {
 }
 
 describe("lead", () => {
+	for (const index of [1, 2 ** 32 - 4, 2 ** 40 - 4, 6_307_200_000_000, 0x9ffffffffffc, 2 ** 48 - 2 ** 20])
+		it(`has one holder, and then the next, if the ids of leases begin at ${index}`, async () => {
+			const { handedOver, leader, leadership, plant, pumps } = await line(
+				new Plant(3, { age: { index, revision: 1 } }),
+			);
+			await plant.wait(leader.cluster.put("pump/r202612291200", "17"));
+			assert.deepEqual([...leader.cluster.list("pump/")], [["pump/r202612291200", "17"]]);
+			leadership.close();
+			await plant.advance(1000);
+			assert.deepEqual(pumps.events, handedOver);
+		});
+
+	it("does not start on a board that misses its own key among the waiters", async () => {
+		const { first, leader, pumps } = await line();
+		leader.runtime.view(new Uint8Array()).entries = () => [];
+		await pumps.stand(leader);
+		assert.deepEqual(pumps.events, [`+${first.id}`]);
+	});
+
 	it("has the keys of the recipes' line, and writes nothing while nothing changes", async () => {
 		const { leader, plant, pumps } = await line();
 		const { ids } = leader.member.store.leases;

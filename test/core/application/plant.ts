@@ -18,6 +18,7 @@ import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { Random } from "../../../sim/random";
+import { type Age, formatOld } from "../../old-flash";
 
 export const PORT = 7000;
 const STEP_MS = 10;
@@ -30,6 +31,7 @@ export interface Datagram {
 }
 
 interface Shape {
+	readonly age?: Age;
 	readonly level?: number;
 	readonly hasKey?: boolean;
 	readonly limits?: Limits;
@@ -119,7 +121,9 @@ export class Station extends Device implements Host {
 		super(plant, id);
 		const identity = { clusterHigh: 1, clusterLow: 2, id, incarnation: 1 };
 		const secrets = plant.shape.hasKey ? [{ id: 1, bytes: new Uint8Array(SECRET_BYTES) }] : [];
-		formatNode(this.flash, this.limits, identity, members ?? joiningConfiguration(identity), 0, secrets);
+		const { age } = plant.shape;
+		if (members && age) formatOld(this.flash.bytes, this.limits, identity, members, secrets, age);
+		else formatNode(this.flash, this.limits, identity, members ?? joiningConfiguration(identity), 0, secrets);
 		this.boot();
 	}
 

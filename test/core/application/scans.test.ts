@@ -100,12 +100,12 @@ describe("scans of a member's copy", () => {
 
 	it("examine each key that is hidden", () => {
 		const parts = ["", "\0", "x", "/", "balsa/", "receipt/", "c7", "t6", "3", "/00000000002f", "/takes"];
-		parts.push("/w00000000002a", "/r00ffffffffff");
+		parts.push("/w00000000002a", "/r00ffffffffff", "/wa00000000000");
 		const keys = parts.flatMap((one) => parts.flatMap((two) => parts.map((three) => one + two + three)));
 		const hides = (key: string, value: string) =>
 			isHidden({ key: Buffer.from(key), value: Buffer.from(value), lease: 0 }, { hasLease: () => true });
 		const hidden = keys.filter((key) => hides(key, "~1") || hides(key, "2 takes"));
 		assert.ok(hidden.length > 500);
-		for (const key of hidden) assert.ok(mayBeHidden(Buffer.from(`..${key}..`), 2, key.length), key);
+		for (const key of hidden) assert.ok(mayBeHidden(Buffer.from(`..${key}..`), 2, key.length, 0xa00000000000), key);
 	});
 });

@@ -9,11 +9,11 @@
  */
 import type { Call } from "../../../client/call";
 import type { Client } from "../../../client/client";
-import { isSharing, isWaiter, SHARING, WAITER_BYTES } from "../../../client/keys";
-import { keyOf } from "../../../client/recipes/names";
+import { isSharing, SHARING } from "../../../client/keys";
 import { DONE } from "../../../reasons";
 import { textOf } from "../../data";
 import { Place } from "../../job/place";
+import { waitersIn } from "../../job/waiters";
 import type { Entry, View } from "../../view";
 import type { Claims, Limit, Waiter } from "./division";
 
@@ -32,8 +32,7 @@ function limitsNamed(text: string | undefined, limits: readonly Limit[]): readon
 export function readClaims(view: View, name: Uint8Array, position: number, limits: readonly Limit[]): Claims {
 	const waiters: Waiter[] = [];
 	let foreign = 0;
-	for (const entry of view.entries(keyOf(name, `/${SHARING}00`))) {
-		if (entry.key.length !== name.length + WAITER_BYTES || !isWaiter(entry, view)) continue;
+	for (const entry of waitersIn(view, name, SHARING)) {
 		const text = textOf(entry.value);
 		const match = /^(\d+) of (\d+)-(\d+), board (\d+)(?:, on ([\w -]+))?$/.exec(text);
 		if (match) {

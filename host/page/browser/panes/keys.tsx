@@ -1,34 +1,38 @@
 /** The keys as the last leader had them, with their leases and locks. */
 import { Fragment } from "preact";
+import { isSharing, spelledLease, WAITER_BYTES } from "../../../../core/client/keys";
 import type { KeyView } from "../../../../sim/stream/stream";
 import type { Props } from "../player";
 import { count, seconds, short } from "../words";
 
-/** A place in the line of a lock (core/client/recipes/line.ts): the lock's name, and whether it reads or writes. */
-const PLACE = /^(.*)\/([rw])[0-9a-f]{12}$/;
+/** @returns the name of the lock for which a key waits, and whether it shares that lock */
+function waiterOf(key: string): { name?: string; shares?: boolean } {
+	const bytes = new TextEncoder().encode(key);
+	return spelledLease(bytes) === 0 ? {} : { name: key.slice(0, -WAITER_BYTES), shares: isSharing(bytes) };
+}
 
 /** @returns the keys in their order, but the places of each line in the order in which they wait */
 function inLine(keys: readonly KeyView[]): KeyView[] {
-	const nameOf = ({ key }: KeyView) => PLACE.exec(key)?.[1] ?? `${key} `;
+	const nameOf = ({ key }: KeyView) => waiterOf(key).name ?? `${key} `;
 	const firstOf = (each: KeyView) => keys.findIndex((other) => nameOf(other) === nameOf(each));
 	return [...keys].sort((a, b) => firstOf(a) - firstOf(b) || a.createRevision - b.createRevision);
 }
 
 /** @returns the key; for a place in a line, its name and its rank, because the id of its lease means nothing to people */
 function keyText({ createRevision, key }: KeyView, keys: readonly KeyView[]): string {
-	const name = PLACE.exec(key)?.[1];
+	const { name } = waiterOf(key);
 	if (name === undefined) return key;
-	const before = keys.filter((other) => PLACE.exec(other.key)?.[1] === name && other.createRevision < createRevision);
+	const before = keys.filter((other) => waiterOf(other.key).name === name && other.createRevision < createRevision);
 	return `${name}, place ${before.length + 1}`;
 }
 
 function leaseText({ createRevision, key, untilMs }: KeyView, keys: readonly KeyView[], ms: number): string {
 	const lease = untilMs === null ? "has a lease" : `lease ends in ${seconds(Math.max(0, untilMs - ms), 1)}`;
-	const [, name, kind] = PLACE.exec(key) ?? [];
+	const { name, shares } = waiterOf(key);
 	if (name === undefined) return lease;
 	const waits = keys.some((other) => {
-		const [, otherName, otherKind] = PLACE.exec(other.key) ?? [];
-		return otherName === name && other.createRevision < createRevision && (kind === "w" || otherKind === "w");
+		const waiter = waiterOf(other.key);
+		return waiter.name === name && other.createRevision < createRevision && !(shares && waiter.shares);
 	});
 	return waits ? `waits for the lock; ${lease}` : `holds the lock with fencing token ${createRevision}; ${lease}`;
 }

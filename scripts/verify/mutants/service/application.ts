@@ -13,7 +13,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board leads although an older key stands in the line",
 		oracle: "S5",
 		why: "the board of that key leads",
-		edits: [{ in: "Place.usedAhead", find: "other.createRevision < position", replace: "false" }],
+		edits: [{ in: "Place.usedAhead", find: "waiter.createRevision < this.position", replace: "false" }],
 	},
 	{
 		id: "330b",

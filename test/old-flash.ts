@@ -1,0 +1,28 @@
+/** The flash of a member whose cluster has a long past, or was restored. Its store is empty. */
+import type { Configuration } from "../core/configuration";
+import type { Identity } from "../core/journal/identity";
+import type { Secrets } from "../core/journal/secret";
+import type { Limits } from "../core/limits";
+import { Store } from "../core/store/store";
+import { imageWith } from "../platform/node/member/restored-image";
+
+export interface Age {
+	readonly index: number;
+	/** At most `index`. */
+	readonly revision: number;
+}
+
+export function formatOld(
+	flash: Uint8Array,
+	limits: Limits,
+	identity: Identity,
+	configuration: Configuration,
+	secrets: Secrets,
+	{ index, revision }: Age,
+): void {
+	const store = new Store(limits);
+	store.revision = revision;
+	store.history.forget(revision);
+	store.appliedIndex = configuration.index = index;
+	flash.set(imageWith(store, identity, configuration, { limits, partitionBytes: flash.length }, secrets));
+}
