@@ -32,7 +32,7 @@ function userFolder(variable: string, usual: string, onMac: string): string {
 	return join(isAbsolute(chosen) ? chosen : join(home(), process.platform === "darwin" ? onMac : usual), "balsa");
 }
 
-function home(): string {
+export function home(): string {
 	try {
 		return homedir();
 	} catch {

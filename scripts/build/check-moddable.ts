@@ -170,10 +170,7 @@ async function check(sdk: string, scratch: string, applications: boolean, only =
 	return problems.length === 0 ? 0 : 1;
 }
 
-const options = npmCommand(
-	"check:moddable",
-	"Checks the firmware with the tools of the Moddable SDK that $MODDABLE names.",
-)
+const options = npmCommand("check:moddable", "Checks the firmware with the tools of the Moddable SDK.")
 	.option("--no-applications", "leave out the firmware of profile F, the new projects and the examples")
 	.option(
 		"--only <pattern>",

@@ -3,19 +3,18 @@
  * with 3 without the SDKs.
  */
 import { basename, join } from "node:path";
-import { BuildFailed, EXIT_NO_SDK, findEspIdf, findSdk, withSdk } from "../../host/build/moddable/build";
+import { BuildFailed, EXIT_NO_SDK, withSdk } from "../../host/build/moddable/build";
 import { buildImage } from "../../host/build/moddable/firmware";
-import { findUnchecked } from "../../host/build/moddable/release";
+import { findEspIdf, findSdk, whereSought } from "../../host/build/moddable/installed";
+import { findUnchecked, INSTALL_IDF } from "../../host/build/moddable/release";
 import { manifestOf, type Variant } from "../../host/build/moddable/sdkconfig";
 import { interpreterOption, targetCommand, valuesArgument } from "../../host/build/moddable/target-command";
-import { FLASH_BAUD } from "../../host/build/moddable/tools";
+import { FLASH_BAUD, prepareEspIdf, shellPrefix } from "../../host/build/moddable/tools";
 import { BUILD, ROOT } from "../../host/paths";
-
-const NO_IDF = "NO_SDK: $IDF_PATH does not name ESP-IDF. Run its export.sh; docs/esp32.md says how to get it.";
 
 const command = targetCommand(
 	"build:esp32",
-	"Builds the firmware for an ESP32 board with the SDKs that $MODDABLE and $IDF_PATH name, and checks the image.",
+	"Builds the firmware for an ESP32 board with the Moddable SDK and ESP-IDF, and checks the image.",
 )
 	.addArgument(valuesArgument())
 	.addOption(interpreterOption().conflicts("translated"))
@@ -32,14 +31,17 @@ async function build(sdk: string, scratch: string): Promise<number> {
 	const kind = (translated && "translated") || (interpreter && "interpreter");
 	const words = [basename(target), profile === "F" && "f", kind, flash && `${flash}mb`];
 	const folder = join(BUILD, "esp32", words.filter(Boolean).join("-"));
+	const { environment, problems } = prepareEspIdf();
+	for (const problem of problems) console.error(problem);
 	console.error(`building in ${folder}; that takes some minutes`);
-	const { chip, files, lines } = await buildImage(sdk, scratch, folder, order);
-	const esptool = `python -m esptool --chip ${chip} --port PORT --baud \${ESPTOOL_BAUD:-${FLASH_BAUD}} write-flash ${files.join(" ")}`;
+	const { chip, files, lines } = await buildImage(sdk, scratch, folder, { ...order, environment });
+	const esptool = `${shellPrefix()}python -m esptool --chip ${chip} --port PORT --baud \${ESPTOOL_BAUD:-${FLASH_BAUD}} write-flash ${files.join(" ")}`;
 	console.log([`the firmware links for ${target}`, ...lines, `flash it    (cd "${folder}" && ${esptool})`].join("\n"));
 	return 0;
 }
 
 if (findSdk() !== undefined && findEspIdf() === undefined) {
-	console.error(NO_IDF);
+	const places = whereSought("IDF_PATH");
+	console.error(`NO_SDK: $IDF_PATH does not name ESP-IDF. ${places} To get it, run ${INSTALL_IDF} (docs/esp32.md).`);
 	process.exitCode = EXIT_NO_SDK;
 } else process.exitCode = await withSdk(build);

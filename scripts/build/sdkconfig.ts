@@ -5,6 +5,7 @@ import { layoutOf } from "../../host/build/moddable/prepare";
 import { findUnchecked, PORTABLE_IMAGE } from "../../host/build/moddable/release";
 import { manifestOf, mcconfigLine, type Variant, writeSettings } from "../../host/build/moddable/sdkconfig";
 import { targetCommand } from "../../host/build/moddable/target-command";
+import { shellPrefix } from "../../host/build/moddable/tools";
 import { ROOT } from "../../host/paths";
 
 const command = targetCommand(
@@ -19,7 +20,9 @@ process.exitCode = await withSdk((sdk, scratch) => {
 	layoutOf({ ...variant, target, manifest: join(ROOT, manifestOf(variant)) });
 	const unchecked = findUnchecked(sdk);
 	if (unchecked !== undefined) console.error(`${unchecked} ${PORTABLE_IMAGE}`);
-	console.log(mcconfigLine(writeSettings(sdk, scratch, target, variant), target, manifestOf(variant)));
+	console.log(
+		shellPrefix(sdk) + mcconfigLine(writeSettings(sdk, scratch, target, variant), target, manifestOf(variant)),
+	);
 	console.error("That command ends in a monitor, which holds the port. Leave it with Ctrl-] before `balsa adopt`.");
 	return 0;
 });

@@ -4,7 +4,8 @@
  */
 import { availableParallelism } from "node:os";
 import { Option } from "commander";
-import { EXIT_NO_SDK, findSdk, NO_SDK } from "../../host/build/moddable/build";
+import { EXIT_NO_SDK, noSdk } from "../../host/build/moddable/build";
+import { findSdk } from "../../host/build/moddable/installed";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import type { XsTarget } from "../harness/xs-target";
@@ -145,7 +146,7 @@ async function main(options: Options): Promise<number> {
 	const { jobs, json = false, memory, processor: target = options.board ? "board" : "host" } = options;
 	const board = target !== "host";
 	if (board && memory === "ample") program.error("a board has no ample memory", { exitCode: 2 });
-	const sdk = options.sdk ? (findSdk() ?? program.error(NO_SDK, { exitCode: EXIT_NO_SDK })) : undefined;
+	const sdk = options.sdk ? (findSdk() ?? program.error(noSdk(), { exitCode: EXIT_NO_SDK })) : undefined;
 	const all = await expectedOf(seedsOf(options));
 	const expected = board ? all.filter(fitsBoard) : all;
 	const tooLong = all.length - expected.length;

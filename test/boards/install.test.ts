@@ -147,7 +147,7 @@ describe("an installed Balsa", () => {
 		});
 		// The project has its compiler.
 		const lacking = { stderr: /NO_TOOLS: (?!.*tsc).*\$MODDABLE/s };
-		await assert.rejects(typeBlock(project, "esp32 build", { MODDABLE: "", IDF_PATH: "" }), lacking);
+		await assert.rejects(typeBlock(project, "esp32 build", { MODDABLE: "/nowhere", IDF_PATH: "/nowhere" }), lacking);
 	}
 
 	it("comes from `npm pack`, which like the site needs no program that only Linux has", async () => {

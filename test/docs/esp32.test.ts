@@ -9,9 +9,14 @@ const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
 
 describe("the instructions for an ESP32", () => {
 	it("install the checked release of the SDK, and never the newest", () => {
-		const other = new RegExp(`xs-dev (setup|update)(?! --device| --release ${CHECKED_RELEASE}\\b)`, "g");
+		const other = new RegExp(`xs-dev setup(?! --device| --release ${CHECKED_RELEASE}\\b)`, "g");
 		assert.deepEqual(matchesIn(other, /\.(md|html|c|h)$/), []);
 		assert.ok(read("docs/esp32.md").includes(`xs-dev setup --release ${CHECKED_RELEASE}`));
+	});
+
+	it("mention the commands of xs-dev that delete an SDK only to warn of them", () => {
+		const advice = /(?<!Do not use `)xs-dev (update|teardown)/g;
+		assert.deepEqual(matchesIn(advice, /\.(md|html|c|h|ts|mjs)$/), []);
 	});
 
 	it("name the ports, the pull-down and the option for updates before the tutorial flashes", () => {

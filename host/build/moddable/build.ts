@@ -4,6 +4,7 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync
 import { cpus, tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { ROOT } from "../../paths";
+import { findSdk, whereSought } from "./installed";
 import { INSTALL_SDK } from "./release";
 
 /** Thrown when a tool is missing or fails; the message has the first errors of its output. */
@@ -36,11 +37,13 @@ const SHOWN = { lines: 30, linesAfterError: 3, characters: 400 };
 const ERROR =
 	/(^|\s)\w*error(:| TS\d)|^CMake Error|^Expected ESP IDF|undefined reference|multiple definition|overflowed by|(:|command) not found$/i;
 export const EXIT_NO_SDK = 3;
-export const NO_SDK = `NO_SDK: $MODDABLE does not name a Moddable SDK. To get one, run ${INSTALL_SDK} (docs/esp32.md).`;
+const HOST = process.platform === "darwin" ? "mac" : "lin";
 export const JOBS = `-j${Math.max(1, Math.min(2, cpus().length))}`;
 
-/** @returns what to do about two mistakes that a test does not show */
+/** @returns what to do about mistakes that a test does not show */
 function adviceFor(output: string): string[] {
+	if (/^Expected ESP IDF/m.test(output))
+		return ["Install that version of ESP-IDF beside yours (docs/esp32.md#beside-another-sdk)."];
 	if (/\.json:\d+: error: invalid character/.test(output))
 		return ["The SDK reads only plain JSON: remove the comments."];
 	const [, name] = /module "([^"]+)" not found/.exec(output) ?? [];
@@ -75,18 +78,23 @@ export function run(command: string, options: readonly string[], environment: No
 	return output;
 }
 
-/** @returns the folder of the SDK's host tools */
-function toolsOf(sdk: string): string {
-	const host = process.platform === "darwin" ? "mac" : "lin";
-	for (const kind of ["release", "debug"]) {
-		const folder = join(sdk, "build/bin", host, kind);
-		if (existsSync(join(folder, "mcconfig")) && existsSync(join(folder, "xsl"))) return folder;
-	}
-	throw new BuildFailed(`the SDK's tools were not built: no mcconfig and xsl under ${join(sdk, "build/bin", host)}`);
+/** @returns the folder of the SDK's host tools, if they were built */
+export function toolsOf(sdk: string): string | undefined {
+	return ["release", "debug"]
+		.map((kind) => join(sdk, "build/bin", HOST, kind))
+		.find((folder) => existsSync(join(folder, "mcconfig")) && existsSync(join(folder, "xsl")));
+}
+
+/** xs-dev does not complete an SDK whose folder exists, so the advice is the SDK's own build. */
+export function notBuilt(sdk: string): string {
+	const make = `MODDABLE=${sdk} make -C ${join(sdk, "build/makefiles", HOST)}`;
+	return `the SDK's tools were not built: no mcconfig and xsl under ${join(sdk, "build/bin", HOST)}. Run \`${make}\``;
 }
 
 export function environmentOf(sdk: string, inherited = process.env): NodeJS.ProcessEnv {
-	const path = [toolsOf(sdk), join(ROOT, "node_modules/.bin"), inherited["PATH"] ?? ""].join(delimiter);
+	const tools = toolsOf(sdk);
+	if (tools === undefined) throw new BuildFailed(notBuilt(sdk));
+	const path = [tools, join(ROOT, "node_modules/.bin"), inherited["PATH"] ?? ""].join(delimiter);
 	return { ...inherited, PATH: path, MODDABLE: sdk };
 }
 
@@ -161,26 +169,20 @@ export function makeForHost(sdk: string, manifest: string, name: string, output:
 	return join(output, "bin/lin/release", name);
 }
 
-/** @returns the folder of the SDK that $MODDABLE names, or undefined */
-export function findSdk(): string | undefined {
-	const sdk = process.env["MODDABLE"] ?? "";
-	return sdk !== "" && existsSync(join(sdk, "xs/includes/xsmc.h")) ? sdk : undefined;
-}
-
-/** @returns the folder of ESP-IDF that $IDF_PATH names, or undefined */
-export function findEspIdf(): string | undefined {
-	const folder = process.env["IDF_PATH"] ?? "";
-	return folder !== "" && existsSync(join(folder, "tools/idf.py")) ? folder : undefined;
+/** @returns the message for a command that needs the SDK, and finds none */
+export function noSdk(): string {
+	const places = whereSought("MODDABLE");
+	return `NO_SDK: $MODDABLE does not name a Moddable SDK. ${places} To get one, run ${INSTALL_SDK} (docs/esp32.md).`;
 }
 
 /**
- * Does some work with the SDK that $MODDABLE names, and with a folder that is removed afterwards.
+ * Does some work with the installed SDK, and with a folder that is removed afterwards.
  * @returns an exit code: that of `work`, 1 if a tool fails, or 3 without an SDK
  */
 export async function withSdk(work: (sdk: string, scratch: string) => number | Promise<number>): Promise<number> {
 	const sdk = findSdk();
 	if (sdk === undefined) {
-		console.error(NO_SDK);
+		console.error(noSdk());
 		return EXIT_NO_SDK;
 	}
 	const scratch = mkdtempSync(join(tmpdir(), "balsa-moddable-"));

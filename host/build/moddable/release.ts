@@ -10,14 +10,18 @@ import { join } from "node:path";
 /** .github/CONTRIBUTING.md says how to check another release. */
 export const CHECKED_RELEASE = "8.2.3";
 export const INSTALL_SDK = `\`npm install -g xs-dev\`, and then \`xs-dev setup --release ${CHECKED_RELEASE}\``;
+export const INSTALL_IDF = "`xs-dev setup --device esp32`";
+/** The folder in ~/.local/share for the checked release, if the user has another one too. */
+export const SECOND_SDK = `moddable-${CHECKED_RELEASE}`;
 
 /** @returns undefined for the checked release; otherwise which release the SDK is, and how to get the checked one */
 export function findUnchecked(sdk: string): string | undefined {
 	const file = join(sdk, "tools/VERSION");
 	const release = existsSync(file) ? readFileSync(file, "utf8").trim() : "unknown";
 	if (release === CHECKED_RELEASE) return undefined;
-	const update = `\`xs-dev update --release ${CHECKED_RELEASE}\`, and then \`xs-dev update --device esp32\``;
-	return `UNCHECKED_SDK: the release of the Moddable SDK in ${sdk} is ${release}, but Balsa's compact code is checked only with ${CHECKED_RELEASE}. To install that release, run ${update}.`;
+	// Never advise the command `update` of xs-dev: it deletes $MODDABLE without asking, with the user's own files.
+	const install = `\`export MODDABLE=~/.local/share/${SECOND_SDK}\`, and then \`xs-dev setup --release ${CHECKED_RELEASE}\``;
+	return `UNCHECKED_SDK: the release of the Moddable SDK in ${sdk} is ${release}, but Balsa's compact code is checked only with ${CHECKED_RELEASE}. To install that release beside yours, run ${install} (docs/esp32.md#beside-another-sdk).`;
 }
 
 /** Follows the text of `findUnchecked` when a build goes on. */

@@ -15,7 +15,7 @@ import {
 	TARGET_HELP,
 	valuesArgument,
 } from "../../build/moddable/target-command";
-import { buildTools, FLASH_BAUD, flashTools } from "../../build/moddable/tools";
+import { buildTools, FLASH_BAUD, flashTools, shellPrefix } from "../../build/moddable/tools";
 import { targetIn } from "../../build/project";
 import { readJson } from "../../system/text-file";
 import { refused, usage } from "../../terminal/exit";
@@ -58,7 +58,8 @@ async function build(words: string[], options: BuildOptions, output: Output): Pr
 		if (options.print) {
 			const settings = await prepare(sdk, scratch, resolve("build/sdkconfig"), { ...order, interpreter: true });
 			const named = settings.manifest === manifest ? "manifest.json" : settings.manifest;
-			return output.out(`${[mcconfigLine(settings, target, named), ...values.map(quoted)].join(" ")}\n`);
+			const line = [mcconfigLine(settings, target, named), ...values.map(quoted)].join(" ");
+			return output.out(`${shellPrefix(sdk)}${line}\n`);
 		}
 		if (options.check) {
 			await checkModules(sdk, scratch, resolve("build/check"), { ...order, environment });

@@ -2,7 +2,7 @@
 #include "../../native/private-xs.h"
 
 #if !BALSA_PRIVATE_XS
-#error "This program needs a checked Moddable SDK: run `xs-dev update --release 8.2.3`."
+#error "This program needs release 8.2.3 of the Moddable SDK (docs/esp32.md#beside-another-sdk)."
 #endif
 
 #include "xsmc.h"

@@ -1,7 +1,8 @@
 /** `npm run check -- long`: runs the long checks that have not passed with the present source. */
 import { availableParallelism } from "node:os";
 import { Argument } from "commander";
-import { EXIT_NO_SDK, findSdk } from "../../../host/build/moddable/build";
+import { EXIT_NO_SDK } from "../../../host/build/moddable/build";
+import { findSdk } from "../../../host/build/moddable/installed";
 import { ROOT } from "../../../host/paths";
 import { endingCode, onEnding } from "../../../host/system/ending";
 import { npmCommand } from "../../../host/terminal/npm-command";

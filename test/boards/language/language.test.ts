@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { findSdk } from "../../../host/build/moddable/build";
+import { namedSdk } from "../../sdk";
 import { inImage, inSdk, inTest } from "./engines";
 
 const LINES = readFileSync(join(import.meta.dirname, "cases.txt"), "utf8").match(/^[^#\n].*/gm) ?? [];
 const SAME = LINES.filter((line) => !line.startsWith("!"));
 const DIFFERENT = LINES.filter((line) => line.startsWith("!")).map((line) => line.slice(2));
 const ALL = [...SAME, ...DIFFERENT];
-const SDK = findSdk();
+const SDK = namedSdk();
 
 describe("ordinary JavaScript in a preloaded program", () => {
 	let folder = "";

@@ -7,11 +7,12 @@ import { setImmediate as settle } from "node:timers/promises";
 import { compileFunction } from "node:vm";
 import { RESET_POWER_ON } from "../../../core/text/resets";
 import { Supervisor } from "../../../firmware/application/supervisor";
-import { configure, findSdk } from "../../../host/build/moddable/build";
+import { configure } from "../../../host/build/moddable/build";
 import { ROOT } from "../../../host/paths";
 import { Timers } from "../../../platform/simulated/timers";
+import { namedSdk } from "../../sdk";
 
-const SDK = findSdk();
+const SDK = namedSdk();
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
 
 /** Runs the first module of the manifest. @returns the messages of what its timers throw, which restarts a board */

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { readManifest } from "../../../host/build/moddable/manifest";
@@ -46,7 +46,7 @@ function rulesOf(modules: Iterable<readonly [string, string]>): string {
 	return Array.from(modules, ([name, file]) => `$(MODULES_DIR)/${name}.xsb: ${input(name, file)}\n`).join("");
 }
 
-const UNCHECKED = new RegExp(`UNCHECKED_SDK: .*xs-dev update --release ${CHECKED_RELEASE}`);
+const UNCHECKED = new RegExp(`UNCHECKED_SDK: .*export MODDABLE=.*xs-dev setup --release ${CHECKED_RELEASE}`);
 
 describe("the builds for an ESP32", () => {
 	let sdks = "";
@@ -55,7 +55,7 @@ describe("the builds for an ESP32", () => {
 		writeFileSync(join(sdks, path), data, { mode: 0o755 });
 	}
 	function build(variables: NodeJS.ProcessEnv = {}, ...options: string[]) {
-		const env = { ...process.env, MODDABLE: sdks, IDF_PATH: sdks, ...variables };
+		const env = { ...process.env, HOME: sdks, MODDABLE: sdks, IDF_PATH: sdks, ...variables };
 		const words = ["--import", "tsx", "scripts/build/esp32.ts", `esp32/${BOARD}`, "ledPin=2", ...options];
 		return spawnSync(process.execPath, words, { cwd: ROOT, env, encoding: "utf8", timeout: 120_000 });
 	}
@@ -128,7 +128,7 @@ describe("the builds for an ESP32", () => {
 
 	describe("of a project", () => {
 		function balsa(line: string, variables: NodeJS.ProcessEnv = {}) {
-			const env = { ...process.env, MODDABLE: sdks, IDF_PATH: sdks, ...variables };
+			const env = { ...process.env, HOME: sdks, MODDABLE: sdks, IDF_PATH: sdks, ...variables };
 			const words = [join(ROOT, "host/cli/balsa.mjs"), "esp32", ...line.split(" ")];
 			return spawnSync(process.execPath, words, { cwd: join(sdks, "project"), env, encoding: "utf8" });
 		}
@@ -146,6 +146,54 @@ describe("the builds for an ESP32", () => {
 			);
 			assert.deepEqual([status, existsSync(join(sdks, "project/build"))], [1, false]);
 			assert.match(balsa("flash /dev/null").stderr, /NO_IMAGE/);
+		});
+
+		describe("without variables", () => {
+			const share = (name: string) => join(sdks, ".local/share", name);
+			let shell: NodeJS.ProcessEnv;
+			function install(...names: string[]): void {
+				mkdirSync(share("esp32"), { recursive: true });
+				for (const name of names) symlinkSync(sdks, share(name));
+			}
+			beforeEach(() => {
+				const PATH = pathWithoutLinux(join(sdks, "path"), ["bash", "cp", "git", "ls", "mkdir"]);
+				shell = { PATH, MODDABLE: undefined, IDF_PATH: undefined };
+				for (const name of ["cmake", "idf.py", "make", "ninja", "python"]) write(`exported/${name}`, PYTHON);
+				write("export.sh", 'export PATH="$IDF_PATH/exported:$PATH"');
+				write("project/one", "");
+				include(join(ROOT, "manifest-application.json"));
+			});
+
+			it("build and flash with what xs-dev has installed, and print a command that runs in the same shell", () => {
+				install("moddable", "esp32/esp-idf");
+				const built = balsa(`${BUILD_IT} --interpreter`, shell);
+				assert.equal(built.status, 0, built.stderr);
+				assert.equal(balsa("flash one", shell).stdout, "one has the image\n");
+				const line = `${balsa(`${BUILD_IT} --print`, shell).stdout.trim()} -o "${sdks}/output"`;
+				const typed = spawnSync("bash", ["--norc", "-c", line], { env: shell, encoding: "utf8" });
+				assert.deepEqual([typed.status, typed.stderr], [0, ""]);
+				assert.match(build(shell, "--interpreter").stdout, /export.sh" && python -m esptool/);
+			});
+
+			it("prefer the checked release, follow xs-dev's script, and obey a variable", () => {
+				install(`moddable-${CHECKED_RELEASE}`, "esp32/esp-idf", "own");
+				write(".local/share/moddable/xs/includes/xsmc.h", "");
+				const chosen = () => /MODDABLE="(.*?)"/.exec(balsa(`${BUILD_IT} --print`, shell).stdout)?.[1];
+				assert.equal(chosen(), share(`moddable-${CHECKED_RELEASE}`));
+				write(".local/share/xs-dev-export.sh", `export MODDABLE=${share("own")}\nexport MODDABLE=/gone`);
+				assert.equal(chosen(), share("own"));
+				const { stderr } = balsa(BUILD_IT, { ...shell, MODDABLE: share("moddable"), IDF_PATH: "/typo" });
+				assert.match(stderr, /NO_TOOLS: .*were not built.* make -C .*only in \/typo, because \$IDF_PATH/s);
+			});
+
+			it("say where they have looked, and why export.sh has failed", () => {
+				const { stderr } = balsa(BUILD_IT, shell);
+				for (const text of [share("moddable"), share("esp32/esp-idf"), "--release", "--device esp32", "cmake"])
+					assert.ok(stderr.includes(text), stderr);
+				install("moddable", "esp32/esp-idf");
+				write("export.sh", "echo no Python; return 1");
+				assert.match(balsa(BUILD_IT, shell).stderr, /esp-idf\/install.sh`\n +no Python/);
+			});
 		});
 
 		it("translate the modules of Balsa that the program imports, unless they must stay as they are", () => {

@@ -65,10 +65,10 @@ describeXs("the C of an ESP32, with an SDK that is not checked", () => {
 		assert.match(await must(path, []), SUM);
 	});
 
-	it("refuses compact code, and names the command that installs the checked release", () => {
+	it("refuses compact code, and names the checked release", () => {
 		for (const file of [...filesOf("platform/moddable/translated"), ...filesOf("platform/moddable/host")]) {
 			const preprocess = (checked: number) => gcc(...sdkFlags(checked), "-E", "-o", join(FOLDER, "out.i"), file);
-			assert.ok(preprocess(0).stderr.includes(`xs-dev update --release ${CHECKED_RELEASE}`), file);
+			assert.ok(preprocess(0).stderr.includes(`needs release ${CHECKED_RELEASE} of`), file);
 			assert.equal(preprocess(1).status, 0, file);
 		}
 	});

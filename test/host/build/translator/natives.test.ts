@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { findSdk } from "../../../../host/build/moddable/build";
 import { translateToNatives } from "../../../../host/build/natives/natives";
 import { ROOT } from "../../../../host/paths";
+import { namedSdk } from "../../../sdk";
 import { describeXs } from "../../../xs-tools";
 import { allCases, FORMS, moduleOf, PICKS } from "./cases";
 import { operatorComparison } from "./comparisons";
 import { assertLines, TestProgram, TRANSLATED } from "./programs";
 
-const SDK = findSdk();
+const SDK = namedSdk();
 
 /** Each class must get its own methods, although the build finds them without a search. */
 const CLASSES = `

@@ -4,14 +4,14 @@
  *   FIRST_SEED=5000 PROGRAMS=100 npx mocha test/host/build/translator/random.test.ts
  */
 import assert from "node:assert/strict";
-import { findSdk } from "../../../../host/build/moddable/build";
 import { translateToNatives } from "../../../../host/build/natives/natives";
+import { namedSdk } from "../../../sdk";
 import { describeXs } from "../../../xs-tools";
 import { FIRST_SEED, PROGRAMS, randomComparison } from "./comparisons";
 import { assertLines, type TestProgram, TRANSLATED } from "./programs";
 import { randomModule } from "./random-programs";
 
-const SDK = findSdk();
+const SDK = namedSdk();
 
 describeXs("a random program", () => {
 	let expected: readonly string[];
