@@ -1,3 +1,5 @@
+/** Answers the requests of the boards' own page (protocol.ts). It reads and writes only the keys of the entities. */
+
 import { bytesOf } from "../../client/recipes/names";
 import { TRANSACTION } from "../../command";
 import { PROBLEMS_LEVEL } from "../../level";

@@ -55,9 +55,7 @@ export const OUTPUT_RECORD_MUTANTS: readonly Mutant[] = [
 		name: "an off for an empty queue ignores new waiters",
 		oracle: "S5",
 		why: "one of them may be running",
-		edits: [
-			{ in: "RecordWriter.fence", find: "draft.expectNoNewKey(waiters, endOf(waiters), revision)", replace: "0" },
-		],
+		edits: [{ in: "RecordWriter.fence", find: "draft.expectNoNewKey(from, to, revision)", replace: "0" }],
 	},
 	{
 		id: "432",
