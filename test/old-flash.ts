@@ -12,6 +12,9 @@ export interface Age {
 	readonly revision: number;
 }
 
+/** Each number takes the most bytes, and all of its hexadecimal digits change within the first few writes. */
+export const RESTORED: Age = { index: 2 ** 44 - 6, revision: 2 ** 44 - 6 };
+
 export function formatOld(
 	flash: Uint8Array,
 	limits: Limits,
@@ -24,5 +27,5 @@ export function formatOld(
 	store.revision = revision;
 	store.history.forget(revision);
 	store.appliedIndex = configuration.index = index;
-	flash.set(imageWith(store, identity, configuration, { limits, partitionBytes: flash.length }, secrets));
+	flash.set(imageWith(store, identity, configuration, { name: "", limits, partitionBytes: flash.length }, secrets));
 }

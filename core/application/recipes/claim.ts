@@ -78,6 +78,10 @@ export function boardOf(mark: string): number {
 	return Number(mark.split(" ")[1]);
 }
 
+function removing(draft: Draft, { key, modRevision }: Entry): Draft {
+	return draft.expect(key, TARGET_MOD_REVISION, modRevision).remove(key);
+}
+
 export class Claim<Value> implements Item<Value> {
 	readonly value: Value;
 	readonly #receipts: Receipts;
@@ -151,8 +155,16 @@ export class Claim<Value> implements Item<Value> {
 		const draft = this.#draft();
 		draft.expect(item.key, TARGET_MOD_REVISION, item.modRevision);
 		draft.expect(this.#key(CLAIM), TARGET_MOD_REVISION, 0).expect(this.#key(NOTE), TARGET_MOD_REVISION, noteRevision);
-		if (spare) draft.expect(spare.key, TARGET_MOD_REVISION, spare.modRevision).remove(spare.key);
-		return this.#receipts.send(wait, this.#noting(draft, note).set(this.#key(CLAIM), this.#mark, this.#leaseId));
+		try {
+			if (spare) removing(draft, spare);
+			this.#noting(draft, note).set(this.#key(CLAIM), this.#mark, this.#leaseId);
+		} catch (error) {
+			if (!spare) throw error;
+			ignoring("REQUEST_TOO_LARGE")(error);
+			// With long keys and large revisions, the receipt needs a request of its own. Another writer may then take its room.
+			return this.#receipts.tidy(wait, removing(this.#draft(), spare)).then(() => this.#send(wait, note));
+		}
+		return this.#receipts.send(wait, draft);
 	}
 
 	finish(changes: ItemChanges = {}, options: CallOptions = {}): Promise<boolean> {

@@ -53,8 +53,10 @@ const TIGHT_ITEMS = 16;
  * that stays below the 256 keys that one command may compare in profile F.
  */
 const GUARD_REVISIONS = 40;
-/** The guard fits into a request of profile A only if the push has at most this many bytes of keys and value. */
-const GUARDED_BYTES_MAX = 296;
+/** What a guarded request of profile A has left for its keys, the value and the note, with revisions of 48 bits. */
+const GUARDED_BYTES_MAX = 397;
+/** A bound for what the note of a new item takes in that request, besides the item's key. */
+const NOTE_BYTES = 56;
 /** `take` backs off after this many failures in a row. */
 const TAKE_BACKOFF_FROM = 4;
 /** After `take`, a release is no failure if the board has held the item for a second. A timer may fire slightly early. */
@@ -177,11 +179,16 @@ class Push extends Queued<void> {
 			if ((room < 1 || !isSmall) && !(await this.hasRoom(revision, room >= 1))) continue;
 			if (expires) draft.set(keyOf(key, NOTE), bytesOf(noteText(expiringNote(report, expiresMs - runtime.nowMs))));
 			const near = (distance: number) => keyOf(prefix, sortable(Math.max(0, revision + distance)));
-			const isGuarded = room < TIGHT_ITEMS && length + (expires ? 4 : 3) * key.length <= GUARDED_BYTES_MAX;
+			const isGuarded = room < TIGHT_ITEMS && this.fitsGuard(key.length, length);
 			if (isGuarded) draft.expectNoNewKey(near(-GUARD_REVISIONS), near(GUARD_REVISIONS), revision);
 			else draft.expect(key, TARGET_MOD_REVISION, 0);
 			return draft.set(key, bytesOfKept(this.value));
 		}
+	}
+
+	private fitsGuard(keyBytes: number, valueBytes: number): boolean {
+		const noteBytes = this.expiresMs === undefined ? 0 : keyBytes + NOTE_BYTES;
+		return 3 * keyBytes + valueBytes + noteBytes + 2 * this.receipts.key.length <= GUARDED_BYTES_MAX;
 	}
 
 	/**

@@ -94,7 +94,7 @@ class Update extends Change<Data | undefined> {
  *
  * The writes of one board's recipes run one after the other. Eight may be pending, and a ninth rejects with `BUSY`. A
  * call rejects with `OUTCOME_UNKNOWN` if an answer is still missing when its time is over, the `Cluster` is closed, or
- * the board's receipt is deleted.
+ * the board's receipt is deleted. On a member of profile A, a value of 256 bytes always fits if its key has up to 55 bytes.
  *
  * Boards that compete for a key take turns, so a slow link shuts no board out. A client whose key is limited to a
  * prefix takes turns only with the clients under that prefix, so do not let it write a shared key without a pause.

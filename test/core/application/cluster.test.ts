@@ -103,7 +103,7 @@ describe("Cluster", () => {
 
 	it("tells the difference, deletions too, when the history no longer has the changes", async () => {
 		const plant = new Plant(3);
-		const [{ cluster: writer }, station] = await plant.elect();
+		const [{ cluster: writer, member }, station] = await plant.elect();
 		await plant.wait(station.cluster.transaction({ put: { gone: "1", kept: "1", moved: "1" } }));
 		const events = told(station.cluster, "");
 		await plant.advance(10);
@@ -111,7 +111,7 @@ describe("Cluster", () => {
 		await plant.wait(writer.delete("gone"));
 		for (let value = 0; value <= PROFILE_A.historyEvents; value++) await plant.wait(writer.put("moved", `${value}`));
 		await plant.advance(300);
-		while (station.member.store.revision < 35) {
+		while (station.member.store.revision < member.store.revision) {
 			station.node?.turn();
 			await plant.advance(10);
 		}

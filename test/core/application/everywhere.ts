@@ -158,7 +158,8 @@ const CASES = {
 		const seen: string[] = [];
 		for (const value of ["bad", "good"]) await queue.push(value);
 		queue.work(({ deliveries, value }) => assert.ok(seen.push(`${value} ${deliveries}`) > 2, "no water"), { tries: 2 });
-		await until(site, async () => (await listed(site.other, "q/0")).length === 0);
+		await until(site, async () => (await listed(site.other, "q/aside/")).length > 0);
+		await until(site, async () => (await listed(site.other, "q/")).length === 1);
 		assert.deepEqual(await listed(site.other, "q/aside/"), ["bad"]);
 		assert.match(
 			site.lines.join("\n"),

@@ -18,7 +18,7 @@ import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { Random } from "../../../sim/random";
-import { type Age, formatOld } from "../../old-flash";
+import { type Age, formatOld, RESTORED } from "../../old-flash";
 
 export const PORT = 7000;
 const STEP_MS = 10;
@@ -31,6 +31,7 @@ export interface Datagram {
 }
 
 interface Shape {
+	/** By default `RESTORED`. A cluster with a `machine` begins at index 0. */
 	readonly age?: Age;
 	readonly level?: number;
 	readonly hasKey?: boolean;
@@ -121,8 +122,8 @@ export class Station extends Device implements Host {
 		super(plant, id);
 		const identity = { clusterHigh: 1, clusterLow: 2, id, incarnation: 1 };
 		const secrets = plant.shape.hasKey ? [{ id: 1, bytes: new Uint8Array(SECRET_BYTES) }] : [];
-		const { age } = plant.shape;
-		if (members && age) formatOld(this.flash.bytes, this.limits, identity, members, secrets, age);
+		const { age = RESTORED, machine } = plant.shape;
+		if (members && !machine) formatOld(this.flash.bytes, this.limits, identity, members, secrets, age);
 		else formatNode(this.flash, this.limits, identity, members ?? joiningConfiguration(identity), 0, secrets);
 		this.boot();
 	}
@@ -274,4 +275,9 @@ export function keysOf({ runtime }: Station, prefix: string): string[] {
 	return Array.from(runtime.view(Buffer.from(prefix)).entries(Buffer.from(prefix)), ({ key }) =>
 		Buffer.from(key).toString(),
 	);
+}
+
+/** @returns true if the queue "q" has no keys left, besides the items that are set aside */
+export function isDrained(station: Station): boolean {
+	return keysOf(station, "q/").every((key) => key.startsWith("q/aside/"));
 }

@@ -5,7 +5,7 @@ import { PROFILE_A } from "../../../core/limits";
 import { LoneMember } from "../../../scripts/measure/scans";
 import { Random } from "../../../sim/random";
 import { cases } from "../../cases";
-import { elected, keysOf, losingAnswers, Plant, type Station } from "./plant";
+import { ClientStation, elected, isDrained, keysOf, losingAnswers, Plant, type Station } from "./plant";
 
 async function filled(values: string, count = 3) {
 	const all = await elected(count);
@@ -163,6 +163,19 @@ describe("push and finish", () => {
 		assert.equal((await plant.wait(queue.take())).value, "a");
 	});
 
+	it("push items of any length into a tight store, from a client with a long prefix", async () => {
+		const plant = new Plant(1, { hasKey: true, limits: { ...PROFILE_A, keys: 20 } });
+		const [leader] = await plant.elect();
+		const client = new ClientStation(plant, 101);
+		client.remote.prefix = "site/greenhouse/north/";
+		const [own, other] = [client, leader].map(({ cluster }) => new Queue(cluster, `${client.remote.prefix}q`));
+		for (let length = 130; length <= 160; length++) {
+			await plant.wait(own.push("x".repeat(length), { ttlSeconds: 86_400 }));
+			const item = await plant.wait(other.take());
+			assert.deepEqual([item.value.length, await plant.wait(item.finish())], [length, true]);
+		}
+	});
+
 	it("go on in a store that others have filled since", async () => {
 		const plant = new Plant(1, { limits: { ...PROFILE_A, keys: 4 } });
 		const [{ cluster }] = await plant.elect();
@@ -229,7 +242,7 @@ describe("a worker", () => {
 	it("goes on after work that never ends, if it has a timeout", async () => {
 		const { leader, plant, queues } = await filled("ab", 1);
 		queues[0].work(({ value }) => value === "b" || new Promise(() => {}), { timeoutMs: 500, tries: 1 });
-		await plant.until(() => keysOf(leader, "q/0").length === 0);
+		await plant.until(() => isDrained(leader));
 		assert.match(leader.lines[0], /has not ended within 500 ms/);
 	});
 
@@ -274,7 +287,7 @@ class BadDay {
 		plant.heal();
 		const [leader] = await plant.advance(15_000).then(() => plant.elect());
 		for (const key of keysOf(leader, "fill/")) await plant.wait(leader.cluster.delete(key));
-		await plant.until(() => keysOf(leader, "q/0").length === 0, 120_000);
+		await plant.until(() => isDrained(leader), 120_000);
 		await plant.advance(1000);
 		this.check(leader);
 	}

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type Item, Queue } from "../../../core/application/recipes/all";
 import { PROFILE_A } from "../../../core/limits";
-import { elected, keysOf, Plant, type Station } from "./plant";
+import { elected, isDrained, keysOf, Plant, type Station } from "./plant";
 
 /** @returns the stations with the Raft leader first, whose claims arrive before those of the others */
 async function filled(values: string, count = 3, options = {}) {
@@ -27,7 +27,7 @@ function noteAt(station: Station): string | undefined {
 }
 
 async function untilDrained(plant: Plant, station: Station, withinMs: number): Promise<void> {
-	await plant.until(() => station.runtime.isReady && keysOf(station, "q/0").length === 0, withinMs);
+	await plant.until(() => station.runtime.isReady && isDrained(station), withinMs);
 	assert.deepEqual(keysOf(station, "q/aside/"), []);
 }
 
