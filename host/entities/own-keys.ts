@@ -6,7 +6,7 @@ import { isHidden, type Pair, spellingOf } from "../../core/client/keys";
  * The claim or the note of an item. The digits are a revision that the store has had. The item itself is the program's
  * data, and a program may use its spelling for other keys.
  */
-const OF_A_QUEUE = /\/(00[0-9a-f]{10})\/take[ns]$/;
+const OF_A_QUEUE = /\/([0-9a-f]{12})\/take[ns]$/;
 /** A value that fits each kind of receipt. */
 const RECEIPT = Buffer.from("~");
 const NO_LEASES = { hasLease: () => false };

@@ -1,13 +1,5 @@
 /** What an update reads to follow the jobs. */
-import {
-	EXCLUDING,
-	jobNameOf,
-	leaseIdBound,
-	possibleLease,
-	SHARING,
-	spelledLease,
-	waiterRange,
-} from "../../../core/client/keys";
+import { EXCLUDING, jobNameOf, leaseIdBound, SHARING, spelledLease, waiterRange } from "../../../core/client/keys";
 import { DONE } from "../../../core/reasons";
 import { METRIC_RESET_REASON } from "../../../core/wire/records";
 import type { BalsaClient } from "../../../platform/node/client/client";
@@ -52,7 +44,8 @@ export function waitersAmong(keys: readonly Uint8Array[]): Waiter[] {
 export function jobSiteOf(client: BalsaClient): JobSite {
 	const keysOf = async (from: Uint8Array, to: Uint8Array) => {
 		const { pairs, reason } = await client.range(from, to, { keysOnly: true }, ASK_MS);
-		return reason === DONE ? pairs.filter((pair) => possibleLease(pair.key, pair) !== 0).map(({ key }) => key) : [];
+		// A key of the program may spell the id of a lease too.
+		return reason === DONE ? pairs.filter(({ key, lease }) => spelledLease(key) === lease).map(({ key }) => key) : [];
 	};
 	return {
 		nowMs: () => performance.now(),

@@ -183,7 +183,7 @@ async function control(overview: Overview, query: URLSearchParams): Promise<Repl
 
 async function put(overview: Overview, query: URLSearchParams): Promise<Reply> {
 	const [key, value, revision] = [query.get("key") ?? "", query.get("value"), query.get("revision") ?? ""];
-	if (!/^([0-9a-f]{2})+$/.test(key) || value === null || !/^\d{1,14}$/.test(revision))
+	if (!/^([0-9a-f]{2})+$/.test(key) || value === null || !/^\d{1,15}$/.test(revision))
 		return [400, "Give a key in hexadecimal, a value, and the revision that the key has now."];
 	await overview.put(Buffer.from(key, "hex"), value, Number(revision), ageOf(query));
 	return [200, ""];
