@@ -6,7 +6,7 @@
  */
 import { assert } from "../assert";
 import { CLOSE, REGISTER, WINDOW } from "../command";
-import { BUSY, DONE, OUTCOME_UNKNOWN, UNREACHABLE } from "../reasons";
+import { BUSY, DONE, UNREACHABLE } from "../reasons";
 import { OPERATION_REGISTER, OPERATION_WRITE } from "../wire/client-messages";
 import { Call, DUE, FREE, HELD, QUEUED, RESTING } from "./call";
 import type { Endpoints } from "./endpoints";
@@ -231,7 +231,7 @@ export class Attempts {
 		call.finish(reason);
 		if (call.command === 0) return;
 		if (call === this.pending[0]) this.session.used(this.nowMs);
-		if (reason === OUTCOME_UNKNOWN) this.session.isCertain = false;
+		if (call.command !== CLOSE) this.session.ended(call.sequence, reason);
 		if (this.width < this.window) this.width++;
 		this.leave(call);
 		this.sendWrites();

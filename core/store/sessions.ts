@@ -23,6 +23,7 @@
  */
 import { assert } from "../assert";
 import { hash } from "../bytes";
+import { OPERATIONS_LEVEL } from "../level";
 import type { Limits } from "../limits";
 import { BAD_REQUEST, SEQUENCE_STALE } from "../reasons";
 import type { Reply } from "../reply";
@@ -104,12 +105,26 @@ export class Sessions {
 	}
 
 	/**
-	 * Finds or opens the session that an opening names (core/opening.ts).
-	 * @param since a log index that was committed before the client first sent the command
+	 * Finds or opens the session that an opening names (core/opening.ts). Level 7 adds two rules:
+	 *
+	 * - A session that a late registration has opened again has no history, so it does not vouch for an older command.
+	 * - A registration counts as a use of its session. A client whose write got no answer does not know the session's id,
+	 *   so it registers before it closes. That entry is above the write's offer. Whether the CLOSE then ends the session
+	 *   or finds it evicted, `forgottenIndex` passes the offer, and a late copy cannot open the session again:
+	 *
+	 *     index   5      (lost)            6          7       8
+	 *     entry   put    put, offer 5      register   close   the late put: 5 < forgottenIndex = 6
+	 *
+	 *   The index of the CLOSE would do less and cost more: it misses the eviction, and voids other clients' offers.
+	 * @param since a log index that was committed before the client first sent the command; `index` for a registration
 	 * @returns undefined if a session that has ended may have applied the command
 	 */
-	open(index: number, nonceHigh: number, nonceLow: number, since: number): Session | undefined {
+	open(index: number, nonceHigh: number, nonceLow: number, since: number, level: number): Session | undefined {
 		const known = this.withNonce(nonceHigh, nonceLow);
+		if (known !== undefined && level >= OPERATIONS_LEVEL) {
+			if (this.mayHaveForgotten(known, since)) return undefined;
+			if (since === index) known.lastIndex = index;
+		}
 		if (known !== undefined || since < this.forgottenIndex) return known;
 		if (this.count === this.table.length) this.close(this.spare());
 		return this.begin(index, nonceHigh, nonceLow);

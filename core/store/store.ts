@@ -241,7 +241,7 @@ export class Store extends Contents implements StateMachine {
 		assert(operation > 0 && bytes[offset] === OPENING && this.hasOpenings, "a committed command is not understood");
 		this.payForSessions();
 		const since = operation === REGISTER ? index : row[SESSION];
-		const session = sessions.open(index, openingHigh(bytes, offset), openingLow(bytes, offset), since);
+		const session = sessions.open(index, openingHigh(bytes, offset), openingLow(bytes, offset), since, this.level);
 		if (session === undefined) return this.replyWith(SESSION_EXPIRED);
 		if (operation === REGISTER) return this.replyWith(DONE, session.id);
 		const start = offset + OPENING_BYTES;

@@ -6,7 +6,7 @@
 
 import { SNAPSHOT_HEADER_BYTES, sectorRoomBytes, snapshotBytesMax } from "../../core/journal/medium/layout";
 import { WINDOWS_MIN } from "../../core/journal/slot-moves";
-import { OPENINGS_LEVEL } from "../../core/level";
+import { OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../core/level";
 import { type Limits, PROFILE_S } from "../../core/limits";
 import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import { STORAGE_RESERVE_BYTES } from "../../core/raft/data/proposals";
@@ -271,7 +271,7 @@ function slotSectors(limits: Limits, sectorBytes: number): number {
 
 /**
  * A quarter of the clusters begins at a level at which slots move. Their log is just large enough for that.
- * @param isCrowded most of these runs have the level at which a write opens its own session
+ * @param isCrowded most of these runs have a level at which a write opens its own session, with either set of rules
  */
 function drawLevel(seed: number, limits: Limits, sectorBytes: number, flashBytes: number, isCrowded: boolean) {
 	const random = new Random(seed ^ 0x1f83d9af);
@@ -279,7 +279,8 @@ function drawLevel(seed: number, limits: Limits, sectorBytes: number, flashBytes
 	const slot = slotSectors(limits, sectorBytes);
 	const bytes = (FIXED_SECTORS + (2 + WINDOWS_MIN) * slot + random.below(3 * slot)) * sectorBytes;
 	const turnsRings = random.chance(800);
-	const level = random.chance(500) || isCrowded ? OPENINGS_LEVEL : MOVING_SLOTS_LEVEL;
+	const hasOpenings = random.chance(500) || isCrowded;
+	const level = !hasOpenings ? MOVING_SLOTS_LEVEL : random.chance(500) ? OPENINGS_LEVEL : OPERATIONS_LEVEL;
 	return { level, turnsRings, flashBytes: Math.max(flashBytes, bytes) };
 }
 

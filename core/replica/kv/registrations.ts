@@ -11,6 +11,7 @@
 import { writeArray } from "../../bytes";
 import { CLOSE, NONCE_HIGH, NONCE_LOW, REGISTER, SESSION, U32_MAX } from "../../command";
 import { ENTRY_COMMAND } from "../../entry";
+import { OPERATIONS_LEVEL } from "../../level";
 import {
 	NO_OWNER,
 	OPENING,
@@ -139,9 +140,11 @@ export class Registrations {
 		const known = this.store.sessions.withNonce(openingHigh(bytes, offset), openingLow(bytes, offset));
 		const { row } = this.store.reader;
 		const since = row[0] === REGISTER ? Infinity : row[SESSION];
-		// The store trusts a session that a late registration has opened again. Its rules are released, so the leader checks.
-		if (known !== undefined && this.store.sessions.mayHaveForgotten(known, since)) return SESSION_EXPIRED;
-		if (this.mayReopen(since)) return BUSY;
+		// Below this level, the store trusts a session that a late registration has opened again. So the leader checks.
+		if (this.store.level < OPERATIONS_LEVEL) {
+			if (known !== undefined && this.store.sessions.mayHaveForgotten(known, since)) return SESSION_EXPIRED;
+			if (this.mayReopen(since)) return BUSY;
+		}
 		const { admission } = this.answers;
 		if (known !== undefined && admission?.isGuest) admission.guestSession = known.id;
 		if (known !== undefined) return DONE;

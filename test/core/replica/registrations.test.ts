@@ -1,7 +1,7 @@
 /** Clients that come and go, at whole members (docs/internals/design.md#sessions). */
 import assert from "node:assert/strict";
 import type { Call } from "../../../core/client/call";
-import { OPENINGS_LEVEL } from "../../../core/level";
+import { OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level";
 import { PROFILE_S } from "../../../core/limits";
 import { FIRST_LEVEL } from "../../../core/raft/data/levels";
 import { BUSY, DONE, isRefusal, OUTCOME_UNKNOWN, SESSION_LIMIT } from "../../../core/reasons";
@@ -25,7 +25,7 @@ function ask(world: World, guest: Guest, verb: Verb): number {
 	return reason;
 }
 
-for (const level of [FIRST_LEVEL, OPENINGS_LEVEL])
+for (const level of [FIRST_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL])
 	describe(`clients that vanish, at level ${level}`, () => {
 		const clients = cases(500);
 		const crowds: { readonly [title: string]: Partial<CrowdOptions> } = {
@@ -159,8 +159,8 @@ describe("a write that opens its session", () => {
 
 describe("a late registration brings back an ended session, but its write is not applied again", () => {
 	/** @returns functions that deliver a copy of the registration and of the write, after the session has ended */
-	function endedSession() {
-		const world = worldAt(OPENINGS_LEVEL);
+	function endedSession(level = OPENINGS_LEVEL) {
+		const world = worldAt(level);
 		const guest = new Guest(world, 0, OWNER);
 		const { attempts, datagram, datagrams } = guest.client;
 		const copiesOf = (call: Call) =>
@@ -199,6 +199,13 @@ describe("a late registration brings back an ended session, but its write is not
 			write(leader);
 			assertAppliedOnce(world);
 		});
+
+	it("at the level where the store decides that", () => {
+		const { leader, register, world, write } = endedSession(OPERATIONS_LEVEL);
+		register(leader);
+		write(leader);
+		assertAppliedOnce(world);
+	});
 
 	it("if a new leader has yet to commit the registration", () => {
 		const { leader, register, world, write } = endedSession();

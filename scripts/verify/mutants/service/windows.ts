@@ -156,4 +156,25 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
 		why: "one of them may be a late registration",
 		edits: [{ in: "Registrations.mayReopen", find: "first < raft.termStartIndex", replace: "false" }],
 	},
+	{
+		id: "161r",
+		name: "a registration is no use of its session",
+		oracle: "S5",
+		why: "a late write opens the session again after its close",
+		edits: [{ in: "Sessions.open", find: "since === index", replace: "false" }],
+	},
+	{
+		id: "161s",
+		name: "a client takes a new nonce while a write may still be applied",
+		oracle: "S5",
+		why: "that write can overwrite a later one",
+		edits: [{ in: "Session.gone", find: "this.writes !== SETTLED", replace: "false" }],
+	},
+	{
+		id: "161t",
+		name: "at level 7, the store trusts a session that was opened again",
+		oracle: "S5",
+		why: "the leader no longer checks, so a write is applied twice",
+		edits: [{ in: "Sessions.open", find: "this.mayHaveForgotten(known, since)", replace: "false" }],
+	},
 ];
