@@ -24,7 +24,7 @@ const GROUPS = {
 	"In simulation": [
 		["adoptions", tsx("scripts/verify/adoptions.ts"), "`balsa adopt` sets up boards under faults"],
 		["bugs", tsx("scripts/verify/bugs/main.ts"), "how often `tryFaults` finds typical mistakes of programs"],
-		["explore", tsx("scripts/verify/explore.ts"), "Raft's invariants hold in every state of a small cluster"],
+		["explore", tsx("scripts/verify/explore.ts"), "Raft and the sessions are safe in every state of a small cluster"],
 		["fuzz", tsx("test/sweeps/fuzz.ts"), "every decoder survives nearly valid bytes"],
 		[
 			"machines",

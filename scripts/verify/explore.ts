@@ -1,6 +1,7 @@
 /**
  * `npm run explore`: visits every state that a small cluster of real Raft nodes can reach within bounds, and checks the
- * invariants in each. Exit code 0 if they hold, 1 for a violation, 3 if the search stopped before its end.
+ * invariants in each. The scopes "sessions…" do the same for clients and their sessions. Exit code 0 if the invariants
+ * hold, 1 for a violation, 3 if the search stopped before its end.
  */
 import { Option } from "commander";
 import { npmCommand } from "../../host/terminal/npm-command";
@@ -8,6 +9,8 @@ import { integer } from "../../host/terminal/parse";
 import { type Bounds, DEFAULT_BOUNDS, SCOPES, SPENDABLE, SPENT_MAX } from "../../sim/explore/bounds";
 import { explore, type Result } from "../../sim/explore/explore";
 import { HUNT_BOUNDS, Hunt } from "../../sim/explore/hunt";
+import { SESSION_SCOPES, type SessionBounds } from "../../sim/explore/sessions/scopes";
+import { exploreSessions, type SessionResult } from "../../sim/explore/sessions/search";
 import { Stopwatch } from "../harness/stopwatch";
 
 const NAMES = ["nodes", "terms", ...SPENDABLE, "messages", "states"] as const satisfies readonly (keyof Bounds)[];
@@ -42,6 +45,21 @@ function search(name: string, bounds: Bounds, options: Options): Result {
 	say(
 		`  ${result.nodeStates} states of a node, ${result.messages} messages, ${result.ends} ends; ${seconds.toFixed(1)} s, ${Math.round(result.states / seconds)} states/s`,
 	);
+	tell(result, say);
+	return result;
+}
+
+/** As `search`, for the sessions at one level. */
+function searchSessions(name: string, bounds: SessionBounds, options: Options): SessionResult {
+	const { json, seconds: secondsMax = Infinity, states: statesMax = Infinity } = options;
+	const say = json ? () => {} : console.log;
+	const watch = new Stopwatch();
+	const words = Object.entries(bounds).flatMap(([bound, value]) => (value ? `${bound} ${JSON.stringify(value)}` : []));
+	say(`${name}: ${words.join(", ")}`);
+	const result = exploreSessions(bounds, (states) => states < statesMax && watch.seconds < secondsMax);
+	const { seconds } = watch;
+	if (json) console.log(JSON.stringify({ name, bounds, ...result, seconds }));
+	say(`  ${result.states} states, ${result.isComplete ? "all of them" : "not all of them"}; ${seconds.toFixed(1)} s`);
 	tell(result, say);
 	return result;
 }
@@ -104,10 +122,10 @@ const program = npmCommand(
 	.option("--states <n>", "stop after this many states", integer(1, 4_000_000_000))
 	.option("--seconds <n>", "stop after this many seconds in each scope", integer(1, 1_000_000))
 	.addOption(
-		new Option("--scope <name>", "predefined bounds; all: one scope after the other").choices([
-			...SCOPES.map(({ name }) => name),
-			"all",
-		]),
+		new Option(
+			"--scope <name>",
+			"predefined bounds; all: one scope after the other. Those of the sessions take only --entries, --states and --seconds",
+		).choices([...SCOPES.map(({ name }) => name), ...Object.keys(SESSION_SCOPES), "all"]),
 	)
 	.option(
 		"--bug-hunt [walks]",
@@ -130,9 +148,14 @@ const chosen =
 	options.scope === undefined
 		? [{ name: "bounds", bounds: DEFAULT_BOUNDS }]
 		: SCOPES.filter(({ name }) => options.scope === "all" || options.scope === name);
+const searches: (() => SessionResult)[] = [];
+for (const { name, bounds } of chosen) searches.push(() => search(name, { ...bounds, ...given }, options));
+for (const [name, levels] of Object.entries(SESSION_SCOPES))
+	for (const bounds of options.scope === "all" || options.scope === name ? levels : [])
+		searches.push(() => searchSessions(name, { ...bounds, entries: given.entries ?? bounds.entries }, options));
 let isComplete = true;
-for (const { name, bounds } of chosen) {
-	const result = search(name, { ...bounds, ...given }, options);
+for (const run of searches) {
+	const result = run();
 	if (result.violation !== null) process.exit(1);
 	isComplete &&= result.isComplete;
 }

@@ -62,7 +62,7 @@ export const QUICK_FILES = {
 	core: files(["core/"], [...LONG_IN_CORE, ...OF_REPLICAS]),
 	replica: files(OF_REPLICAS, LONG_IN_CORE),
 	host: files(MAIN_ON_HOST),
-	simulator: files(below("sim", "history/history history/linearizability world")),
+	simulator: files(below("sim", "explore/sessions history/history history/linearizability world")),
 };
 
 /** @returns the files of which the quick set leaves out nothing: no random case, and no test that needs root or git */
