@@ -106,3 +106,7 @@ export const EVENT_QUIET = 35;
  * callbacks have thrown since the boot.
  */
 export const EVENT_EXCEPTION = 36;
+/**
+ * A state machine of one's own nears or exceeds the room in a snapshot: its `stateBytesMax`, the limit in bytes, 0.
+ */
+export const EVENT_STATE_SIZE = 37;

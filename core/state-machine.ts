@@ -75,7 +75,10 @@ export interface StateMachine {
 	// Snapshots. A snapshot stores the state as a series of items, each at most 1,400 bytes long. Equal states must
 	// produce equal bytes.
 
-	/** @returns an upper bound for the bytes of all items of the present state */
+	/**
+	 * The node calls this every few entries, to warn of a state that nears the size of a snapshot (docs/state-machine.md).
+	 * @returns an upper bound for the bytes of all items of the present state
+	 */
 	stateBytesMax(): number;
 
 	/**

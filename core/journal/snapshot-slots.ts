@@ -216,6 +216,7 @@ export class SnapshotSlots {
 
 	/**
 	 * Asks `prepare` to erase the sectors for the first `bytes` of the stream. Call it after `begin`.
+	 * @param bytes an upper bound, which may exceed the slot although the stream fits
 	 * @returns true when all of them are erased
 	 */
 	reserve(bytes: number): boolean {
@@ -253,7 +254,10 @@ export class SnapshotSlots {
 	/** As `Journal.writeSnapshot`. */
 	write(bytes: Uint8Array, offset: number, length: number): number {
 		assert(this.writing !== NO_SLOT, "no snapshot was begun");
-		assert(this.written + length <= this.capacity, "a snapshot is larger than its slot");
+		assert(
+			this.written + length <= this.capacity,
+			"a snapshot is larger than its slot; docs/state-machine.md says how to save the state",
+		);
 		const taken = Math.max(0, Math.min(length, this.room()));
 		this.crc = crc32c(this.crc, bytes, offset, taken);
 		let at = offset;

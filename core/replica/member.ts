@@ -165,6 +165,7 @@ export class Member implements Driver {
 		this.maintenanceMs = this.bootMs;
 		allowTerms(this.raft, this.bootMs);
 		this.refreshSlots();
+		this.snapshots.checkSize();
 	}
 
 	/** The erase counts of the LSM tree's sectors; null if the keys are in RAM. */
@@ -333,6 +334,7 @@ export class Member implements Driver {
 			this.requests.isWorn = true;
 			this.raft.drain();
 		}
+		this.snapshots.checkSize();
 		const { comparison, hello } = this;
 		if (comparison.isRebuilding) comparison.judgeRebuilt();
 		else hello.upkeep();

@@ -29,6 +29,7 @@ import {
 	EVENT_SNAPSHOT_BEGIN,
 	EVENT_SNAPSHOT_INSTALLED,
 	EVENT_SNAPSHOT_SEND,
+	EVENT_STATE_SIZE,
 	EVENT_STEP_DOWN,
 	EVENT_TIMEOUT_NOW,
 	EVENT_TRANSFER_BEGIN,
@@ -184,6 +185,8 @@ const SENTENCES: { readonly [event: string]: (a: number, b: number, c: number, i
 	[EVENT_TRANSFER_END]: (a, b) => `gives up handing over, and still leads term ${a}: ${reasonName(b)}`,
 	[EVENT_QUIET]: (a, b) => (b === 1 ? `quiesces in term ${a}: there is nothing to do` : `wakes in term ${a}`),
 	[EVENT_DRAIN]: (_a, b) => (b === 1 ? "refuses to lead from now on" : "may lead again"),
+	[EVENT_STATE_SIZE]: (a, b) =>
+		`has a state of up to ${a} bytes, ${a > b ? "above" : "near"} the limit of ${b}: all members stop if a snapshot does not fit, so shrink the state (docs/state-machine.md)`,
 	[EVENT_EXCEPTION]: (a, b, c) =>
 		`has caught ${ERROR_NAMES[b] ?? "Error"} in ${CALLBACK_NAMES[a] ?? "a callback"} of its program; its console has the stack (exception ${c} since its boot)`,
 });

@@ -20,6 +20,7 @@ export * from "../../core/program";
 export * from "../../core/reasons";
 export { formatNode } from "../../core/replica/format";
 export type * from "../../core/replica/node-ports";
+export { readSurvivor } from "../../core/replica/recover";
 export { Replica } from "../../core/replica/replica";
 export { Reply } from "../../core/reply";
 export type { StateMachine } from "../../core/state-machine";

@@ -7,6 +7,8 @@
  */
 export type { Post } from "../../core/application/alerts/post";
 export type { Connections, I2CDevice, SerialDevice } from "../../platform/simulated/wiring";
+export { checkStateMachine } from "../conformance/check";
+export type { StateMachineOptions } from "../conformance/trial";
 export type { Board, Link } from "../testing/board";
 export { Boards, type BoardsOptions, type Rule } from "../testing/boards";
 export type { ClientsOptions } from "../testing/clients";

@@ -1,22 +1,34 @@
+import assert from "node:assert/strict";
 import { COMPARE_AND_PUT, DELETE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../core/command";
+import { HEADER_BYTES_MAX } from "../../core/replica/snapshot/head";
 import { Store } from "../../core/store/store";
 import { COMMAND_BYTES, Counter } from "../../examples/counter";
-import { testStateMachine } from "./state-machine-conformance";
+import { RULES } from "../../host/conformance/rules";
+import { type StateMachineOptions, Trial } from "../../host/conformance/trial";
 import { encode, SMALL } from "./store/machine";
 
 const SESSION = 1;
 const OPERATIONS = [PUT, PUT, PUT, DELETE, COMPARE_AND_PUT, PUT_LEASED, GRANT, REVOKE];
 
+function testStateMachine(name: string, options: StateMachineOptions): void {
+	describe(`${name} as a state machine`, () => {
+		const trial = new Trial(options, HEADER_BYTES_MAX);
+		for (const [title, rule] of Object.entries(RULES))
+			it(title, () => assert.notEqual(rule(trial), 0, "no case was met"));
+		it("has another hash after other commands", () =>
+			assert.notEqual(trial.grown(1).stateHash(), trial.grown(2).stateHash()));
+	});
+}
+
 testStateMachine("the store", {
 	limits: SMALL,
 	create: () => new Store(SMALL),
 	command: (random, index) => {
-		if (index === SESSION || random.below(40) === 0)
-			return encode({ operation: REGISTER, nonceHigh: 1, nonceLow: index });
-		const operation = OPERATIONS[random.below(OPERATIONS.length)];
-		const number = operation === GRANT ? 1 + random.below(100) : random.below(index);
-		const value = "v".repeat(random.below(SMALL.valueBytes));
-		return encode({ operation, session: SESSION, sequence: index, number }, `key ${random.below(14)}`, value);
+		if (index === SESSION || random(40) === 0) return encode({ operation: REGISTER, nonceHigh: 1, nonceLow: index });
+		const operation = OPERATIONS[random(OPERATIONS.length)];
+		const number = operation === GRANT ? 1 + random(100) : random(index);
+		const value = "v".repeat(random(SMALL.valueBytes));
+		return encode({ operation, session: SESSION, sequence: index, number }, `key ${random(14)}`, value);
 	},
 });
 
@@ -25,7 +37,7 @@ testStateMachine("the counter of the examples", {
 	create: () => new Counter(),
 	command: (random) => {
 		const bytes = new Uint8Array(COMMAND_BYTES);
-		for (let at = 0; at < COMMAND_BYTES; at++) bytes[at] = random.below(at === 0 ? 16 : 256);
+		for (let at = 0; at < COMMAND_BYTES; at++) bytes[at] = random(at === 0 ? 16 : 256);
 		return bytes;
 	},
 });

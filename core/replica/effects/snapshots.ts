@@ -7,6 +7,7 @@ import { assert } from "../../assert";
 import { copy, crc32c } from "../../bytes";
 import { Configuration, NOBODY } from "../../configuration";
 import { ENTRY_HEADER_BYTES } from "../../entry";
+import { EVENT_STATE_SIZE } from "../../events";
 import type { Journal } from "../../journal/journal";
 import { levelOf } from "../../level";
 import { MOVING_SLOTS_LEVEL } from "../../raft/data/levels";
@@ -18,7 +19,7 @@ import { isReceivingSnapshot } from "../../raft/rules/snapshot";
 import type { StateMachine } from "../../state-machine";
 import { ConfigurationCodec } from "../../wire/configuration";
 import { WORK_SNAPSHOT_BYTE, type Work } from "../../work";
-import { isStateWithheld } from "../snapshot/head";
+import { HEADER_BYTES_MAX, isStateWithheld } from "../snapshot/head";
 import { understood } from "../snapshot/intake";
 import { isOfLaterBuild } from "../snapshot/level-check";
 import { readConfiguration, StateLoader } from "../snapshot/load";
@@ -31,6 +32,8 @@ import type { Writer } from "./writer";
 
 /** The most slices of the node's own snapshot that one turn writes, if its work budget lasts. */
 const SLICES_PER_TURN = 3;
+/** The size of a state is checked after so many entries, because a state machine may have to count its items. */
+const SIZE_CHECK_ENTRIES = 16;
 /** No snapshot is being received. */
 const NOTHING = -1;
 
@@ -97,6 +100,10 @@ export class Snapshots {
 	private received = 0;
 	/** Not null while the state is replaced. */
 	loader: StateLoader | null = null;
+	/** Only with a state machine of one's own: the applied index at which `checkSize` is due. */
+	declare private sizeCheckIndex?: number;
+	/** Only after a warning about the state's size: the size above which the next one is due. */
+	declare private warnsAboveBytes?: number | undefined;
 
 	/** @param configuration the one in the snapshot that the node starts from */
 	constructor(member: SnapshotParts, configuration: Configuration) {
@@ -165,6 +172,7 @@ export class Snapshots {
 		const { applier, raft } = this.member;
 		// A node that waits to be added has no state yet.
 		if (raft.isBlank) return false;
+		if (this.sizeCheckIndex !== undefined && raft.appliedIndex >= this.sizeCheckIndex) this.checkSize();
 		const behind = raft.appliedIndex - raft.snapshot.index;
 		const isFull = raft.storageBytes < this.roomWanted;
 		const isCrowded = isFull || this.journal.log.ring.isCrowded;
@@ -196,6 +204,22 @@ export class Snapshots {
 		return !this.waiting;
 	}
 
+	/**
+	 * Warns when a state machine of one's own passes three quarters of the room in a snapshot, and again when it passes
+	 * all of it. It only warns, because `stateBytesMax` is an upper bound, and the state may still fit. The store always fits.
+	 */
+	checkSize(): void {
+		const { machine, raft } = this.member;
+		if (machine.kind === 0 || raft.isWitness || this.writing || this.loader !== null) return;
+		this.sizeCheckIndex = raft.appliedIndex + SIZE_CHECK_ENTRIES;
+		const bytes = machine.stateBytesMax();
+		const limit = this.journal.snapshotCapacity - HEADER_BYTES_MAX;
+		if (bytes > (this.warnsAboveBytes ?? limit - limit / 4)) {
+			this.warnsAboveBytes = bytes > limit ? Infinity : limit;
+			raft.trace.event(EVENT_STATE_SIZE, bytes, limit, 0);
+		} else if (this.warnsAboveBytes !== undefined && bytes < limit / 2) this.warnsAboveBytes = undefined;
+	}
+
 	private open(): void {
 		const { raft } = this.member;
 		// Only one slot is free. An incoming snapshot whose sender went silent must start again from its first byte.
@@ -217,6 +241,7 @@ export class Snapshots {
 		const { applier, hello, raft } = this.member;
 		const bytesMax = this.writer.bytesMax();
 		if (!this.storage.mayBeginSnapshot || !this.journal.reserveSnapshot(bytesMax)) return false;
+		this.checkSize();
 		this.index = raft.appliedIndex;
 		this.term = raft.log.termAt(this.index);
 		this.opening = false;

@@ -9,6 +9,7 @@
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { NOBODY } from "../../../core/configuration";
+import { EVENT_STATE_SIZE } from "../../../core/events";
 import type { Identity } from "../../../core/journal/identity";
 import { statusName } from "../../../core/journal/status";
 import type { Network, Trace } from "../../../core/ports";
@@ -18,6 +19,7 @@ import type { Member } from "../../../core/replica/member";
 import type { NodePorts } from "../../../core/replica/node-ports";
 import type { Replica } from "../../../core/replica/replica";
 import type { StateMachine } from "../../../core/state-machine";
+import { eventText } from "../../../core/text/event-text";
 import { WORK_PER_TURN } from "../../../core/work";
 import { Alarm } from "../drivers/alarm";
 import { NODE_CIPHER } from "../drivers/cipher";
@@ -26,6 +28,7 @@ import { type ClusterId, clusterIdText } from "../drivers/cluster-id";
 import { NodeEntropy } from "../drivers/entropy";
 import { NodeFlash } from "../drivers/flash";
 import { NodeGauges } from "../drivers/gauges";
+import { WARN } from "../drivers/names";
 import { type Endpoint, NodeNetwork } from "../drivers/network";
 import { Peers } from "../drivers/peers";
 import { Refusal } from "../refusal";
@@ -60,7 +63,10 @@ export interface MemberOptions {
 	readonly waitsToReturn?: () => boolean;
 	/** Called when an assertion or an error of the disk has stopped the member. */
 	readonly failed?: (error: unknown) => void;
-	/** Hears of a peer whose host name has no address. By default `process.emitWarning` does. */
+	/**
+	 * Hears of a peer whose host name has no address, and of a `machine` whose state nears the size of a snapshot. By
+	 * default `process.emitWarning` does.
+	 */
 	readonly warn?: (text: string) => void;
 }
 
@@ -141,7 +147,7 @@ export class BalsaMember {
 					flash,
 					clock,
 					entropy: new NodeEntropy(),
-					trace: { event: (...numbers) => options.trace?.event(...numbers), memory: (bytes) => new ArrayBuffer(bytes) },
+					trace: traceOf(options),
 					gauges: new NodeGauges(),
 					program: options.guest?.program ?? {},
 					...(options.guest?.jobs && { jobs: options.guest.jobs }),
@@ -215,6 +221,16 @@ export class BalsaMember {
 		if (idleMs === 0) this.#schedule();
 		else this.#alarm.set(idleMs);
 	}
+}
+
+function traceOf({ id, trace, warn = WARN }: MemberOptions): Trace {
+	return {
+		event(event, a, b, c) {
+			trace?.event(event, a, b, c);
+			if (event === EVENT_STATE_SIZE) warn(`member ${id} ${eventText(event, a, b, c, null)}`);
+		},
+		memory: (bytes) => new ArrayBuffer(bytes),
+	};
 }
 
 /** @returns the running member; throws a Refusal if it is not the one in the options */

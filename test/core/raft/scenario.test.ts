@@ -23,6 +23,7 @@ const OF_REPLICAS: readonly number[] = [
 	events.EVENT_REFUSAL,
 	events.EVENT_REBUILT,
 	events.EVENT_EXCEPTION,
+	events.EVENT_STATE_SIZE,
 ];
 
 describe("scenarios", () => {

@@ -1,0 +1,66 @@
+import assert from "node:assert/strict";
+import { Counter } from "../../../examples/counter";
+import { stateLimitBytes } from "../../../host/conformance/check";
+import { PROFILE_A, PROFILE_F, PROFILE_L, PROFILE_M, PROFILE_S } from "../../../host/exports/core";
+import { checkStateMachine, type StateMachineOptions } from "../../../host/exports/testing";
+import { blocksOf, page } from "../../docs/references";
+import { Tape } from "./tape";
+
+const TAPE: StateMachineOptions = {
+	limits: PROFILE_A,
+	create: () => new Tape(3000),
+	command: (random) => new Uint8Array(1 + random(8)).fill(random(256)),
+};
+
+describe("checkStateMachine", () => {
+	it("passes a state machine with the longest items, and tells its size", () =>
+		assert.deepEqual(checkStateMachine(TAPE), { stateBytes: 3000, limitBytes: 23_881 }));
+
+	it("passes the example of the manual", () => {
+		const code = blocksOf("docs/state-machine.md", /checkStateMachine/)[0].replace(/^import .*/gm, "");
+		const example = new Function("checkStateMachine", "PROFILE_A", "Counter", `${code} return stateBytes;`);
+		assert.equal(example(checkStateMachine, PROFILE_A, Counter), 32);
+	});
+
+	it("has the limits that the manual states", () => {
+		const limits = [PROFILE_S, PROFILE_A, PROFILE_M, PROFILE_L].map((each) =>
+			stateLimitBytes(each).toLocaleString("en"),
+		);
+		assert.ok(page("state-machine.md").includes(`| ${limits.join(" | ")} |`), limits.join(" | "));
+	});
+
+	it("fails a state that outgrows its profile", () =>
+		assert.throws(() => checkStateMachine({ ...TAPE, create: () => new Tape(24 * 1024) }), /allows 23881/));
+
+	let calls = 0;
+	const mistakes: [RegExp, object & ThisType<Tape>][] = [
+		[/readItems is missing/, { readItems: undefined }],
+		[/hashes differ/, { stateHash: () => calls++ }],
+		[/no command changes stateHash/, { stateHash: () => 1 }],
+		[/longer than stateBytesMax/, { stateBytesMax: () => 10 }],
+		[/never with an exception.*too short/, { query: () => assert.fail("too short") }],
+		[/clear leaves/, { clear() {} }],
+		[/while it writes one/, { admits: () => true }],
+	];
+	for (const [message, members] of mistakes)
+		it(`names a mistake: ${message.source}`, () =>
+			assert.throws(
+				() => checkStateMachine({ ...TAPE, create: () => Object.assign(new Tape(3000), members) }),
+				message,
+			));
+
+	it("refuses wrong options", () => {
+		const tape = new Tape(1);
+		for (const options of [
+			undefined,
+			tape,
+			{ ...TAPE, limits: "A" },
+			{ ...TAPE, limits: PROFILE_F },
+			{ ...TAPE, create: () => tape },
+		])
+			assert.throws(
+				() => checkStateMachine(options as StateMachineOptions),
+				/TypeError: (checkStateMachine|the option)/,
+			);
+	});
+});
