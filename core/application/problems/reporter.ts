@@ -47,6 +47,8 @@ export class Reporter extends Request implements Activity {
 	private readonly runtime: Runtime;
 	private own: readonly Finding[] = NONE;
 	private hasLooked = false;
+	/** Lets the leader tell this board from an earlier one with its id. */
+	private readonly incarnation = new Uint8Array(2);
 	private report = new Uint8Array(0);
 	/** The report in the latest request that was begun, and in the latest that was answered. */
 	private sent = this.report;
@@ -117,9 +119,12 @@ export class Reporter extends Request implements Activity {
 	}
 
 	begin(client: Client, call: number): number {
-		const { report } = this;
+		const { incarnation, report, runtime } = this;
+		const own = runtime.host.node?.member?.journal.incarnation ?? 0;
+		incarnation[0] = own >> 8;
+		incarnation[1] = own;
 		this.sent = report;
-		const question = client.question(OPERATION_PROBLEMS, this.runtime.host.id);
+		const question = client.question(OPERATION_PROBLEMS, runtime.host.id).withSecond(incarnation, 0, 2);
 		return client.ask(call, question.withFirst(report, 0, report.length));
 	}
 

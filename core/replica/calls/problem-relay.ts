@@ -23,7 +23,8 @@ const UNSURE_MS = 2000;
 const SILENT_MS = 20_000;
 
 interface Report {
-	readonly id: number;
+	/** As `Configuration.identityOf`, because a slot may pass to another member. */
+	readonly identity: number;
 	readonly bytes: Uint8Array;
 	atMs: number;
 }
@@ -38,25 +39,42 @@ export interface Relay {
 
 /** @param kept gets its field with the first request, so that other nodes spend no RAM on it */
 export function answerProblems(kept: { relay?: Relay }, raft: Raft, answers: Answers, bytes: Uint8Array): void {
-	const { fields, length, offset } = answers.request;
+	const { length, offset } = answers.request;
 	if (raft.role !== LEADER) return answers.refuse(answers.whyNotLeader());
 	if (raft.configuration.level < PROBLEMS_LEVEL) return answers.refuse(LEVEL_NOT_SPOKEN);
-	const id = fields[REQUEST_LIMIT];
-	const slot = id === 0 ? NOBODY : raft.configuration.slotOf(id);
+	const slot = senderOf(raft, answers, bytes);
 	if (slot === NOBODY || length > RELAYED_BYTES_MAX) return answers.refuse(BAD_REQUEST);
 	if (kept.relay?.term !== raft.term) kept.relay = { term: raft.term, sinceMs: raft.nowMs, reports: [] };
 	const { relay } = kept;
 	const known = relay.reports[slot];
-	if (known?.id === id && compare(known.bytes, 0, known.bytes.length, bytes, offset, length) === 0)
+	const identity = raft.configuration.identityOf(slot);
+	if (known?.identity === identity && compare(known.bytes, 0, known.bytes.length, bytes, offset, length) === 0)
 		known.atMs = raft.nowMs;
-	else relay.reports[slot] = { id, bytes: new Uint8Array(bytes.subarray(offset, offset + length)), atMs: raft.nowMs };
+	else
+		relay.reports[slot] = {
+			identity,
+			bytes: new Uint8Array(bytes.subarray(offset, offset + length)),
+			atMs: raft.nowMs,
+		};
 	answers.reply(DONE, writeMembers(relay, raft, answers.responder.page));
+}
+
+/**
+ * A board that was replaced may still run, and must not speak for its successor. Releases before 0.7.0 name no incarnation.
+ * @returns the slot of the member that reports, or NOBODY
+ */
+function senderOf({ configuration }: Raft, { request }: Answers, bytes: Uint8Array): number {
+	const { fields, secondLength, secondOffset } = request;
+	const id = fields[REQUEST_LIMIT];
+	const incarnation = secondLength === 2 ? 256 * bytes[secondOffset] + bytes[secondOffset + 1] : 0;
+	if (id === 0) return NOBODY;
+	return incarnation === 0 ? configuration.slotOf(id) : configuration.slotOfIncarnation(id, incarnation);
 }
 
 /** @returns the bytes of a member's report, unless that has expired */
 function reportOf({ reports }: Relay, raft: Raft, slot: number): Uint8Array | undefined {
 	const report = reports[slot];
-	return report?.id === raft.configuration.ids[slot] && raft.nowMs < report.atMs + REPORT_LIFE_MS
+	return report?.identity === raft.configuration.identityOf(slot) && raft.nowMs < report.atMs + REPORT_LIFE_MS
 		? report.bytes
 		: undefined;
 }

@@ -22,7 +22,8 @@ export function raise(cluster: Cluster, count: number, round: number): void {
 	const bytes = encodeReport(alarms, RELAYED_BYTES_MAX);
 	for (let slot = 1; slot < raft.configuration.count; slot++) {
 		raft.progress.contactMs[slot] = raft.nowMs + 2000;
-		if (relay && slot < BOARDS) relay.reports[slot] = { id: slot + 1, bytes, atMs: raft.nowMs };
+		if (relay && slot < BOARDS)
+			relay.reports[slot] = { identity: raft.configuration.identityOf(slot), bytes, atMs: raft.nowMs };
 	}
 }
 

@@ -41,6 +41,10 @@
  *    program hangs meanwhile (352e). It then stays away for ten times as long or more (352f). Without a tolerance, a
  *    confirmation may be a mere upper bound, so it counts only if it clearly overloads a limit (352g).
  * 11. A board relies on a total only while it is fresh, and then falls back as in 3 (352h).
+ *
+ * Two boards may have one id, and the division has room for only one of them:
+ *
+ * 12. A board that has proof of its successor lowers to 0, and then leaves the queue (succession.ts).
  */
 import { CALLBACK_START } from "../../../text/thrown";
 import type { Finding } from "../../../wire/problems";
@@ -54,6 +58,7 @@ import { ClaimPlace } from "./claim";
 import type { Limit } from "./division";
 import { Excess } from "./excess";
 import { Load } from "./load";
+import { isReplaced, wasReplaced } from "./succession";
 import { Totals } from "./totals";
 
 /** The outputs' deadline moves on this often. */
@@ -85,6 +90,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	private earlier: FairCampaign | undefined;
 	most: number;
 	private isLeaving = false;
+	private isReplaced: boolean;
 	/** Until when the board may use more than its safe amount. */
 	private trustedUntilMs = 0;
 	/** True while this share keeps the lease from being revoked. */
@@ -98,6 +104,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		this.totals = new Totals(runtime, name, terms);
 		this.earlier = earlier;
 		this.most = terms.most;
+		this.isReplaced = wasReplaced(runtime.host);
 	}
 
 	get amount(): number {
@@ -138,6 +145,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 
 	override turn(nowMs: number): number {
 		this.place.look();
+		this.giveWay(nowMs);
 		const untilMs = this.decide(nowMs);
 		const dueMs = Math.min(this.run(nowMs, untilMs, this.amount > 0 || this.safeAmount > 0), nowMs + TURN_MS);
 		if (this.isLeaving && !this.place.isClosed && this.load.used === 0) super.close();
@@ -146,6 +154,18 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 
 	/** `onAmount` takes the place of `onStart`. */
 	protected override announce(): void {}
+
+	protected override isWilling(nowMs: number): boolean {
+		return !this.isReplaced && super.isWilling(nowMs);
+	}
+
+	private giveWay(nowMs: number): void {
+		const { place } = this;
+		this.isReplaced = isReplaced(this.runtime.host, this.isReplaced);
+		if (!this.isReplaced) return;
+		place.barredUntilMs = Math.max(place.barredUntilMs, nowMs + TURN_MS);
+		if (place.isWaiting && this.load.used === 0) place.leave();
+	}
 
 	private get safeAmount(): number {
 		const { uses } = this.terms;
