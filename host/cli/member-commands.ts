@@ -113,7 +113,8 @@ async function newcomer(name: MemberName, options: NewcomerOptions, hands: Hands
 	const where = options.address === undefined ? named : await resolveMember({ ...options.address, id });
 	if (where === undefined || !hasAddress(where))
 		throw usage(`--address HOST:PORT must give the address of member ${id}`);
-	client.learn(where);
+	// The client has one address for each id, and the node that has this id so far may be the leader.
+	if (named === undefined) client.learn(where);
 	const isAsked = name.incarnation === undefined;
 	const status = isAsked ? (await statusAt(target, where, Math.min(STATUS_MS, options.timeout))).status : undefined;
 	const incarnation = name.incarnation ?? status?.incarnation;

@@ -4,16 +4,18 @@ import type { Socket } from "node:dgram";
 import { once } from "node:events";
 import { performance } from "node:perf_hooks";
 import { membersOfAny } from "../../../core/client/administration";
-import type { Call } from "../../../core/client/call";
+import { type Call, RESTING } from "../../../core/client/call";
 import { Client } from "../../../core/client/client";
 import type { ClientLimits } from "../../../core/client/limits";
 import { Scout, type ScoutDriver } from "../../../core/client/scout";
 import type { Watch } from "../../../core/client/watch";
 import { WINDOW } from "../../../core/command";
 import { DATAGRAM_BYTES } from "../../../core/limits";
-import { DONE } from "../../../core/reasons";
+import { LEADER } from "../../../core/raft/data/role";
+import { DONE, NO_LEADER } from "../../../core/reasons";
 import { ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal";
 import { clientKey } from "../../../core/secure/keys";
+import { MEMBERS_OF_ANY, OPERATION_MEMBERS } from "../../../core/wire/client-messages";
 import { timeoutOf } from "../arguments";
 import { Alarm } from "../drivers/alarm";
 import { NODE_CIPHER } from "../drivers/cipher";
@@ -23,9 +25,19 @@ import { NodeEntropy } from "../drivers/entropy";
 import { endpointOf, hasAddress, type NamedEndpoint, Names, WARN, type Warn } from "../drivers/names";
 import { addressName, addressNumber, directSocket, type Endpoint } from "../drivers/network";
 import type { ClientSecret } from "../files/secret-file";
-import { type Answer, answerOf, badRequest, type MembersAnswer, membersOf, refusal } from "./answers";
+import {
+	type Answer,
+	answerOf,
+	badRequest,
+	type MembersAnswer,
+	membersOf,
+	refusal,
+	type StatusAnswer,
+	statusOf,
+} from "./answers";
 import { Burst } from "./burst";
 import type { ClientOptions } from "./client-options";
+import type { Place } from "./membership";
 
 export const LIMITS: ClientLimits = Object.freeze({
 	members: 15,
@@ -36,6 +48,8 @@ export const LIMITS: ClientLimits = Object.freeze({
 });
 /** Timeout of the request that asks for the address of an unknown leader. */
 const MEET_MS = 1000;
+/** A call that finds no leader for this long may be asking the wrong incarnation of a member. */
+const NAMESAKE_MS = 1000;
 /** When a client that follows the cluster first asks for the addresses, which is after most commands have ended. */
 const FIRST_REFRESH_MS = 500;
 const REFRESH_MS = 2000;
@@ -81,6 +95,10 @@ export class Connection {
 	#isOpen = true;
 	readonly #locate: ClientOptions["locate"];
 	#isLearning = false;
+	readonly #options: ClientOptions;
+	/** The earliest time for the next search for a namesake, and the number of searches so far. */
+	#namesakeMs = 0;
+	#namesakeSearches = 0;
 	/** undefined with `locate`, which knows better than the members. */
 	readonly #scout: Scout | undefined;
 	readonly #search: ClientOptions["search"];
@@ -107,6 +125,7 @@ export class Connection {
 		);
 		this.#burst = new Burst(this.#client.attempts);
 		this.#members = options.members;
+		this.#options = options;
 		this.#locate = options.locate;
 		this.warn = options.warn ?? WARN;
 		this.#names = new Names((member) => this.#setAddress(member), this.warn);
@@ -281,6 +300,14 @@ export class Connection {
 		});
 	}
 
+	#status(id: number): Promise<StatusAnswer> {
+		return this.call(
+			MEET_MS,
+			(client, call) => client.status(call, id),
+			(call) => (call?.reason === DONE ? { status: statusOf(call) } : {}),
+		);
+	}
+
 	/** @returns the answer if the call is refused at once */
 	#begin(timeoutMs: number | undefined, verb: Verb, call: number): Answer | undefined {
 		try {
@@ -349,9 +376,11 @@ export class Connection {
 	#drain(): void {
 		const client = this.#client;
 		if (this.#isOpen) this.#scout?.turn();
+		let lacksLeader = false;
 		for (let call = client.attempts.nextDue(); call !== null; call = client.attempts.nextDue()) {
 			if (call.silent !== 0) this.#doubt(call.silent);
 			client.nextDatagram();
+			lacksLeader ||= call.reason === NO_LEADER && client.attempts.nowMs >= call.sentMs + NAMESAKE_MS;
 			const { sendAddress, sendPort } = client;
 			const frame = copyOf(client.datagram, client.datagramLength);
 			this.#burst.add(call, () => this.#send(frame, addressName(sendAddress), sendPort));
@@ -368,6 +397,7 @@ export class Connection {
 			answered?.(call);
 		}
 		if (client.leader.stranger !== 0 && this.#isOpen) void this.#meet(client.leader.stranger);
+		if (lacksLeader && this.#scout !== undefined && this.now() >= this.#namesakeMs) void this.#seekNamesake();
 		const waitMs = client.nextDeadlineMs() - this.now();
 		if (this.#isOpen && waitMs < Infinity) this.#alarm.set(Math.max(0, Math.min(waitMs, TIMER_MS_MAX)));
 		if (this.#isOpen && this.#scout !== undefined) this.#alarm.set(Math.max(0, this.#scout.dueMs - this.now()));
@@ -389,6 +419,42 @@ export class Connection {
 		} catch (error) {
 			this.warn(`locate has failed for member ${id}: ${error instanceof Error ? error.message : "it has thrown"}`);
 		}
+	}
+
+	/**
+	 * Around a replacement, two incarnations of a member may run. If the client knows the one and the other leads, all
+	 * hints point to the wrong node. The scout does not help, because it keeps an address that answers.
+	 */
+	async #seekNamesake(): Promise<void> {
+		this.#namesakeMs = Infinity;
+		// The members take turns, because a blank or a dead one tells nothing.
+		const asked = this.#namesakeSearches++ % this.#client.members.count;
+		const verb: Verb = (client, call) => client.ask(call, client.question(OPERATION_MEMBERS, MEMBERS_OF_ANY), asked);
+		try {
+			const { membership } = await this.call(MEET_MS, verb, membersOf);
+			await Promise.all(membership?.rows.map((row) => this.#tryNamesake(row)) ?? []);
+		} catch {
+			// The page does not decode, or the client was closed.
+		}
+		this.#namesakeMs = this.now() + NAMESAKE_MS;
+	}
+
+	/** Takes the address of a member if it leads, and the node at the known address is another incarnation. */
+	async #tryNamesake({ address, id, incarnation, port }: Place): Promise<void> {
+		const other = { id, address: addressName(address), port };
+		const known = this.endpoints.find((member) => member.id === id);
+		if (known === undefined || address === 0 || (known.address === other.address && known.port === port)) return;
+		// Members behind forwarded ports have the addresses of a network that is not ours.
+		if (known.address.startsWith("127.") !== other.address.startsWith("127.")) return;
+		const { status } = await this.#status(id);
+		if (status === undefined || status.incarnation === incarnation) return;
+		const probe = await Connection.open({ ...this.#options, members: [other], locate: () => undefined });
+		const answer = await probe.#status(id).finally(() => probe.destroy());
+		if (answer.status?.role !== LEADER || !this.#isOpen) return;
+		this.#input(() => {
+			this.#setAddress(other);
+			for (const call of this.#client.attempts.calls) if (call.phase === RESTING) call.timerMs = this.now();
+		});
 	}
 
 	/** Finds the address of an unknown leader. Calls under way are sent again anyway, and then reach it. */

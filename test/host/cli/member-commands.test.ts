@@ -4,8 +4,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { OUTCOME_UNKNOWN } from "../../../core/reasons";
 import { Administration } from "../../../host/admin/administration";
 import { BalsaClient } from "../../../platform/node/client/client";
-import { HostCluster } from "./host-cluster";
-import type { Outcome } from "./in-process";
+import { CLUSTER_ID, HostCluster } from "./host-cluster";
+import { type Outcome, runCommand } from "./in-process";
 
 function assertDone(outcome: Outcome, out: RegExp | string): void {
 	assert.equal(outcome.code, 0, outcome.error);
@@ -129,6 +129,25 @@ describe("balsa member", () => {
 		const replaced = await balsa("replace", "3", "4", "--address", cluster.address(4));
 		assertDone(replaced, "done: 4.1 has replaced 3.1\n");
 		assert.equal(await names(), "1.1 voter, 2.1 voter, 4.1 voter");
+	});
+
+	it("replaces a leader by its next incarnation, and finds that one as the leader while the old one answers", async () => {
+		assertDone(await cluster.balsa("transfer", "2"), /^leader 2/);
+		await cluster.joinBeside(2, 4);
+		const replaced = await balsa("replace", "2", "2", "--address", cluster.address(4), "--timeout", "15000");
+		assertDone(replaced, "done: 2.2 has replaced 2.1\n");
+		// The write waits until the old leader has handed over.
+		assertDone(await cluster.balsaAt([1, 3], "put", "second", "2"), /^revision/);
+		assertDone(await cluster.balsaAt([1, 3], "transfer", "2"), /^leader 2/);
+		assert.equal(await names(), "1.1 voter, 2.2 voter, 3.1 voter");
+	});
+
+	it("replaces a leader by its next incarnation, which --cluster names in its place", async () => {
+		assertDone(await cluster.balsa("transfer", "2"), /^leader 2/);
+		await cluster.joinBeside(2, 4);
+		const target = ["--cluster", `2=${cluster.address(4)},3=${cluster.address(3)}`, "--cluster-id", CLUSTER_ID];
+		const replaced = await runCommand(["member", "replace", "2", "2", ...target, "--timeout", "15000"]);
+		assertDone(replaced, "done: 2.2 has replaced 2.1\n");
 	});
 
 	it("reports that a node that is down has not caught up, and continues there when it is typed again", async () => {
