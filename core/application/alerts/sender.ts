@@ -71,6 +71,8 @@ class Sender implements Activity, Reminders {
 	private seen: readonly Problem[] | undefined | null = null;
 	private level = 0;
 	private lacksMajority = false;
+	/** True if the board cannot open a URL. One that it meets while it catches up does not count. */
+	private lacksKey = false;
 	/** How long the board leaves a post to others. */
 	private waitMs = 0;
 	private lookMs = 0;
@@ -133,7 +135,7 @@ class Sender implements Activity, Reminders {
 
 	problem(): Finding | undefined {
 		const { entries } = this.ledger;
-		let text = this.problemsUrl.isUnreadable || this.aliveUrl.isUnreadable ? UNREADABLE : "";
+		let text = this.lacksKey ? UNREADABLE : "";
 		for (let at = 0; at < entries.length && text === ""; at++)
 			if ((entries[at].backoffMs ?? 0) >= FAILING_MS && entries[at].next) text = outcomeText(this.lastFailure);
 		return text === "" ? undefined : { code: "ALARM", name: OWN_ALARM, text };
@@ -154,7 +156,7 @@ class Sender implements Activity, Reminders {
 		const { memo, runtime, sheets, writer } = this;
 		const view = runtime.view(this.trialKey);
 		const hasCopy = view.revision !== NO_STATE;
-		if (this.poll(nowMs) || (hasCopy && sheets.read(view, nowMs))) {
+		if (this.poll(nowMs) || (hasCopy && sheets.read(view, runtime.host, nowMs))) {
 			memo.save(nowMs);
 			this.seen = null;
 			return true;
@@ -167,6 +169,7 @@ class Sender implements Activity, Reminders {
 		memo.tick(nowMs);
 		this.followPrice(nowMs);
 		this.followUrls(nowMs);
+		if (hasCopy || this.lacksMajority) this.lacksKey = this.problemsUrl.isUnreadable || this.aliveUrl.isUnreadable;
 		if (hasCopy) this.followTrial(view, nowMs);
 		// Until the board has its copy, it does not know what the others have posted.
 		if (!this.onOutcome && nowMs >= this.untilMs && (hasCopy || this.lacksMajority) && this.beginNext(nowMs))
@@ -205,6 +208,7 @@ class Sender implements Activity, Reminders {
 		if (revision === this.trialRevision) return;
 		const asked = textIn(view, this.trialKey);
 		const url = asked === "problems" ? this.problemsUrl : asked === "alive" ? this.aliveUrl : undefined;
+		url?.unsettle();
 		this.trial = url && { url, sinceMs: nowMs };
 		this.trialRevision = revision;
 	}
@@ -218,7 +222,9 @@ class Sender implements Activity, Reminders {
 		const [silent, leftOut] = [boardsWith("NO_ANSWER"), boardsWith("PROGRAM_LEFT_OUT")];
 		const troubled = new Set(list.map(({ board }) => board));
 		this.lacksMajority = boardsWith("NO_MAJORITY").length > 0;
-		const before = memberIdsOf(host).filter((id) => id < host.id && !silent.includes(id));
+		const cannotPost = (id: number) =>
+			silent.includes(id) || problems?.some(({ board, text }) => board === id && text === UNREADABLE);
+		const before = memberIdsOf(host).filter((id) => id < host.id && !cannotPost(id));
 		this.waitMs = this.lacksMajority ? 0 : before.length * TURN_MS;
 		const isLed = problems !== undefined && !this.lacksMajority;
 		const sightOf = ({ problem: { board, code }, sight, state }: Entry): Sight => {
@@ -247,7 +253,8 @@ class Sender implements Activity, Reminders {
 	private beginNext(nowMs: number): boolean {
 		const { ledger, trial } = this;
 		this.followLevel();
-		const entry = ledger.due(nowMs, this);
+		// Without a URL, an end counts as delivered. That would take it from the boards that can open the URL.
+		const entry = this.problemsUrl.isUnreadable ? undefined : ledger.due(nowMs, this);
 		if (trial && !trial.answer && nowMs >= trial.sinceMs + this.waitMs) this.postTrial(trial);
 		// The store must have the doubt before the end is posted.
 		else if (entry?.next === "end" && isTold(entry.recorded)) entry.doubt();

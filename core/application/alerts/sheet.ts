@@ -8,10 +8,12 @@
  * then each board posts it.
  */
 import { bytesOf } from "../../client/recipes/names";
+import { RECOVERY_STEP } from "../../replica/recover";
 import { textOf } from "../data";
+import type { Host } from "../host";
 import type { Writer } from "../problems/writer";
 import { NO_STATE, type View } from "../view";
-import { END_MS, type Entry, isTold, type State, UNTOLD } from "./entry";
+import { DOUBTFUL, END_MS, type Entry, isTold, type State, UNTOLD } from "./entry";
 import type { Ledger } from "./ledger";
 import { POSTED } from "./records";
 
@@ -28,6 +30,19 @@ const UNREAD: Sheet = Object.freeze({ revision: 0, bytes: 0, lines: 0 });
 
 function linesOf(entries: readonly Entry[]): Uint8Array {
 	return bytesOf(entries.flatMap(({ id, state }) => (state === UNTOLD ? [] : state + id)).join("\n"));
+}
+
+/**
+ * A restore or a recovery lets the revision jump, while a log entry raises it by at most one. The node can count the
+ * entries of its cluster while it has the first snapshot, whose term is 0. Later it notices only a jump of the usual size.
+ * @param age by how much the store's revision is above that of a write
+ * @returns true if the write was made in the cluster from which this one was restored or recovered
+ */
+function isInherited(host: Host, age: number): boolean {
+	const member = host.node?.member;
+	if (!member) return false;
+	const { index, term } = member.raft.snapshot;
+	return age >= (term === 0 ? member.machine.appliedIndex - index : RECOVERY_STEP);
 }
 
 export class Sheets {
@@ -51,13 +66,16 @@ export class Sheets {
 	}
 
 	/** Gives the ledger one sheet that has changed, which bounds the turn. @returns false if there was none */
-	read(view: View, nowMs: number): boolean {
+	read(view: View, host: Host, nowMs: number): boolean {
 		for (let at = 0; at < SHEETS && view.revision !== this.revision; at++) {
 			const revision = view.find(this.keyOf(at))?.modRevision ?? 0;
 			if (revision === this.sheets[at].revision) continue;
 			const value = view.get(this.keyOf(at))?.value ?? new Uint8Array(0);
 			const lines = new Map<string, State>();
-			for (const line of textOf(value).match(/^[+?*#=]\d+ \w+ .*$/gm) ?? []) lines.set(line.slice(1), line[0] as State);
+			// The old cluster may have posted more than its backup or its survivor knows.
+			const isStale = isInherited(host, view.revision - revision);
+			for (const line of textOf(value).match(/^[+?*#=]\d+ \w+ .*$/gm) ?? [])
+				lines.set(line.slice(1), isStale ? DOUBTFUL : (line[0] as State));
 			this.sheets[at] = { revision, bytes: value.length, lines: lines.size };
 			this.ledger.read(at, lines, this.revision === NO_STATE, nowMs);
 			return true;

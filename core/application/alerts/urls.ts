@@ -12,6 +12,11 @@ export class Url {
 	/** The modification revision of the key; 0 if it is missing. */
 	revision = 0;
 	private sealed: Uint8Array | undefined = undefined;
+	/**
+	 * The id of the current key when the board last saw the URL under it. The board then leaves the URL alone until its key
+	 * changes. Otherwise boards would undo each other's writes while only some of them have switched.
+	 */
+	private settledKeyId = 0;
 
 	constructor(purpose: Purpose) {
 		this.key = keyOf(URLS, purpose);
@@ -29,12 +34,23 @@ export class Url {
 		this.text = "";
 	}
 
-	/** @returns the URL under the current cluster key, if the key that has sealed it is retired */
+	/** Call it when somebody may have set the URL, perhaps with the old key of a rotation. */
+	unsettle(): void {
+		this.settledKeyId = 0;
+	}
+
+	/**
+	 * A member that joins during a rotation has only the new key, so the URL cannot wait for the end of the old one. No
+	 * member switches to a key before all that take part have it.
+	 * @returns the URL under the current cluster key, if it is to be stored so
+	 */
 	follow(keys: Keys | undefined, entropy: Entropy): Uint8Array | undefined {
 		if (!keys || !this.sealed) return undefined;
 		const index = keys.find(this.sealed[0]);
 		if (index !== NO_KEY) this.text ||= openUrl(keys.cipher, keys.secrets[index], this.sealed);
-		return index === NO_KEY && this.text !== "" ? this.sealAgain(keys, entropy) : undefined;
+		if (index === CURRENT) this.settledKeyId = keys.ids[CURRENT];
+		const isDue = index === NO_KEY || this.settledKeyId !== keys.ids[CURRENT];
+		return isDue && this.text !== "" ? this.sealAgain(keys, entropy) : undefined;
 	}
 
 	private sealAgain({ cipher, ids, secrets }: Keys, entropy: Entropy): Uint8Array | undefined {

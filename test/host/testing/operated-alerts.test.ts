@@ -1,0 +1,134 @@
+/** `sendAlerts` while the cluster gets a new key, and after a restore or a recovery. */
+import assert from "node:assert/strict";
+import { NO_URL } from "../../../core/application/alerts/post";
+import { sealUrl, TRIAL, URLS } from "../../../core/application/alerts/records";
+import type { Secret } from "../../../core/journal/secret";
+import { leaveCluster, RECOVERY_STEP, readSurvivor, type Survivor } from "../../../core/replica/recover";
+import type { Board } from "../../../host/testing/board";
+import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
+import { ImageFlash } from "../../../platform/node/member/image";
+import { profileOf } from "../../../platform/node/member/profile";
+import { imageWith } from "../../../platform/node/member/restored-image";
+import { AT_LEVEL_6, MINUTE_MS, start } from "./alert-site";
+import { CONTACT } from "./problem-site";
+
+const OLD = { id: 1, bytes: new Uint8Array(32).fill(0xab) };
+const NEW = { id: 2, bytes: new Uint8Array(32).fill(5) };
+const KEY = `${URLS}problems`;
+
+function setKeys(boards: readonly Board[], ...secrets: Secret[]): void {
+	for (const board of boards) board.inside(({ host }) => host.node?.status.sealed?.setKeys(secrets));
+}
+
+describe("the alerts during a rotation of the cluster key", () => {
+	/** Starts a site whose server gets posts only by its URL. */
+	async function startWithUrl() {
+		const site = await start({ key: true });
+		const { boards, put } = site;
+		for (const { chip } of boards.all) {
+			const { answer } = chip.server;
+			chip.server.answer = (post, url) => (url === "" ? NO_URL : answer(post, url));
+		}
+		const setUrl = (secret: Secret) =>
+			put(KEY, sealUrl(NODE_CIPHER, secret, () => 7, "https://phone.invalid/") as Uint8Array);
+		const sealed = () => boards.all[1].cluster.get(KEY, { bytes: true }) as Uint8Array;
+		async function flood(): Promise<void> {
+			site.alarm(3, "pit", "full");
+			await boards.advance(10_000);
+			site.alarm(3, "pit");
+			await boards.advance(2 * MINUTE_MS);
+			assert.deepEqual(site.messages(), ["pit: full (board 3)", "Over: pit (board 3)"]);
+		}
+		await setUrl(OLD);
+		await boards.advance(2000);
+		return { ...site, flood, sealed, setUrl };
+	}
+
+	it("are posted by a board that has only the new key, and the contacts stay closed", async () => {
+		const { boards, flood, site } = await startWithUrl();
+		const [first] = boards.all;
+		setKeys(boards.all, NEW, OLD);
+		await boards.advance(3000);
+		first.type(`key 2 ${"05".repeat(32)}`);
+		await boards.advance(1000);
+		await site.restart(first);
+		assert.equal(await boards.pass(() => boards.all[1].pin(CONTACT) === 0, 30_000), false);
+		await site.shows("");
+		await flood();
+	});
+
+	it("get their URL sealed once when the first board switches, and again if it is set with the old key", async () => {
+		const { boards, put, sealed, setUrl } = await startWithUrl();
+		setKeys(boards.all.slice(1), OLD, NEW);
+		await boards.advance(5000);
+		assert.equal(sealed()[0], OLD.id);
+		setKeys(boards.all.slice(0, 1), NEW, OLD);
+		await boards.until(() => sealed()[0] === NEW.id);
+		const once = sealed().join();
+		await boards.advance(10_000);
+		assert.equal(sealed().join(), once);
+		setKeys(boards.all, NEW, OLD);
+		await boards.advance(2000);
+		await setUrl(OLD);
+		await put(TRIAL, "problems");
+		await boards.advance(5000);
+		assert.equal(sealed()[0], NEW.id);
+	});
+
+	it("are left to the others by a board that cannot open the URL", async () => {
+		const { boards, flood, setUrl, site } = await startWithUrl();
+		setKeys(boards.all.slice(1), NEW, OLD);
+		await setUrl(NEW);
+		await site.shows("ALARM balsa/alerts at 1");
+		await flood();
+	});
+});
+
+describe("the alerts of a restored cluster", () => {
+	/** Gives all boards a new cluster with the state of a flash, whose revisions go on `step` higher. */
+	function restore(boards: readonly Board[], flash: Uint8Array, step: number): void {
+		const profile = profileOf(flash);
+		const { configuration, store } = readSurvivor(new ImageFlash(flash, flash.length), profile.limits) as Survivor;
+		leaveCluster(store, store.revision + step);
+		configuration.index = store.appliedIndex += step;
+		for (const board of boards) {
+			const identity = { clusterHigh: 0x11111111, clusterLow: 0x22222222, id: board.id, incarnation: 1 };
+			board.cutPower();
+			board.chip.flash.bytes.set(imageWith(store, identity, configuration, profile, [OLD]));
+			board.chip.nvs.set("identity", `1111111122222222/${board.id}.1`);
+			board.powerOn();
+		}
+	}
+
+	for (const [title, step, isLate] of [
+		["soon after an earlier restore", 100_000, false],
+		["if the program comes only after a snapshot", RECOVERY_STEP, true],
+	] as const)
+		it(`post an alarm that has returned since the backup, and forget its "Seen", ${title}`, async () => {
+			const mute: number[] = [];
+			const program = { alerts: { remindMinutes: 5 }, entities: {}, mute };
+			const { alarm, ask, boards, messages, page, posted, site, taken } = await start(AT_LEVEL_6, program);
+			alarm(3, "pit", "full");
+			await posted("pit: full (board 3)");
+			await boards.advance(10_000);
+			await ask(boards.all[0], "POST /seen", { seen: (await page(boards.all[0])).uptimeMs });
+			await boards.until(() => site.leader.cluster.get("balsa/alerts/posted") === "=3 ALARM pit");
+			await boards.advance(1000);
+			const backup = site.leader.chip.flash.bytes.slice();
+			alarm(3, "pit");
+			await posted("Over: pit (board 3)");
+			await boards.advance(3000);
+
+			if (isLate) mute.push(1, 2, 3);
+			alarm(3, "pit", "full again");
+			restore(boards.all, backup, step);
+			await boards.advance(20_000);
+			for (const board of boards.all) board.inside(({ host }) => host.node?.member?.snapshots.take());
+			await boards.advance(5000);
+			mute.length = 0;
+			for (const board of boards.all) board.powerOn();
+			await boards.advance(2 * MINUTE_MS);
+			assert.deepEqual(messages().slice(2), ["pit: full again (board 3)"]);
+			await boards.until(() => taken.some(({ reminder }) => reminder), 5 * MINUTE_MS);
+		});
+});
