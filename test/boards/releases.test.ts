@@ -1,15 +1,12 @@
 /** `npm start` on the folders that the emulated boards of each release have left, which have no settings. */
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
-import { gunzipSync } from "node:zlib";
+import { join } from "node:path";
 import { MEMBERS } from "../../host/emulator/local-cluster";
 import { statePath } from "../../host/emulator/state";
-import { ROOT } from "../../host/paths";
 import { Program } from "./program";
-
-const GOLDEN = join(ROOT, "test/stored/emulated");
+import { unpack } from "./stored-folder";
 
 describe("an emulated cluster of a release", () => {
 	let folder: string;
@@ -23,15 +20,6 @@ describe("an emulated cluster of a release", () => {
 		rmSync(folder, { recursive: true, force: true });
 	});
 
-	function unpack(commit: string): void {
-		for (const packed of readdirSync(join(GOLDEN, commit), { recursive: true, encoding: "utf8" })) {
-			if (!packed.endsWith(".gz")) continue;
-			const path = join(folder, packed.slice(0, -".gz".length));
-			mkdirSync(dirname(path), { recursive: true });
-			writeFileSync(path, gunzipSync(readFileSync(join(GOLDEN, commit, packed))), { mode: 0o600 });
-		}
-	}
-
 	async function balsa(line: string): Promise<string> {
 		const words = ["host/cli/balsa.mjs", ...line.split(" "), "--timeout", "60000"];
 		const program = new Program(process.execPath, words, { BALSA_STATE: statePath(folder) });
@@ -39,9 +27,9 @@ describe("an emulated cluster of a release", () => {
 		return program.output.trim();
 	}
 
-	for (const commit of ["2337fb36", "7e72d250", "94087368", "9ab0f7c5", "04afc065"])
+	for (const commit of ["2337fb36", "7e72d250", "94087368", "9ab0f7c5", "04afc065", "24c49dbc"])
 		it(`starts with the keys that commit ${commit} has left, and with all of its boards`, async () => {
-			unpack(commit);
+			unpack(commit, folder);
 			launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", "--folder", folder]);
 			await launcher.until(() => /^Ready after/m.test(launcher.output) || launcher.child.exitCode !== null);
 			assert.equal(launcher.child.exitCode, null, launcher.output);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { clusterLevelIn, targetIn } from "../../host/build/project";
+import { clusterLevelIn, hasSparePath, targetIn } from "../../host/build/project";
 import { program } from "../../host/cli/main";
 import { currentFolder } from "../../host/emulator/project";
 import { ensureSettings, writeSettings } from "../../host/emulator/settings-file";
@@ -21,10 +21,14 @@ for (const golden of Golden.having("links.json"))
 
 		it("keep the links of the page", () => assert.deepEqual(tokensIn(copy("links.json")), golden.json("links.json")));
 
-		it("name the target, the chip and the level of a project", () => {
+		it("name the target, the chip, the level and the spare path of a project", () => {
 			copy("project.json", "manifest.json");
-			const read = { ...targetIn(scratch.folder), level: clusterLevelIn(scratch.folder) };
-			assert.deepEqual(read, golden.json("project-read.json"));
+			const read = {
+				...targetIn(scratch.folder),
+				level: clusterLevelIn(scratch.folder),
+				sparePath: hasSparePath(scratch.folder),
+			};
+			assert.deepEqual(read, { sparePath: false, ...golden.json<object>("project-read.json") });
 		});
 
 		it("lead a project's commands to its cluster in another folder", () => {

@@ -2,7 +2,7 @@
 import type { Post } from "../../core/application/alerts/post";
 import type * as Alerts from "../../host/exports/alerts";
 import type * as Page from "../../host/exports/page";
-import type { Board } from "../../host/exports/testing";
+import type { Board, BoardsOptions } from "../../host/exports/testing";
 import { type Kit, Site } from "../release/behaviour/site";
 
 export const URL_OF = { problems: "https://phone.invalid/topic?auth=abc", alive: "http://watch.invalid/ping" };
@@ -32,9 +32,9 @@ export function serveOwner(kit: Kit): void {
 }
 
 /** @returns boards that do not run `serveOwner` yet, and the list that gets their posts */
-export async function startOwner() {
+export async function startOwner(options: Partial<BoardsOptions> = {}) {
 	const program = new URL("./owner.program.js", import.meta.url);
-	const site = await Site.start(undefined, { boards: { program, key: true } });
+	const site = await Site.start(undefined, { boards: { program, key: true, ...options } });
 	const posts: Told["posts"][number][] = [];
 	for (const { chip } of site.boards.all)
 		chip.server.answer = (post, url) => {

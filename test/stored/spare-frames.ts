@@ -1,5 +1,5 @@
 /** The frames that only the spare path has. All other frames on it are the sealed datagrams of UDP. */
-import type { Boards } from "../../host/exports/testing";
+import type { Boards, BoardsOptions } from "../../host/exports/testing";
 import { kitOf, startBoards } from "../release/behaviour/site";
 import type { Release } from "../release/released";
 
@@ -12,28 +12,43 @@ export interface SpareFrames {
 }
 
 /** @returns three members that have met. Their cluster, key and addresses are the same in each release */
-export async function startSpare(release: Release | undefined): Promise<Boards> {
-	const boards = await startBoards(release, (imports) => void kitOf(imports), { key: true, spareChannel: 6 });
+export async function startSpare(release: Release | undefined, options: Partial<BoardsOptions> = {}): Promise<Boards> {
+	const boards = await startBoards(release, (imports) => void kitOf(imports), {
+		key: true,
+		spareChannel: 6,
+		...options,
+	});
 	await boards.advance(20_000);
 	return boards;
 }
 
-/** Lets time pass until a board hears a frame that matches. */
-export async function overhear(boards: Boards, pattern: string): Promise<string> {
-	let found = "";
+/** @returns a list that gets each frame that a board hears from now on */
+export function listen(boards: Boards): string[] {
+	const frames: string[] = [];
 	for (const { chip } of boards.all)
 		chip.hearFrame = (mac, bytes) => {
-			const digits = Buffer.from(bytes).toString("hex");
-			if (digits.match(`^${pattern}`)) found ||= digits;
+			frames.push(Buffer.from(bytes).toString("hex"));
 			chip.radio.espNow.hear(mac, bytes);
 		};
-	await boards.until(() => found !== "");
-	return found;
+	return frames;
+}
+
+/** Lets time pass until a board hears a frame that matches. */
+export async function overhear(boards: Boards, pattern: string, frames = listen(boards)): Promise<string> {
+	await boards.until(() => {
+		while (frames.length > 0 && !frames[0].match(`^${pattern}`)) frames.shift();
+		return frames.length > 0;
+	});
+	return frames[0];
 }
 
 /** @returns the pattern for the answer of member 1 that repeats a probe's nonce */
 export function answerTo(probe: string): string {
 	return `b2.{6}01.{10}${probe.slice(20, 36)}`;
+}
+
+export function withoutNonceAndTag(frame: string): string {
+	return frame.replace(/(?<=^.{20}).{16}|.{16}$/g, "");
 }
 
 export async function spareFrames(boards: Boards): Promise<SpareFrames> {

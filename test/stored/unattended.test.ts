@@ -5,7 +5,7 @@ import { PROGRAM_CRASHED } from "../../core/wire/records";
 import { type Kit, Site } from "../release/behaviour/site";
 import { Golden } from "./golden";
 import { AWAKE_MS, EXACT, FAILING, loadBoards, UNATTENDED } from "./program";
-import { answerTo, overhear, type SpareFrames, spareFrames, startSpare } from "./spare-frames";
+import { answerTo, overhear, type SpareFrames, spareFrames, startSpare, withoutNonceAndTag } from "./spare-frames";
 
 /** Without `exact`, a lease lasts at least two election timeouts. */
 const FLOOR_MS = 4800;
@@ -94,7 +94,6 @@ for (const golden of Golden.having("unattended-settings.json"))
 			first.chip.hearFrame(second.chip.mac, Buffer.from(probe, "hex"));
 			assert.equal(await overhear(boards, answerTo(probe)), answer);
 			const today = await spareFrames(boards);
-			const withoutNonceAndTag = (frame: string) => frame.replace(/(?<=^.{20}).{16}|.{16}$/g, "");
 			assert.deepEqual([withoutNonceAndTag(today.probe), today.hint], [withoutNonceAndTag(probe), hint]);
 		});
 	});

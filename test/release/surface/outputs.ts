@@ -59,6 +59,8 @@ const WITH_CLUSTER = [
 	"backup ./backup",
 	"put",
 	"get a --no-such-option",
+	"put balsa/alerts/events/0 1\t0\t7.tnq3c0\t9.tnq4k0\tpit\thigh",
+	"events --json",
 ];
 
 /** The store's commands of later levels, each after the raise that it needs. */

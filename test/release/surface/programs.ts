@@ -7,6 +7,7 @@ import { PROFILES } from "../../../platform/node/member/profile";
 import { CLUSTER_ID, HostCluster } from "../../host/cli/host-cluster";
 import { chipLines } from "./chips";
 import { commandLines } from "./commands";
+import { entityLines } from "./entities";
 import { outputLines } from "./outputs";
 import { problemLines } from "./problems";
 import { gatewayLines, viewLines } from "./routes";
@@ -30,6 +31,7 @@ export async function programLines(): Promise<string[]> {
 	return [
 		...commandLines(),
 		...chipLines(),
+		...(await entityLines()),
 		...(await viewLines()),
 		...(await clusterLines()),
 		...(await problemLines()),

@@ -16,7 +16,7 @@ import { PROFILE_M } from "../../../core/limits";
 import { EQUAL, LESS, TARGET_VALUE, TARGET_VERSION } from "../../../core/program";
 import { LEADER } from "../../../core/raft/data/role";
 import { COUNT_ONLY, KEYS_ONLY } from "../../../core/range-flags";
-import { reasonName } from "../../../core/reasons";
+import { DONE, FORBIDDEN, reasonName } from "../../../core/reasons";
 import { Replica } from "../../../core/replica/replica";
 import { encodeReport } from "../../../core/text/problem-report";
 import { WITH_BEFORE } from "../../../core/watch-flags";
@@ -25,6 +25,7 @@ import { ConfigurationCodec } from "../../../core/wire/configuration";
 import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
 import { PROGRAM_ENDED, RECORD_JOBS, RECORD_PROBLEMS, RECORD_PROGRAM, RING_WRITES } from "../../../core/wire/records";
 import * as time from "../../../core/wire/time";
+import { checkedLine } from "../../../firmware/board/serial/checked-line";
 import { formattedImage, ImageFlash } from "../../../platform/node/member/image";
 import { PROFILES } from "../../../platform/node/member/profile";
 import { Driver } from "../../core/secure/sealed-ends";
@@ -161,6 +162,24 @@ const AT_LEVEL_5: readonly Step[] = [
 	["jobs of the program", (client) => node.askNode(client, 1, 1, wire.OPERATION_RECORDS, RECORD_JOBS)],
 ];
 
+/** test/stored has a real order, and what a board does with it. */
+const AT_LEVEL_6: readonly Step[] = [
+	["networks", (client) => client.ask(1, client.question(wire.OPERATION_WIFI), 0)],
+	["order of a network", (client) => client.ask(1, client.question(wire.OPERATION_WIFI).withFirst(A, 0, 1), 0)],
+];
+
+/** The refusal says that the leader has accepted no copy of the write. */
+const DENIED: readonly Step[] = [
+	["register before a denial", (client) => client.register(1)],
+	[
+		"denied put",
+		(client, { member }) => {
+			member!.store.check = () => FORBIDDEN;
+			client.put(1, A, 0, 1, B, 0, 1);
+		},
+	],
+];
+
 /** The other answers about a node grow at their end, and count what the build has done. */
 const FIXED_STATUSES = ["addresses", "failure of the program", "problems of the program", "jobs of the program"];
 
@@ -232,6 +251,14 @@ function linesAtLevel5(): string[] {
 	return linesWith(replica, network, AT_LEVEL_5);
 }
 
+function linesAtLevel6(): string[] {
+	const network = new Driver();
+	const replica = electedMember(network, 6);
+	const names = Buffer.from(checkedLine(["barn", "the café"]));
+	replica.member!.requests.wifi = { followOrder: () => DONE, listNetworks: () => names };
+	return linesWith(replica, network, AT_LEVEL_6);
+}
+
 /** A command of a later level has a conversation of its own, in which the client sends the example of its sample. */
 function laterLines(operation: number): string[] {
 	const { key, number, value } = argumentsOf(sampleOf(operation).example);
@@ -245,5 +272,12 @@ function laterLines(operation: number): string[] {
 }
 
 export function conversationLines(): string[] {
-	return [...linesAt(1, STEPS), ...LATER.flatMap(laterLines), ...linesAtLevel4(), ...linesAtLevel5()];
+	return [
+		...linesAt(1, STEPS),
+		...LATER.flatMap(laterLines),
+		...linesAtLevel4(),
+		...linesAtLevel5(),
+		...linesAtLevel6(),
+		...linesAt(1, DENIED),
+	];
 }
