@@ -1,5 +1,7 @@
 /** Recognizes the keys that Balsa stores for itself (core/client/keys.ts), so that a person does not overwrite them. */
+
 import { LINKS_KEY } from "../../core/application/page/protocol";
+import { recordOf } from "../../core/application/record/value";
 import { isHidden, type Pair, spellingOf } from "../../core/client/keys";
 
 /**
@@ -15,6 +17,15 @@ const NO_LEASES = { hasLease: () => false };
 export function isOfPageOrAlerts(key: Pair["key"]): boolean {
 	const name = spellingOf(key);
 	return name === LINKS_KEY || name.startsWith("balsa/alerts/");
+}
+
+/** The program chooses the key of an output's record below its job's name, so only the value can tell. */
+export function mayBeRecord(key: Pair["key"]): boolean {
+	return spellingOf(key).includes("/");
+}
+
+export function isRecord(key: Pair["key"], value: Pair["value"]): boolean {
+	return mayBeRecord(key) && recordOf(Buffer.from(value).toString()) !== undefined;
 }
 
 /**

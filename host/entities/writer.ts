@@ -5,7 +5,7 @@ import { BUSY, CONFLICT, DONE, KEY_NOT_FOUND } from "../../core/reasons";
 import type { BalsaClient, Comparison } from "../../platform/node/client/client";
 import { failureOf, refused } from "../terminal/exit";
 import { Leases } from "./jobs";
-import { isOfPageOrAlerts, isOwnKey } from "./own-keys";
+import { isOfPageOrAlerts, isOwnKey, isRecord, mayBeRecord } from "./own-keys";
 
 const WAITING_MAX = 256;
 const CLOSE_TIMEOUT_MS = 1000;
@@ -26,6 +26,13 @@ export interface PutOptions {
 	readonly revision?: number;
 	/** The time that the write has already spent on its way here. */
 	readonly ageMs?: number;
+}
+
+/** @throws CommandFailure if no time is left */
+function timeLeft(endMs: number): number {
+	const leftMs = Math.ceil(endMs - performance.now());
+	if (leftMs <= 0) throw failureOf(BUSY, "earlier writes took all the time, so this one was not sent; try again");
+	return leftMs;
 }
 
 export class Writer {
@@ -94,17 +101,19 @@ export class Writer {
 	}
 
 	/** @throws CommandFailure if the key is one of Balsa's own, or would look like one with this value */
-	async #checkOwner({ key, value }: Write): Promise<void> {
+	async #checkOwner({ endMs, key, value }: Write): Promise<void> {
 		if (isOfPageOrAlerts(key))
 			throw refused("KEY_OF_BALSA: this key belongs to the boards' page or alerts; use `balsa page` or `balsa alerts`");
 		const leases = new Leases(this.#client);
 		await leases.learn([{ key, lease: 0, modRevision: Infinity }]);
 		if (leases.hasLease(spelledLease(key)))
 			throw refused("KEY_OF_A_JOB: `lead` or a lock owns this key; choose another");
-		// Most keys are spelled like none of Balsa's, and need no read.
-		if (!isOwnKey(key, undefined, Infinity)) return;
-		const stored = await this.#client.get(key);
+		// A key that is spelled like none of Balsa's needs no read.
+		if (!mayBeRecord(key) && !isOwnKey(key, undefined, Infinity)) return;
+		const stored = await this.#client.get(key, timeLeft(endMs));
 		if (stored.reason !== DONE && stored.reason !== KEY_NOT_FOUND) throw failureOf(stored.reason);
+		if (stored.reason === DONE && isRecord(key, stored.value))
+			throw refused("KEY_OF_BALSA: this key is the record of an output; `balsa delete` resets its figures");
 		// A member may write its receipt at any time. Elsewhere, a program may use that spelling for a key of its own.
 		const isReserved = spellingOf(key).startsWith(OWN_PREFIX + RECEIPTS);
 		const values = stored.reason === DONE ? [value, stored.value] : isReserved ? [undefined] : [value];
@@ -116,10 +125,9 @@ export class Writer {
 
 	async #write(write: Write): Promise<void> {
 		const { endMs, key, revision, value } = write;
-		await this.#checkOwner(write);
 		const startMs = performance.now();
-		const leftMs = Math.ceil(endMs - startMs);
-		if (leftMs <= 0) throw failureOf(BUSY, "earlier writes took all the time, so this one was not sent; try again");
+		await this.#checkOwner(write);
+		const leftMs = timeLeft(endMs);
 		const conditions: Comparison[] = [{ key, target: "lease", relation: "=", than: 0 }];
 		if (revision !== undefined) conditions.push({ key, target: "modRevision", relation: "=", than: revision });
 		const { holds, reason } = await this.#client.transact(conditions, [{ kind: "put", key, value }], [], leftMs);

@@ -18,7 +18,7 @@ import {
 	type KeyRow,
 	type KeysReply,
 } from "../../entities/model";
-import { isOfPageOrAlerts, isOwnKey } from "../../entities/own-keys";
+import { isOfPageOrAlerts, isOwnKey, isRecord } from "../../entities/own-keys";
 import { type PutOptions, Writer } from "../../entities/writer";
 import { failureOf, refused } from "../../terminal/exit";
 import { textOf } from "../../terminal/parse";
@@ -48,7 +48,7 @@ function shown(bytes: Uint8Array): string {
 function rowOf({ key, lease, modRevision, value }: Pair): KeyRow {
 	const unfit = plainText(value) === undefined ? "not plain text" : "";
 	const owned = isOwnKey(key, value, modRevision) ? "belongs to a queue" : "";
-	const reserved = isOfPageOrAlerts(key) ? "belongs to Balsa" : "";
+	const reserved = isOfPageOrAlerts(key) || isRecord(key, value) ? "belongs to Balsa" : "";
 	return {
 		hex: hexOf(key),
 		key: shown(key),

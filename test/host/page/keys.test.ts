@@ -1,6 +1,7 @@
 /** What the page's server reads and writes in a real store. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { recordText } from "../../../core/application/record/value";
 import { DONE } from "../../../core/reasons";
 import { entityOf } from "../../../host/entities/entities";
 import { Overview } from "../../../host/page/server/overview";
@@ -82,6 +83,20 @@ describe("the keys of the overview", () => {
 			rows.map(({ fixed, value }) => [fixed, value]),
 			keys.map(() => ["belongs to Balsa", "on"]),
 		);
+	});
+
+	it("are not changed while they hold the record of an output", async () => {
+		const key = "cooling/hours";
+		const record = recordText({ state: "on", starts: 12, seconds: 3600, holder: 2 ** 47, enrolled: 2 ** 47 });
+		await put(key, record);
+		const overview = overviewOf([key], { type: "switch" });
+		const { modRevision } = await client.get(key);
+		await assert.rejects(overview.put(Buffer.from(key), "0", modRevision, 0), /KEY_OF_BALSA.*record/);
+		await assert.rejects(overview.set(key, "off", 0), /KEY_OF_BALSA.*record/);
+		const row = (await overview.keys()).keys.find((one) => one.key === key);
+		assert.deepEqual([row?.fixed, row?.revision], ["belongs to Balsa", modRevision]);
+		await client.delete(key);
+		await overview.put(Buffer.from(key), "0", 0, 0);
 	});
 
 	it("are changed if they only look like Balsa's own", async () => {
