@@ -46,7 +46,7 @@ import { expectsDatagrams, heardLine, hearsNobody, progressOf } from "./heard";
 import { drawCluster, formatCluster, formatMac, parseAddress, parseMac } from "./identity";
 import { followReturn, journalOwner, refusalStatus, statusWords } from "./journal-owner";
 import { keysLine, parseKey, writeKey } from "./key";
-import { followOrder, stayTogether } from "./networks";
+import { followOrder, passwordAge, stayTogether } from "./networks";
 import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, Panel } from "./panel";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery";
 import { checkedLine } from "./serial/checked-line";
@@ -382,13 +382,16 @@ export class Board implements Actions {
 	}
 
 	/** The one that the board has joined comes first. */
+	private get networks(): string[] {
+		return (this.station?.joinedAddress ? this.station : this.settings).networks;
+	}
+
 	private get networkNames(): string[] {
-		const { networks } = this.station?.joinedAddress ? this.station : this.settings;
-		return networks.filter((_, at) => at % 2 === 0);
+		return this.networks.filter((_, at) => at % 2 === 0);
 	}
 
 	listNetworks(): Uint8Array {
-		return bytesOf(checkedLine(this.networkNames));
+		return bytesOf(checkedLine(this.networkNames.concat(passwordAge(this.settings, this.networks))));
 	}
 
 	followOrder(order: Uint8Array): number {
@@ -404,8 +407,12 @@ export class Board implements Actions {
 		return [`taken ${taken}`, `slots ${raft.configuration.ids.slice(0, raft.configuration.count).join()}`];
 	}
 
+	private get wantsSpare(): boolean {
+		return String(config["sparePath"]) === "1" && this.station !== null && !this.spareObstacle();
+	}
+
 	get wantedChannel(): number {
-		return String(config["sparePath"]) === "1" && this.station && !this.spareObstacle() ? radioChannel() : 0;
+		return this.wantsSpare ? radioChannel() : 0;
 	}
 
 	setSyslog(server: string): void {
@@ -460,7 +467,10 @@ export class Board implements Actions {
 		if (identity === null) throw new Error("the journal is blank");
 		if (node !== String(identity.id)) throw new Error(`the journal is of node ${identity.id}`);
 		this.settings.bind(identity, this.mac);
-		return `node ${identity.id} belongs to this board; restart to begin`;
+		// The meeting channel is no part of the journal, and the board cannot know which one the others have.
+		const lacksSpare = this.wantsSpare && this.settings.spareChannel === 0;
+		const note = lacksSpare ? ". The spare path is off: first type `spare CHANNEL`, the same on every board" : "";
+		return `node ${identity.id} belongs to this board; restart to begin${note}`;
 	}
 
 	survey(): string[] {

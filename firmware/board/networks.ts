@@ -4,6 +4,7 @@
  *
  * An order of `balsa wifi` is a sealed note. "NAME\nPASSWORD" sets the second network, and "NAME" removes it.
  */
+import { crc32c } from "../../core/bytes";
 import { NOBODY } from "../../core/configuration";
 import { SITE_LEVEL } from "../../core/level";
 import { BAD_REQUEST, DONE, FORBIDDEN, LEVEL_NOT_SPOKEN, NO_SPACE } from "../../core/reasons";
@@ -15,7 +16,7 @@ import { random32 } from "../../platform/moddable/natives";
 import type { Station } from "../../platform/moddable/station";
 import { type Settings, WIFI_PURPOSE } from "./settings";
 import type { SparePath } from "./spare-path";
-import { decode } from "./text";
+import { bytesOf, decode } from "./text";
 
 /** A board that misses its leader for one to two times this long tries its other network. An election takes less. */
 const APART_MS = 15_000;
@@ -38,6 +39,29 @@ function save(settings: Settings, networks: readonly string[]): boolean {
 	}
 }
 
+/** It covers both passwords, so it fits neither order after an earlier release has changed one of them. */
+function checksumOf(older: string, newer: string): string {
+	const bytes = bytesOf(encodeURIComponent(`${older}\n${newer}`));
+	return String(crc32c(0, bytes, 0, bytes.length));
+}
+
+/** @returns "new" or "old" for the first of two passwords of one network; nothing if there are not two, or it is not known */
+export function passwordAge({ latestNetwork }: Settings, networks: readonly string[]): string[] {
+	if (networks[0] !== networks[2]) return [];
+	if (latestNetwork === checksumOf(networks[3], networks[1])) return ["new"];
+	return latestNetwork === checksumOf(networks[1], networks[3]) ? ["old"] : [];
+}
+
+function noteLatest(settings: Settings, networks: readonly string[], order: readonly string[]): void {
+	try {
+		if (networks[0] !== networks[2]) settings.setLatestNetwork("");
+		else if (order.length > 1)
+			settings.setLatestNetwork(checksumOf(networks[order[1] === networks[1] ? 3 : 1], order[1]));
+	} catch {
+		// The settings are full. The networks work without this note.
+	}
+}
+
 /** Follows an order. A second copy of it changes nothing. @returns DONE, or the reason why nothing has changed */
 export function followOrder({ node, settings, station }: Owner, sealed: Uint8Array): number {
 	const keys = node?.status.sealed?.keys;
@@ -55,9 +79,11 @@ export function followOrder({ node, settings, station }: Owner, sealed: Uint8Arr
 	else if (networks[0] === "") networks = order;
 	else if (order[0] !== networks[0] || order[1] !== networks[1]) networks = networks.slice(0, 2).concat(order);
 	// The command repeats its order while a board is missing, which must not interrupt a join.
-	if (networks.join("\n") === before) return DONE;
-	if (!save(settings, networks)) return NO_SPACE;
-	station.use(networks);
+	if (networks.join("\n") !== before) {
+		if (!save(settings, networks)) return NO_SPACE;
+		station.use(networks);
+	}
+	noteLatest(settings, networks, order);
 	return DONE;
 }
 

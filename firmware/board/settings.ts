@@ -18,6 +18,7 @@ const SSID = "ssid";
 const PASSWORD = "password";
 /** Only while the board has two networks: both, in one value that a power cut cannot divide. */
 const NETWORKS = "networks";
+const LATEST = "latestNetwork";
 const ADDRESS = "address";
 const PORT = "port";
 const MAC = "mac";
@@ -132,6 +133,7 @@ export class Settings {
 		this.write(SSID, ssid);
 		this.write(PASSWORD, password);
 		this.update(NETWORKS, "");
+		this.update(LATEST, "");
 	}
 
 	/** The name and password of the first network, and then those of the second one if there is one (networks.ts). */
@@ -147,6 +149,15 @@ export class Settings {
 		this.update(SSID, networks[0]);
 		this.update(PASSWORD, networks[1]);
 		this.update(NETWORKS, networks.length > 2 ? networks.map(encodeURIComponent).join(" ") : "");
+	}
+
+	/** Tells which of two passwords was given last (networks.ts). */
+	get latestNetwork(): string {
+		return this.store.read(LATEST);
+	}
+
+	setLatestNetwork(checksum: string): void {
+		this.update(LATEST, checksum);
 	}
 
 	private update(key: string, value: string): void {

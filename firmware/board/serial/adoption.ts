@@ -117,7 +117,7 @@ export function* respond(board: Adoptee, line: string): Slices<string> {
 		else if (command === "join") yield* between(0, 1, join(board, rest));
 		else if (command === "commit") commit(board, rest[0]);
 		else if (command === "spare") setSpare(board, parseSpareChannel(rest[0]));
-		else if (command === "channel") more = [`channel ${board.wantedChannel}`];
+		else if (command === "channel") more = [`channel ${board.wantedChannel}`, `spare ${board.settings.spareChannel}`];
 		else if (command === "offer" && board.passOn) more = board.passOn(fromHex(rest[0]));
 		else if (command !== "state") throw new Error(`this firmware has no request ${command}`);
 		const { address, leader, settings } = board;

@@ -6,7 +6,7 @@ import { BAD_REQUEST, DONE, reasonName } from "../../../core/reasons";
 import { checkNetwork } from "../../../firmware/board/settings";
 import { inert } from "../../../firmware/board/text";
 import { readSecretFile } from "../../../platform/node/files/secret-file";
-import { sealOrder, sendOrder } from "../../admin/wifi-orders";
+import { type Networks, sealOrder, sendOrder } from "../../admin/wifi-orders";
 import { addConnectionOptions, type ConnectionOptions, meetMembers, withClient } from "../../connect/connection";
 import type { Target } from "../../connect/target";
 import { refused, usage } from "../../terminal/exit";
@@ -49,11 +49,23 @@ function checkWords(ssid: string, password = ""): void {
 	}
 }
 
-function describe(reason: number, names: readonly string[]): string {
+function describe({ inUse, names, reason }: Networks): string {
 	if (reason !== DONE) return REFUSALS[reasonName(reason)] ?? "no answer";
 	const [first, second] = names.map((name) => `"${inert(name)}"`);
 	if (second === undefined) return `uses ${first}`;
-	return `uses ${first}, and also has ${second === first ? "another password for it" : second}`;
+	if (second !== first) return `uses ${first}, and also has ${second}`;
+	const which = inUse ? `the ${inUse} password is in use` : "it does not know which is newer";
+	return `uses ${first}, and also has another password for it; ${which}`;
+}
+
+/** Says which of its two passwords a board has deleted. A mistyped new one is deleted on purpose, so that is no error. */
+function reportDeletion({ id, inUse, names }: Networks, after: Networks, output: Output): void {
+	if (after.reason !== DONE || after.names.length !== 1 || names.length !== 2 || names[0] !== names[1]) return;
+	if (inUse === "new") return output.error(`member ${id} has deleted the old password`);
+	const which = inUse ? "the new password, because it still uses the old one" : "the password that it does not use";
+	output.error(
+		`warning: member ${id} has deleted ${which}. If the router's password is yet to change, run \`balsa wifi add\` again first`,
+	);
 }
 
 /**
@@ -61,16 +73,27 @@ function describe(reason: number, names: readonly string[]): string {
  * @param words none to change nothing
  * @param check gets the names that each board had before, and may refuse
  */
-function order(words: string[], options: ConnectionOptions, output: Output, check?: (names: string[][]) => void) {
+function order(
+	words: string[],
+	options: ConnectionOptions,
+	output: Output,
+	check?: (names: Networks["names"][]) => void,
+) {
 	return withClient(options, async (client, target) => {
 		const none = new Uint8Array(0);
 		const sealed = words.length > 0 ? sealOrder(clusterKey(target), ...words) : none;
 		const ids = await meetMembers(client, options);
 		const timeoutMs = Math.min(options.timeout, MEMBER_MS);
 		const send = (bytes: Uint8Array) => Promise.all(ids.map((id) => sendOrder(client, id, bytes, timeoutMs)));
-		check?.((await send(none)).map(({ names }) => names));
+		const before = check ? await send(none) : [];
+		check?.(before.map(({ names }) => names));
 		const answers = await send(sealed);
-		for (const { id, names, reason } of answers) output.out(`member ${id}: ${describe(reason, names)}\n`);
+		for (const answer of answers) output.out(`member ${answer.id}: ${describe(answer)}\n`);
+		for (const [at, networks] of before.entries()) reportDeletion(networks, answers[at], output);
+		if (words.length === 0 && answers.every(({ reason }) => reason !== DONE))
+			throw refused(
+				`NOT_ON_ALL: no member has listed its networks. Mend what their lines say, and repeat the command ${MANUAL}`,
+			);
 		// A member on a computer needs no network from here.
 		const boards = answers.filter(({ reason }) => reason !== BAD_REQUEST);
 		if (words.length > 0 && (boards.length === 0 || boards.some(({ reason }) => reason !== DONE)))
@@ -145,7 +168,7 @@ export function addWifiCommands(balsa: Command, output: Output): void {
 		.addHelpText("after", example("wifi remove barn"))
 		.action((ssid: string, options: ConnectionOptions) => remove(ssid, options, output));
 	addConnectionOptions(wifi.command("list"), TIMEOUT_MS)
-		.description("Print the names of each member's networks.")
+		.description("Print the names of each member's networks, and which of two passwords it uses.")
 		.addHelpText("after", example("wifi list"))
 		.action((options: ConnectionOptions) => order([], options, output));
 }

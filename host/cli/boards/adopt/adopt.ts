@@ -116,14 +116,19 @@ export async function setSparePath(lines: readonly BoardLine[], spareChannel?: s
 	if (spareChannel !== undefined) await all(lines.map((line) => line.ask("spare", spareChannel)));
 }
 
-/** @returns the router's channel if the build of a prepared board asks for the spare path, else 0 */
-export async function wantedChannel(line: BoardLine): Promise<number> {
+/** @returns undefined for a firmware without that request */
+async function askChannel(line: BoardLine): Promise<BoardState | undefined> {
 	try {
-		return (await line.ask("channel")).channel;
+		return await line.ask("channel");
 	} catch (error) {
-		if (String(error).includes("has no request")) return 0;
+		if (String(error).includes("has no request")) return undefined;
 		throw error;
 	}
+}
+
+/** @returns the router's channel if the build of a prepared board asks for the spare path, else 0 */
+export async function wantedChannel(line: BoardLine): Promise<number> {
+	return (await askChannel(line))?.channel ?? 0;
 }
 
 /** @returns the meeting channel for a new cluster, if its boards want one */
@@ -138,6 +143,19 @@ async function meetingChannel(lines: readonly BoardLine[], { report }: SetUp): P
 		return String(channel);
 	}
 	return undefined;
+}
+
+/** Its owner may have switched the path off, so only a new cluster gets it unasked. */
+export function spareOffNote(path: string): string {
+	return `note: the firmware at ${path} asks for the spare path, but it is off, so jobs stop without the router. Run \`balsa adopt --spare-channel\` for every board (docs/radio.md)`;
+}
+
+/** The boards of a restored cluster have never been adopted. */
+async function noteSpareOff(lines: readonly BoardLine[], { report }: SetUp): Promise<void> {
+	for (const line of lines) {
+		const board = await askChannel(line);
+		if (board?.isSpareOff && board.channel > 0) report(spareOffNote(board.path));
+	}
 }
 
 /** @returns the id of the new cluster */
@@ -175,6 +193,7 @@ export async function adopt(adoption: Adoption): Promise<BoardState[]> {
 		const cluster = committed ?? (await prepare(lines, joined, adoption));
 		const isNew = committed === undefined;
 		await setSparePath(lines, adoption.spareChannel ?? (isNew ? await meetingChannel(lines, adoption) : undefined));
+		if (!isNew && adoption.spareChannel === undefined) await noteSpareOff(lines, adoption);
 		await all(lines.map((line) => line.ask("commit", cluster)));
 		adoption.report("waiting until each board knows a leader");
 		const boards = await all(lines.map((line) => line.until(serves)));
