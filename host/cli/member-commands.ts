@@ -15,6 +15,7 @@ import {
 import { hasAddress } from "../../platform/node/drivers/names";
 import { addressName, addressNumber } from "../../platform/node/drivers/network";
 import { Administration, type Priority } from "../admin/administration";
+import { SWITCH_OFF } from "../admin/cautions";
 import { GIVE_NEW_KEY, lacksKey } from "../admin/key-problems";
 import { membersJson, memberTable } from "../admin/member-table";
 import { TIMEOUTS, type TimeoutsName, timeoutsOption } from "../admin/timeouts";
@@ -244,10 +245,9 @@ export function addMemberCommands(balsa: Command, output: Output): void {
 		.action((name: MemberName, options: JsonOptions) =>
 			run(options, output, async (hands) => {
 				const member = await memberOf(hands, name, false);
-				return {
-					membership: await hands.administration.remove(member),
-					done: `${incarnationName(member)} is no longer a member`,
-				};
+				const membership = await hands.administration.remove(member);
+				output.error(SWITCH_OFF);
+				return { membership, done: `${incarnationName(member)} is no longer a member` };
 			}),
 		);
 
@@ -269,6 +269,7 @@ export function addMemberCommands(balsa: Command, output: Output): void {
 				const place = await newcomer(name, options, hands);
 				const member = await replacedOf(hands, old, place);
 				const membership = await hands.administration.replace(member, place);
+				output.error(SWITCH_OFF);
 				return { membership, done: `${incarnationName(place)} has replaced ${incarnationName(member)}` };
 			}),
 		);

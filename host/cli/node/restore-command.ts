@@ -14,6 +14,7 @@ import { PROFILES, type Profile, profileNamed } from "../../../platform/node/mem
 import { lastIndexOf, restoredImage, storeOf } from "../../../platform/node/member/restored-image";
 import { type Backup, contentOf, readBackupFile, SHARED_NUMBERS } from "../../admin/backup/file";
 import { isUser } from "../../admin/backup/users";
+import { KEEP_OLD_OFF, UPDATE_FIRST } from "../../admin/cautions";
 import { resolveMember } from "../../connect/target";
 import { refused, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
@@ -105,6 +106,7 @@ async function restore(path: string, options: RestoreOptions, output: Output): P
 		`${files}: the members of the new cluster ${clusterIdText(cluster)}, with ${contentOf(backup)}; ${settings}\n`,
 	);
 	output.out("Next: give each machine its file, and start it with `balsa serve`. Clients need the new id.\n");
+	output.out(`${UPDATE_FIRST}\n${KEEP_OLD_OFF}\n`);
 }
 
 export function addRestoreCommand(balsa: Command, output: Output): void {

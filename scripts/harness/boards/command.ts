@@ -1,4 +1,5 @@
 /** Runs the `balsa` command as people type it, with the cluster of a test. */
+import { SWITCH_OFF } from "../../../host/admin/cautions";
 import { main } from "../../../host/cli/main";
 import { expect } from "../../../host/emulator/expect";
 import { statePath } from "../../../host/emulator/state";
@@ -21,7 +22,7 @@ export async function balsa(boards: Boards, ...words: readonly string[]): Promis
 	const startMs = performance.now();
 	const code = await main(words, {
 		out: (data) => output.push(Buffer.from(data)),
-		error: (line) => stages.push(line),
+		error: (line) => line === SWITCH_OFF || stages.push(line),
 	});
 	const command = `balsa ${words.join(" ")}`;
 	expect(code === 0, `\`${command}\` to be done`, `exit code ${code}: ${stages.join("; ")}`);

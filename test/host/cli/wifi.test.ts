@@ -1,12 +1,17 @@
 /** `balsa wifi`, and `balsa adopt` for a new project, on simulated chips. */
 import assert from "node:assert/strict";
 import type { Socket } from "node:dgram";
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { DEFAULT_PORT } from "../../../firmware/board/identity";
 import { adopt } from "../../../host/cli/boards/adopt/adopt";
 import { bridge } from "../../../scripts/harness/esp32/bridge";
 import { Desk } from "../../../scripts/harness/esp32/desk";
+import { blocksOf } from "../../boards/blocks";
 import { commandsIn } from "../../docs/commands";
 import { describeXs } from "../../xs-tools";
 import { withVariables } from "../connect/variables";
+import { HostCluster } from "./host-cluster";
 import { runCommand } from "./in-process";
 
 const LONGEST = { ssid: "é".repeat(16), password: "€".repeat(21) };
@@ -68,6 +73,66 @@ const LONGEST = { ssid: "é".repeat(16), password: "€".repeat(21) };
 		assert.match((await balsa("wifi", "remove", "barn")).error, /IN_USE/);
 		assert.match((await balsa("wifi", "add", "barn", "--password", "mistyped")).out, /another password for it/);
 		assert.equal((await balsa("wifi", "remove", "barn")).out, forAll('uses "barn"'));
+	});
+
+	it("says which of two passwords is in use, also after a restart, and which one is deleted", async () => {
+		const add = () => balsa("wifi", "add", "barn", "--password", "the next one");
+		const listed = (age: string) =>
+			forAll(`uses "barn", and also has another password for it; the ${age} password is in use`);
+		await add();
+		assert.equal((await balsa("wifi", "list")).out, listed("old"));
+		assert.match((await balsa("wifi", "remove", "barn")).error, /member 3 has deleted the new password.*wifi add/);
+		await add();
+		Object.assign(desk.air, { password: "the next one" });
+		for (const { chip } of desk.cables) chip.boot();
+		desk.air.advance(90_000);
+		assert.equal((await balsa("wifi", "list")).out, listed("new"));
+		assert.match((await balsa("wifi", "remove", "barn")).error, /^member 3 has deleted the old password$/m);
+	});
+
+	it("fails to list the networks if all members refuse", async () => {
+		const processes = await HostCluster.start(1);
+		const { code, error } = await processes.balsa("wifi", "list").finally(() => processes.stop());
+		assert.equal(code, 1);
+		assert.match(error, /no member has listed its networks/);
+	});
+
+	it("has the spare path after the manual's restore to new boards, and says so while it is off", async () => {
+		const { ports, secretFile } = desk.adoption;
+		const data = dirname(secretFile);
+		const backup = join(data, "cluster.balsa");
+		const peers = desk.cables.map(({ chip }, at) => `${at + 1}=${chip.address}:${DEFAULT_PORT}`).join();
+		await balsa("backup", backup);
+		const { out } = await runCommand([
+			"restore",
+			backup,
+			"--data",
+			data,
+			"--peers",
+			peers,
+			"--secret-file",
+			secretFile,
+		]);
+		cluster[3] = /new cluster (\w+)/.exec(out)?.[1] ?? "";
+		for (const [at, { chip }] of desk.cables.entries()) {
+			chip.cutPower();
+			for (const key of ["spare", "identity", "mac"]) chip.nvs.delete(key);
+			chip.flash.bytes.set(readFileSync(join(data, `${at + 1}.flash`)));
+			chip.boot();
+		}
+		function type(lines: readonly string[]): void {
+			for (const line of lines) {
+				desk.air.advance(2000);
+				for (const [at, { chip }] of desk.cables.entries())
+					chip.type(Buffer.from(`${line.trim().replace("bind 1", `bind ${at + 1}`)}\r`));
+			}
+			desk.air.advance(20_000);
+		}
+		type(["bind 1", "restart"]);
+		assert.match((await balsa("adopt", ...ports)).error, /asks for the spare path, but it is off/);
+		type(blocksOf("docs/operate.md")("bind 1"));
+		assert.match((await balsa("status")).out, /The spare path works between members 1, 2, 3/);
+		assert.doesNotMatch((await balsa("adopt", ...ports)).error, /spare path/);
 	});
 
 	it("takes a new router through one cable", async () => {

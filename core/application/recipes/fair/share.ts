@@ -63,7 +63,8 @@ export interface FairShareOptions {
 	/**
 	 * The names of the limits that this load draws from. It gets one amount on all of them. By default all limits.
 	 *
-	 * To switch phases, close the share and ask again.
+	 * To switch phases, close the share, and ask again only when the load has stopped. Otherwise its contactor opens
+	 * under load.
 	 */
 	readonly uses?: readonly string[];
 	/**

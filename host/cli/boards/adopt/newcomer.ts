@@ -16,13 +16,24 @@ import {
 import { clusterIdText } from "../../../../platform/node/drivers/cluster-id";
 import { addressNumber } from "../../../../platform/node/drivers/network";
 import { Administration } from "../../../admin/administration";
+import { SWITCH_OFF } from "../../../admin/cautions";
 import { imageNotes } from "../../../admin/image-note";
 import { spareReportOf } from "../../../admin/spare-report";
 import { meetMembers } from "../../../connect/connection";
 import type { Target } from "../../../connect/target";
 import { CommandFailure, refused } from "../../../terminal/exit";
 import type { MemberName } from "../../../terminal/parse";
-import { checkNetworks, ERASE, FREE, joinNetwork, keyWord, type SetUp, setSparePath, wantedChannel } from "./adopt";
+import {
+	checkNetworks,
+	ERASE,
+	FREE,
+	joinNetwork,
+	keyWord,
+	type SetUp,
+	setSparePath,
+	spareOffNote,
+	wantedChannel,
+} from "./adopt";
 import { BoardLine, type BoardState } from "./board-line";
 
 export interface Arrival extends SetUp {
@@ -115,9 +126,12 @@ export async function adoptNewcomer(arrival: Arrival): Promise<BoardState> {
 		if (!isStarted) await enrol(line, joined, administer, arrival);
 		const follows = arrival.spareChannel === undefined && !isStarted && (await wantedChannel(line)) > 0;
 		const others = follows ? (await members()).filter((id) => id !== arrival.member.id) : [];
-		await setSparePath([line], arrival.spareChannel ?? (await clusterChannel(client, others)));
+		const channel = arrival.spareChannel ?? (await clusterChannel(client, others));
+		if (follows && channel === undefined) report(spareOffNote(port));
+		await setSparePath([line], channel);
 		const board = { ...(await line.ask("commit", clusterIdText(target))), address: joined.address };
 		await promote(placeOf(board), administer, arrival);
+		if (arrival.replaces) report(SWITCH_OFF);
 		// The board is a member now, so a failure to compare the images is no failure of the command.
 		for (const note of await imageNotes(client, await members().catch(() => []), ASK_MS)) report(`note: ${note}`);
 		return board;
