@@ -9,6 +9,7 @@ import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../core/limits";
 import { formatNode } from "../../core/replica/format";
 import { LsmReplica } from "../../core/replica/lsm/replica";
+import { restoredImage } from "../../platform/node/member/restored-image";
 import { MemoryFlash } from "../../sim/flash/memory-flash";
 import { Random } from "../../sim/random";
 
@@ -39,14 +40,18 @@ export class LoneMember implements Host {
 	private readonly random = new Random(1);
 	private nowMs = 0;
 
-	constructor(limits = PROFILE_F) {
+	/** @param first the first revision and index, as after a restore; 0 for a new cluster */
+	constructor(limits = PROFILE_F, first = 2 ** 44 - 6) {
 		this.limits = limits;
 		this.runtime = new Runtime(this);
 		this.cluster = new Cluster(this.runtime, true);
 		const { clock, entropy, flash } = this;
 		const members = new Configuration(1);
 		members.add(1, 1, ROLE_VOTER, 1, 7070);
-		formatNode(flash, limits, { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 }, members);
+		const identity = { clusterHigh: 1, clusterLow: 2, id: 1, incarnation: 1 };
+		const profile = { name: "", limits, partitionBytes: flash.size };
+		if (first === 0) formatNode(flash, limits, identity, members);
+		else flash.bytes.set(restoredImage({ revision: 0, pairs: [], leases: [] }, identity, members, profile, [], first));
 		const network = this.runtime.share({ sourceAddress: 0, sourcePort: 0, receive: () => 0, send() {} });
 		const silent = { trace: { event() {} }, gauges: { gauge: () => 0 } };
 		this.node = new LsmReplica({ ...silent, clock, entropy, flash, network }, limits);
@@ -83,7 +88,7 @@ export class LoneMember implements Host {
 
 /** @returns bytes of flash, with a queue of 9,000 items, and after they were deleted */
 export async function measureScans() {
-	const member = new LoneMember();
+	const member = new LoneMember(PROFILE_F, 0);
 	const { cluster } = member;
 	const queue = new Queue(cluster, "jobs", { capacity: ITEMS + 1 });
 	await member.forItems("jobs", ITEMS, (key) => cluster.put(key, "water bed 3"));
