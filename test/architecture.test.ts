@@ -117,6 +117,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	"firmware/": ["core/", "platform/", "mc/", "pins/digital", "timer"],
 	"sim/": ["core/"],
 	"host/page/browser/": [
+		"core/client/keys",
 		"core/application/record/value",
 		"core/application/page/",
 		"core/application/recipes/press",

@@ -16,8 +16,7 @@
  *
  * A program may use such a spelling too. So a key counts as Balsa's only if its lease or its value also fits.
  */
-import { asciiOf } from "../bytes";
-import { endOf, keyOf, sortable } from "./recipes/names";
+import { asciiOf, utf8Of } from "../bytes";
 
 /** The letter in the key of a waiter that wants a job or lock alone. It waits for all earlier waiters. */
 export const EXCLUDING = "w";
@@ -59,14 +58,23 @@ export function spellingOf(bytes: Uint8Array): string {
 	return text;
 }
 
+/** @param tail in ASCII */
+function keyBelow(name: string | Uint8Array, tail: string): Uint8Array {
+	const start = typeof name === "string" ? new Uint8Array(utf8Of(name, false)) : name;
+	const key = new Uint8Array(start.length + 1 + tail.length);
+	key.set(start);
+	key.set(new Uint8Array(utf8Of(`/${tail}`, false)), start.length);
+	return key;
+}
+
 /** @param kind EXCLUDING or SHARING */
 export function waiterKey(name: string | Uint8Array, kind: string, lease: number): Uint8Array {
-	return keyOf(name, `/${kind}${sortable(lease)}`);
+	return keyBelow(name, kind + lease.toString(16).padStart(12, "0"));
 }
 
 /** @returns what the keys of all waiters of one kind begin with. Many keys of a program may begin with it too */
 export function waiterPrefix(name: string | Uint8Array, kind: string): Uint8Array {
-	return keyOf(name, `/${kind}`);
+	return keyBelow(name, kind);
 }
 
 /**
@@ -74,7 +82,8 @@ export function waiterPrefix(name: string | Uint8Array, kind: string): Uint8Arra
  * @returns the start and the end of a range with all waiters of one kind
  */
 export function waiterRange(name: string | Uint8Array, kind: string, leaseIdMax: number): [Uint8Array, Uint8Array] {
-	return [waiterKey(name, kind, 0), endOf(waiterKey(name, kind, leaseIdMax))];
+	// The last indexes of a log take no commands, so no lease has the highest id.
+	return [waiterKey(name, kind, 0), waiterKey(name, kind, Math.min(leaseIdMax + 1, LEASE_ID_MAX))];
 }
 
 /**

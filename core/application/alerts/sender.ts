@@ -71,7 +71,7 @@ class Sender implements Activity, Reminders {
 	private seen: readonly Problem[] | undefined | null = null;
 	private level = 0;
 	private lacksMajority = false;
-	/** True if the board cannot open a URL. One that it meets while it catches up does not count. */
+	/** True if the board cannot open a URL. A URL that it meets while it catches up does not count. */
 	private lacksKey = false;
 	/** How long the board leaves a post to others. */
 	private waitMs = 0;

@@ -8,9 +8,9 @@
  * then each board posts it.
  */
 import { bytesOf } from "../../client/recipes/names";
-import { RECOVERY_STEP } from "../../replica/recover";
 import { textOf } from "../data";
 import type { Host } from "../host";
+import { isInherited } from "../member/inherited";
 import type { Writer } from "../problems/writer";
 import { NO_STATE, type View } from "../view";
 import { DOUBTFUL, END_MS, type Entry, isTold, type State, UNTOLD } from "./entry";
@@ -30,19 +30,6 @@ const UNREAD: Sheet = Object.freeze({ revision: 0, bytes: 0, lines: 0 });
 
 function linesOf(entries: readonly Entry[]): Uint8Array {
 	return bytesOf(entries.flatMap(({ id, state }) => (state === UNTOLD ? [] : state + id)).join("\n"));
-}
-
-/**
- * A restore or a recovery lets the revision jump, while a log entry raises it by at most one. The node can count the
- * entries of its cluster while it has the first snapshot, whose term is 0. Later it notices only a jump of the usual size.
- * @param age by how much the store's revision is above that of a write
- * @returns true if the write was made in the cluster from which this one was restored or recovered
- */
-function isInherited(host: Host, age: number): boolean {
-	const member = host.node?.member;
-	if (!member) return false;
-	const { index, term } = member.raft.snapshot;
-	return age >= (term === 0 ? member.machine.appliedIndex - index : RECOVERY_STEP);
 }
 
 export class Sheets {

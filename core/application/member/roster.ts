@@ -14,6 +14,11 @@ export function levelOf(host: Host): number {
 	return host.node?.member?.raft.configuration.level ?? 0;
 }
 
+/** @returns 0 while the node does not run */
+export function incarnationOf(host: Host): number {
+	return host.node?.member?.journal.incarnation ?? 0;
+}
+
 /** @returns true if the node runs, and is not in the latest configuration that it knows */
 export function isOutside(host: Host): boolean {
 	const member = host.node?.member;

@@ -16,6 +16,7 @@ import { OPERATION_PROBLEMS } from "../../wire/client-messages";
 import { type Finding, type Problem, RECORD_BYTES_MAX, RELAYED_BYTES_MAX } from "../../wire/problems";
 import { Request } from "../calls";
 import { isLasting } from "../errors";
+import { incarnationOf } from "../member/roster";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { NONE, ownProblems, type ProgramFailure } from "./own";
 
@@ -120,7 +121,7 @@ export class Reporter extends Request implements Activity {
 
 	begin(client: Client, call: number): number {
 		const { incarnation, report, runtime } = this;
-		const own = runtime.host.node?.member?.journal.incarnation ?? 0;
+		const own = incarnationOf(runtime.host);
 		incarnation[0] = own >> 8;
 		incarnation[1] = own;
 		this.sent = report;
