@@ -7,10 +7,16 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, 
 import { dirname, join } from "node:path";
 import { BUILD, ROOT, VERSION } from "../../../host/paths";
 import { checkOut } from "../builds";
-import { LAST_RELEASE, type Release } from "../released";
+import { isAtLeast, LAST_RELEASE, type Release } from "../released";
 
 const CLIENT = ["client", "commands", "optimistic", "store-calls", "transaction-builder"];
 const RECIPES = ["barrier", "cached-value", "call-promises", "counter", "driver", "election", "lock", "queue"];
+/** Not public, but it puts a `Cluster` together for the tests of the module `balsa`. */
+const PLANT = "test/core/application/plant.ts";
+/** Today's plant begins with large numbers. The tests of releases before 0.7.0 count revisions from 0. */
+const NEW_CLUSTER = `import { RESTORED } from ${JSON.stringify(join(ROOT, "test/old-flash.ts"))};
+Object.assign(RESTORED, { index: 0, revision: 0 });
+`;
 
 /** Each public module: its path today, and then its other paths in releases. */
 const PUBLIC = [
@@ -30,8 +36,7 @@ const PUBLIC = [
 	["platform/node/refusal.ts"],
 	["scripts/build/package/make.mjs"],
 	["host/testing/faults/try-faults.ts"],
-	// Not public, but it puts a `Cluster` together for the tests of the module `balsa`.
-	["test/core/application/plant.ts"],
+	[PLANT],
 	...CLIENT.map((name) => [`core/client/${name}.ts`]),
 	...RECIPES.map((name) => [`core/client/recipes/${name}.ts`]),
 ];
@@ -62,7 +67,8 @@ export function graft(release: Release): string {
 		const found = paths.map((path) => join(root, path)).filter(existsSync);
 		// Otherwise the release would silently be tested against itself.
 		assert.ok(found.length > 0 || release !== LAST_RELEASE, `add the path that ${paths[0]} has in the release`);
-		for (const path of found) writeFileSync(path, passOn(paths[0]));
+		const more = paths[0] === PLANT && !isAtLeast(release.version, "0.7.0") ? NEW_CLUSTER : "";
+		for (const path of found) writeFileSync(path, passOn(paths[0]) + more);
 	}
 	link(join(ROOT, "node_modules"), join(root, "node_modules"));
 	for (const programs of ["etcd", "etcd3gw", "mosquitto"]) link(join(BUILD, programs), join(root, "build", programs));

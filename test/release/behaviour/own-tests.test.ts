@@ -18,7 +18,7 @@ import { LEFT_OUT } from "./left-out";
 const IN_EACH_RUN = /^(examples|test\/(core\/application|host\/(connect|testing)|platform\/node\/application))\b/;
 /** These files simulate for minutes, so only `npm run check -- releases` runs them. */
 const LONG =
-	/\/(alerts|counters|long-runs|moves|problems|realistic-radio|seeing|states|takeover|time-of-day|tries|waking)\.test\./;
+	/\/(alerts|counters|fair-limits|fair-loads|long-runs|messages|moves|problems|realistic-radio|seeing|site-alarms|standby|states|takeover|thorough|time-of-day|tries|waking)\.test\./;
 /** Ends a file that hangs. */
 const FILE_MS_MAX = 300_000;
 /** In a partial run, other tests use the other cores. */
