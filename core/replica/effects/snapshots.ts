@@ -169,10 +169,11 @@ export class Snapshots {
 	 * that is catching up (core/raft/rules/pace.ts).
 	 */
 	isDue(): boolean {
-		const { applier, raft } = this.member;
+		const { applier, machine, raft } = this.member;
 		// A node that waits to be added has no state yet.
 		if (raft.isBlank) return false;
-		if (this.sizeCheckIndex !== undefined && raft.appliedIndex >= this.sizeCheckIndex) this.checkSize();
+		// The kind comes first, because XS takes long to find that a field is missing.
+		if (machine.kind !== 0 && raft.appliedIndex >= (this.sizeCheckIndex ?? 0)) this.checkSize();
 		const behind = raft.appliedIndex - raft.snapshot.index;
 		const isFull = raft.storageBytes < this.roomWanted;
 		const isCrowded = isFull || this.journal.log.ring.isCrowded;
