@@ -10,6 +10,7 @@ import Serial from "embedded:io/serial";
 import SMBus from "embedded:io/smbus";
 import device from "embedded:provider/builtin";
 
-const io = Object.freeze({ Analog, Digital, I2C, PWM, Serial, SMBus, ...device.io });
+// Later releases of the SDK add classes to this object before they freeze it.
+const io = { Analog, Digital, I2C, PWM, Serial, SMBus, ...device.io };
 // If the target or the program has included the SDK's manifest earlier, only the global can still be replaced.
-if (!Reflect.set(device, "io", io)) globalThis.device = Object.freeze(Object.create(device, { io: { value: io } }));
+if (!Reflect.set(device, "io", io)) globalThis.device = Object.freeze(Object.create(device, { io: { value: Object.freeze(io) } }));

@@ -8,6 +8,9 @@ import { ROOT } from "../../../../host/paths";
 
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
 const INCLUDES: string[] = JSON.parse(read("manifest-io.json")).include;
+const CLASSES = read("platform/moddable/io/classes.js")
+	.replace(/^import device .*/m, "const { device } = globalThis;")
+	.replace(/^import (\w+) from/gm, "const $1 =");
 
 describe("the hardware of a chip", () => {
 	it("has four channels for PWM", () => {
@@ -22,14 +25,18 @@ describe("the hardware of a chip", () => {
 
 	it("has device.io.PWM on a target that leaves it out, also if the SDK has frozen `device`", () => {
 		assert.equal(INCLUDES[0], "./platform/moddable/io/manifest.json");
-		const text = read("platform/moddable/io/classes.js")
-			.replace(/^import device .*/m, "const { device } = globalThis;")
-			.replace(/^import (\w+) from/gm, "const $1 =");
 		const provider = () => ({ io: { Digital: "the target's own" }, pin: { led: 10 } });
 		for (const device of [provider(), Object.freeze(provider())]) {
-			const { io, pin } = runInNewContext(`{ ${text} } device`, { device });
+			const { io, pin } = runInNewContext(`{ ${CLASSES} } device`, { device });
 			assert.deepEqual([io.PWM, io.Digital, pin.led], ["embedded:io/pwm", "the target's own", 10]);
 		}
+	});
+
+	it("lets the SDK add a class to device.io afterwards", () => {
+		const { io } = runInNewContext(`"use strict"; { ${CLASSES} } device.io.SPI = "later"; device`, {
+			device: { io: {} },
+		});
+		assert.deepEqual([io.PWM, io.SPI], ["embedded:io/pwm", "later"]);
 	});
 
 	it("names the manifests of sntp and pins/digital, and does not rely on another one to bring them", () => {

@@ -1,0 +1,34 @@
+/** The SDK links only the components of ESP-IDF that a manifest names, or that those components happen to need. */
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { ROOT } from "../../../host/paths";
+
+const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
+
+/** Headers of the components that every project of ESP-IDF has. */
+const COMMON = /^(esp_(attr|freertos_hooks|heap_caps|mac|random|sleep|system|task_wdt)\.h|(esp_private|hal|soc)\/)/;
+
+function componentsUsedBy(path: string): string[] {
+	return Array.from(read(path).matchAll(/#\s*include "(esp_\w+\.h|[\w-]+\/.+)"/g), ([, header]) => header)
+		.filter((header) => !COMMON.test(header))
+		.map((header) => header.replace("driver/", "esp_driver_").split(/[/.]/)[0])
+		.map((name) => ({ esp_now: "esp_wifi", psa: "mbedtls" })[name] ?? name);
+}
+
+const declaredIn = (manifest: string): string[] =>
+	JSON.parse(read(manifest)).platforms.esp32.dependency.map(({ idf }: { idf: string }) => idf);
+
+describe("the manifests", () => {
+	it("declare each component of ESP-IDF whose headers Balsa's C includes", () => {
+		const uses = readdirSync(join(ROOT, "platform"), { recursive: true, encoding: "utf8" })
+			.filter((path) => /^(moddable|native)\/.*\.[ch]$/.test(path))
+			.flatMap((path) => componentsUsedBy(`platform/${path}`).map((component) => ({ path, component })));
+		assert.ok(uses.length > 0);
+		const [library, alerts] = ["manifest-library.json", "manifest-alerts.json"].map(declaredIn);
+		const undeclared = uses.filter(
+			({ component, path }) => ![...library, ...(path.includes("/alerts/") ? alerts : [])].includes(component),
+		);
+		assert.deepEqual(undeclared, []);
+	});
+});
