@@ -15,6 +15,7 @@ const HELP = `usage: node host/build/setup.mjs [--help | --boards | --quick | --
 
 Installs what Balsa needs and is not there yet:
   Debian packages   qemu-system-arm gcc-arm-none-eabi libnewlib-arm-none-eabi gcc libc6-dev xz-utils
+                    (picolibc-arm-none-eabi where Debian has no newlib)
                     for tests: libmbedtls-dev openssl curl python3
                     (as root or with sudo, which asks for a password only on a terminal; else the lines to type are printed)
   node modules      as package-lock.json names them (node_modules/); for tests: its devDependencies

@@ -38,11 +38,11 @@ const LOOP_STACK_SLOTS = 64;
 /** A chip gets more names as it needs them. Each takes slots too, so those run out first. */
 const NAMES = 8192;
 
-const WITH_STACK_PROBE: Processor = {
+const withStackProbe = (): Processor => ({
 	...CORTEX_M,
 	drivers: [...CORTEX_M.drivers, join(QEMU, "chip/stack.c")],
 	link: [...CORTEX_M.link, "-Wl,--wrap=fxCheckCStack,--wrap=fxRunPromiseJobs"],
-};
+});
 
 const quoted = JSON.stringify;
 
@@ -137,5 +137,5 @@ export async function buildChipImage(path: string, plan: Plan, folder: string, r
 		stackSlots: stack + LOOP_STACK_SLOTS,
 		names: NAMES,
 	};
-	return linkBoard({ bytecode, natives, sources }, { memory, processor: WITH_STACK_PROBE, report }, folder);
+	return linkBoard({ bytecode, natives, sources }, { memory, processor: withStackProbe(), report }, folder);
 }

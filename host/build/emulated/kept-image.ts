@@ -21,7 +21,7 @@ function filesOf(path: string): string[] {
 
 async function hashOf(options: object, inputs: readonly string[]): Promise<string> {
 	const hash = createHash("sha256").update(JSON.stringify(options));
-	hash.update(await must(`${CORTEX_M.tools}gcc`, ["--version"]));
+	hash.update(await must(`${CORTEX_M.tools}gcc`, ["--version"])).update(CORTEX_M.flags.join());
 	for (const file of inputs.flatMap(filesOf)) hash.update(file).update(readFileSync(file));
 	return hash.digest("hex");
 }

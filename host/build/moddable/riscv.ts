@@ -1,14 +1,17 @@
 /** Compiles translated natives for an ESP32-C3, with the SDK's headers for that chip and without ESP-IDF. */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { RISCV } from "../toolchain/processors";
 import { type Build, BuildFailed, run } from "./build";
 
 /** The name of the compiler, or undefined if it is not installed. */
 export const RISCV_COMPILER = [`${RISCV.tools}gcc`].find((name) => spawnSync(name, ["--version"]).status === 0);
-/** As the SDK compiles for each chip of RISC-V. The headers of the C library are Debian's, of newlib. */
-export const RISCV_FLAGS = "-march=rv32imc -mabi=ilp32 -Os -isystem /usr/include/newlib".split(" ");
+const NEWLIB = "/usr/include/newlib";
+/** The headers of the C library are Debian's, of newlib where it has that. */
+const C_LIBRARY = existsSync(NEWLIB) ? ["-isystem", NEWLIB] : ["--specs=picolibc.specs"];
+/** As the SDK compiles for each chip of RISC-V. */
+export const RISCV_FLAGS = ["-march=rv32imc", "-mabi=ilp32", "-Os", ...C_LIBRARY];
 
 /** What the engine's headers need of ESP-IDF's. Translated code uses nothing of them. */
 const HEADERS = Object.freeze({

@@ -1,11 +1,15 @@
 /** Programs that the firmware's build, the emulated boards and the tests need, by the names of Debian's packages. */
+import { adviceWithoutApt } from "./other-systems.mjs";
 import { agrees, ask, EXIT_ACTION_NEEDED, run, SetupFailure, say } from "./run.mjs";
+
+const NEWLIB = "libnewlib-arm-none-eabi";
+const PICOLIBC = "picolibc-arm-none-eabi";
 
 /** For each package, a check whether its tools are there. A tool from another source is as good. */
 const PACKAGES = {
 	"qemu-system-arm": () => runs("qemu-system-arm", "--version"),
 	"gcc-arm-none-eabi": () => runs("arm-none-eabi-gcc", "-dumpversion"),
-	"libnewlib-arm-none-eabi": () => findsFile("arm-none-eabi-gcc", "nano.specs"),
+	[NEWLIB]: () => ["nano.specs", "picolibc.specs"].some((file) => findsFile("arm-none-eabi-gcc", file)),
 	gcc: () => runs("gcc", "-dumpversion"),
 	"libc6-dev": () => findsHeader("stdio.h"),
 	// The tar of macOS needs no other program.
@@ -35,22 +39,6 @@ export const EXTRAS = {
 	},
 };
 
-/** What installs each of them on macOS. */
-const ON_MACOS = {
-	"qemu-system-arm": "brew install qemu",
-	"gcc-arm-none-eabi": "brew install --cask gcc-arm-embedded",
-	"libnewlib-arm-none-eabi": "brew install --cask gcc-arm-embedded",
-	gcc: "xcode-select --install",
-	"libc6-dev": "xcode-select --install",
-	"xz-utils": "brew install xz",
-	"libmbedtls-dev": 'brew install mbedtls; export CPATH="$(brew --prefix)/include" LIBRARY_PATH="$(brew --prefix)/lib"',
-	openssl: "brew install openssl",
-	curl: "brew install curl",
-	python3: "xcode-select --install",
-	chromium: "brew install --cask chromium",
-	"qemu-system-misc": "brew install qemu",
-};
-
 function runs(...command) {
 	return ask(...command) !== undefined;
 }
@@ -76,8 +64,8 @@ export function setUpPackages(isForTests, extra = {}) {
 	const wanted = { ...PACKAGES, ...(isForTests && FOR_TESTS), ...extra };
 	const missing = missingPackages(wanted);
 	if (missing.length === 0) return;
-	const names = missing.join(" ");
 	if (!runs("apt-get", "--version")) throw new SetupFailure(adviceWithoutApt(missing), EXIT_ACTION_NEEDED);
+	const names = namesInApt(missing).join(" ");
 	const prefix = privilege(names);
 	if (prefix === undefined)
 		throw new SetupFailure(
@@ -95,20 +83,17 @@ export function setUpPackages(isForTests, extra = {}) {
 	} catch {
 		// The old package lists may be good enough. If not, the installation fails.
 	}
-	apt("install", "--yes", "--no-install-recommends", ...missing);
+	// The new lists may offer another C library.
+	apt("install", "--yes", "--no-install-recommends", ...namesInApt(missing));
 	const still = missingPackages(wanted);
-	if (still.length > 0) throw new SetupFailure(`apt installed ${still.join(" ")}, but the tools do not run`);
+	if (still.length > 0)
+		throw new SetupFailure(`apt installed ${namesInApt(still).join(" ")}, but the tools do not run`);
 }
 
-function adviceWithoutApt(missing) {
-	return [
-		`these are missing, and there is no apt-get to install them with (names as in Debian): ${missing.join(" ")}`,
-		"Install them, then start again. On macOS:",
-		...new Set(
-			missing.map((name) => `  ${ON_MACOS[name] ?? `(${name} needs Debian or Ubuntu, for example in a container)`}`),
-		),
-		"`balsa start --processes` runs a cluster without them.",
-	].join("\n");
+/** Debian after 13 has no newlib. Elsewhere it stays the choice, because Balsa's figures are measured with it. */
+function namesInApt(missing) {
+	const isOffered = (name) => Boolean(ask("apt-cache", "show", name));
+	return missing.map((name) => (name === NEWLIB && !isOffered(NEWLIB) && isOffered(PICOLIBC) ? PICOLIBC : name));
 }
 
 /**

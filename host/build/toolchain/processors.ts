@@ -1,6 +1,7 @@
 /** The processors that QEMU emulates for us: how to compile and link for each, and how to run an image on it. */
 import { join } from "node:path";
 import { LWIP, QEMU } from "../../paths";
+import { cLibrary } from "./c-library";
 
 export interface Machine {
 	readonly elf: string;
@@ -37,12 +38,16 @@ const ARM_FLAGS = ["-mcpu=cortex-m7", "-mthumb", "-mfpu=fpv5-d16", "-mfloat-abi=
 export const CORTEX_M: Processor = {
 	name: "Cortex-M7",
 	tools: "arm-none-eabi-",
-	flags: ARM_FLAGS,
-	link: [...ARM_FLAGS, "--specs=nano.specs", "-T", join(QEMU, "board/link.ld")],
-	drivers: filesIn(
-		join(QEMU, "board"),
-		"start console copy clock watchdog entropy flash slots loader ethernet datagrams main",
-	),
+	get flags() {
+		return [...ARM_FLAGS, ...cLibrary().flags];
+	},
+	get link() {
+		return [...ARM_FLAGS, ...cLibrary().link, "-T", join(QEMU, "board/link.ld")];
+	},
+	get drivers() {
+		const names = "start console copy clock watchdog entropy flash slots loader ethernet datagrams main";
+		return [...filesIn(join(QEMU, "board"), names), ...cLibrary().sources];
+	},
 	library: {
 		sources: [
 			...filesIn(join(LWIP, "src/core"), "def inet_chksum init ip mem memp netif pbuf tcp tcp_in tcp_out timeouts udp"),

@@ -17,8 +17,11 @@ SECTIONS
 	.rodata : { *(.rodata*) . = ALIGN(8); } > FLASH
 	/* The unwinder of libgcc needs the two symbols, and newer C libraries link it in. */
 	.ARM.exidx : { __exidx_start = .; *(.ARM.exidx*) __exidx_end = .; } > FLASH
+	/* Only picolibc has thread-local data. These two sections lay it out, and the one thread has its copy in .bss. */
+	.tdata : ALIGN(8) { threadLoad = .; *(.tdata*) . = ALIGN(8); threadLoadEnd = .; } > FLASH
+	.tbss : { *(.tbss*) } > FLASH
 	.external (NOLOAD) : { *(.bss.external) } > EXTERNAL
-	.bss (NOLOAD) : { bssStart = .; *(.bss*) *(COMMON) . = ALIGN(8); bssEnd = .; } > RAM
+	.bss (NOLOAD) : { bssStart = .; threadData = .; . += SIZEOF(.tdata) + SIZEOF(.tbss); *(.bss*) *(COMMON) . = ALIGN(8); bssEnd = .; } > RAM
 	dataLoad = LOADADDR(.data);
 	.data : { dataStart = .; *(.data*) *(.ramcode) . = ALIGN(8); dataEnd = .; } > RAM AT > FLASH
 	/* A section of its own, because the code must stay the same when the read-only heap is linked in. */

@@ -70,6 +70,10 @@ void resetHandler(void)
 	__asm volatile("dsb; isb");
 	memcpy(dataStart, dataLoad, (size_t)((char*)dataEnd - (char*)dataStart));
 	memset(bssStart, 0, (size_t)((char*)bssEnd - (char*)bssStart));
+#ifdef __PICOLIBC__
+	extern char threadData[], threadLoad[], threadLoadEnd[];
+	memcpy(threadData, threadLoad, (size_t)(threadLoadEnd - threadLoad));
+#endif
 	uint32_t here;
 	for (volatile uint32_t* word = stackBottom; (uintptr_t)word < (uintptr_t)&here - 256; word++) *word = PAINT;
 	consoleInitialize();
