@@ -17,7 +17,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { BUILD, ROOT, VERSION } from "../../host/paths";
-import { pathWithoutLinux } from "../other-system";
+import { pathWithoutLinux } from "../../scripts/verify/test/other-system";
 import { blocksOf, pumpsIn } from "./blocks";
 import { membersIn, Program } from "./program";
 

@@ -1,14 +1,19 @@
-/** Runs `npm test` as it runs in a downloaded archive: in a copy of the project without .git, and not as root. */
+/**
+ * Runs `npm test` as it runs in a downloaded archive: in a copy of the project without .git, and not as root. As on macOS,
+ * it lacks the programs that only Linux has, and its temporary folder has a long path with a symbolic link.
+ */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { homedir, tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
 import { BUILD, ROOT } from "../../../host/paths";
 import { onEnding } from "../../../host/system/ending";
+import { pathWithoutLinux } from "./other-system";
 import { projectFiles } from "./project-files";
 
 const NOBODY = 65534;
+const TMPDIR_LENGTH_ON_MACOS = 48;
 /** The copy begins with these, so that it downloads and compiles nothing a second time. */
 const MADE = ["node_modules", "build/vendor", "build/objects"].filter((path) => existsSync(join(ROOT, path)));
 /** These variables lead to this checkout, or to the folders of its user. */
@@ -19,14 +24,22 @@ process.on("exit", () => rmSync(home, { recursive: true, force: true, maxRetries
 const cwd = join(home, "balsa");
 for (const path of [...projectFiles(), ...MADE])
 	cpSync(join(ROOT, path), join(cwd, path), { recursive: true, verbatimSymlinks: true });
+const TMPDIR = join(home, "t").padEnd(TMPDIR_LENGTH_ON_MACOS, "t");
+mkdirSync(join(home, "private"));
+symlinkSync("private", TMPDIR);
 
 const user = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined;
 if (user) {
 	console.log("The tests run as the user nobody, so Node.js and the compilers must not be in root's home folder.");
 	execFileSync("chown", ["-R", `${NOBODY}:${NOBODY}`, home]);
 }
+// A link into root's home folder would hide a program of the same name that the other user can run.
+const places = (process.env["PATH"] ?? "")
+	.split(delimiter)
+	.filter((place) => !user || !place.startsWith(`${homedir()}/`));
+const PATH = pathWithoutLinux(join(home, "path"), undefined, places.join(delimiter));
 const inherited = Object.entries(process.env).filter(([name]) => !OF_THIS_USER.test(name));
-const env = { ...Object.fromEntries(inherited), HOME: home, npm_config_update_notifier: "false" };
+const env = { ...Object.fromEntries(inherited), HOME: home, PATH, TMPDIR, npm_config_update_notifier: "false" };
 const child = spawn("npm", ["test"], { cwd, env, stdio: "inherit", ...user });
 onEnding(() => child.kill());
 const [code] = await once(child, "exit");

@@ -65,11 +65,11 @@ export const QUICK_FILES = {
 	simulator: files(below("sim", "explore/sessions history/history history/linearizability world")),
 };
 
-/** @returns the files of which the quick set leaves out nothing: no random case, and no test that needs root or git */
+/** @returns the files of which the quick set leaves out nothing: no random case, and no test that needs root, git or Linux */
 export function wholeInQuick(): string[] {
 	return Object.values(QUICK_FILES)
 		.flat()
-		.filter((path) => !/\/cases"|\(needs (root|git)\)/.test(readFileSync(join(ROOT, path), "utf8")));
+		.filter((path) => !/\/cases"|\(needs (root|git|Linux)\)/.test(readFileSync(join(ROOT, path), "utf8")));
 }
 
 /**

@@ -88,7 +88,7 @@ const WITH_SDK = step(
 const QUICK_ON_HOST = step(
 	"host",
 	"commands, drivers, the ESP32's firmware, golden files and the public surface",
-	quick(parallel(CORES, ...lacking("root|git"), ...QUICK_FILES.host)),
+	quick(parallel(CORES, ...lacking("root|git|Linux"), ...QUICK_FILES.host)),
 );
 
 export const QUICK: readonly Phase[] = [
@@ -113,7 +113,11 @@ const TOOLS: Lane = [
 	...(process.env["MODDABLE"] ? [WITH_SDK] : []),
 ];
 
-const IN_ARCHIVE = step("quick", "`npm test` in a copy without .git, and not as root", script("verify/test/archive"));
+const IN_ARCHIVE = step(
+	"quick",
+	"`npm test` in a copy without .git, root or Linux's own tools",
+	script("verify/test/archive"),
+);
 /** It comes before the other tests that need XS on the host, which would otherwise all compile it at the same time. */
 const IN_XS = step("xs", "the core's tests inside XS, on the host and on a board", script("verify/test/xs"));
 const FOOTPRINTS: Lane = [

@@ -11,7 +11,7 @@ import { readManifest } from "../../../host/build/moddable/manifest";
 import { layoutOf } from "../../../host/build/moddable/prepare";
 import { CHECKED_RELEASE } from "../../../host/build/moddable/release";
 import { BUILD, ROOT } from "../../../host/paths";
-import { pathWithoutLinux } from "../../other-system";
+import { pathWithoutLinux } from "../../../scripts/verify/test/other-system";
 import { builtFiles } from "./moddable/esp-idf-files";
 
 const BOARD = `stand-in-${process.pid}`;

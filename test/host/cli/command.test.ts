@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { spawn, spawnSync } from "node:child_process";
-import { closeSync, existsSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -15,11 +15,11 @@ const balsa = (...words: string[]): Promise<Outcome> => runCommand(words, "latin
 
 const COMMAND = fileURLToPath(new URL("../../../host/cli/balsa.mjs", import.meta.url));
 
-/** Runs the command with an output that accepts nothing. */
-function toFullDisk(words: string[]): Promise<{ code: number | null; error: string }> {
-	const full = openSync("/dev/full", "w");
-	const process_ = spawn(process.execPath, [COMMAND, ...words], { stdio: ["ignore", full, "pipe"] });
-	closeSync(full);
+/** Runs the command with an output that accepts nothing. macOS has no /dev/full, so it is a file that is only readable. */
+function withoutOutput(words: string[]): Promise<{ code: number | null; error: string }> {
+	const output = openSync(COMMAND, "r");
+	const process_ = spawn(process.execPath, [COMMAND, ...words], { stdio: ["ignore", output, "pipe"] });
+	closeSync(output);
 	let error = "";
 	process_.stderr?.on("data", (data) => (error += data));
 	return new Promise((resolve) => process_.on("close", (code) => resolve({ code, error })));
@@ -255,14 +255,10 @@ describe("balsa: the command", () => {
 		}
 	});
 
-	// macOS has no such device.
-	(existsSync("/dev/full") ? it : it.skip)(
-		"reports that its output was lost, not that the command was refused",
-		async () => {
-			const { code, error } = await toFullDisk(["put", "a", "b", ...to]);
-			assert.deepEqual([code, error], [3, "balsa: the output cannot be written (ENOSPC)\n"]);
-		},
-	);
+	it("reports that its output was lost, not that the command was refused", async () => {
+		const { code, error } = await withoutOutput(["put", "a", "b", ...to]);
+		assert.deepEqual([code, error], [3, "balsa: the output cannot be written (EBADF)\n"]);
+	});
 
 	it("has help for every command, with an example", async () => {
 		const commands = [

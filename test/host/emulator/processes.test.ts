@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readState, statePath } from "../../../host/emulator/state";
+import { pathWithoutLinux } from "../../../scripts/verify/test/other-system";
 import { Program } from "../../boards/program";
-import { pathWithoutLinux } from "../../other-system";
 import { isAlive, until } from "./wait";
 
 describe("balsa start --processes", () => {

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathWithoutLinux } from "../../other-system";
+import { pathWithoutLinux } from "../../../scripts/verify/test/other-system";
 
 const CONTENDER = join(import.meta.dirname, "contender.ts");
 const UNSHARE = ["--pid", "--fork", "--mount-proc", "--kill-child=KILL"];

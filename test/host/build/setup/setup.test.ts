@@ -35,6 +35,17 @@ function pathOf(program: string): string | undefined {
 
 const itWith = (program: string) => (pathOf(program) === undefined ? it.skip : it);
 
+/** Runs a program on a terminal. On macOS, `pty.spawn` of the system's Python 3.9 misses the program's end. */
+const TERMINAL = `
+import contextlib, os, pty, sys
+child, terminal = pty.fork()
+if child == 0: os.execv(sys.argv[1], sys.argv[1:])
+os.write(terminal, sys.stdin.buffer.read())
+with contextlib.suppress(OSError):
+    while output := os.read(terminal, 1024): os.write(1, output)
+sys.exit(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
+`;
+
 describe("setup", () => {
 	let folder: string;
 	let path: string;
@@ -91,6 +102,37 @@ describe("setup", () => {
 		]);
 	});
 
+	for (const [program, line] of Object.entries({
+		dnf: "install qemu-system-arm arm-none-eabi-gcc-cs arm-none-eabi-newlib gcc glibc-devel xz",
+		pacman: "-S --needed qemu-system-arm arm-none-eabi-gcc arm-none-eabi-newlib gcc glibc xz",
+	}))
+		it(`names the packages of a system with ${program}`, () => {
+			fake("exit 0", program);
+			const { status, stderr } = start("--boards");
+			assert.deepEqual([status, stderr.split("\n")[1]], [2, `  sudo ${program} ${line}`]);
+		});
+
+	for (const [offered, expected, specs] of [
+		["*", "libnewlib", "nano"],
+		["picolibc*", "picolibc", "picolibc"],
+	])
+		it(`installs ${expected} if apt's new lists offer ${offered}`, () => {
+			link("env");
+			fake("exit 0", "qemu-system-arm", "gcc", "xz");
+			fake("mkdir node_modules", "npm");
+			fake('echo "$@" > "$PATH/did-$2"', "apt-get");
+			fake(`test -f "$PATH/did-update" && case $2 in ${offered}) echo Package ;; esac`, "apt-cache");
+			fake(`case $1 in *=${specs}.specs) test -f "$PATH/did-install" && echo / ;; esac`, "arm-none-eabi-gcc");
+			for (const name of ["xs", "lwip", "mbedtls"]) mkdirSync(join(folder, "build/vendor", name), { recursive: true });
+			const asRoot = "--import=data:text/javascript,process.getuid=()=>0";
+			const { status, stderr } = spawnSync(process.execPath, [asRoot, ...words("--boards")], { env: { PATH: path } });
+			assert.equal(status, 0, String(stderr));
+			assert.match(
+				readFileSync(join(path, "did-install"), "utf8"),
+				new RegExp(`recommends ${expected}-arm-none-eabi\n`),
+			);
+		});
+
 	it("goes on without apt if the programs are there, and skips the tests that lack theirs", () => {
 		fake("echo /", "qemu-system-arm", "arm-none-eabi-gcc", "gcc", "xz", "openssl", "curl");
 		fake("mkdir node_modules", "npm");
@@ -117,8 +159,7 @@ describe("setup", () => {
 		});
 
 		function type(input: string) {
-			const terminal = "import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))";
-			const command = ["-c", terminal, process.execPath, AS_USER, ...words("--boards")];
+			const command = ["-c", TERMINAL, process.execPath, AS_USER, ...words("--boards")];
 			return spawnSync("/usr/bin/python3", command, { env: { PATH: path }, encoding: "utf8", input, timeout: 60_000 });
 		}
 
@@ -145,7 +186,7 @@ describe("setup", () => {
 		});
 	});
 
-	itWith("flock")("waits for another set-up in the same folder, and prints that", async () => {
+	itWith("flock")("waits for another set-up in the same folder, and prints that (needs Linux)", async () => {
 		link("flock");
 		mkdirSync(join(folder, "build/setup"), { recursive: true });
 		const holder = [join(folder, "build/setup/lock"), "sh", "-c", "echo has it; cat"];
@@ -213,7 +254,7 @@ describe("setup", () => {
 			assert.match(start().stderr, /package-lock\.json is missing\. Restore it/);
 		});
 
-		itWith("setpriv")("leave no npm process behind when the set-up is killed", async () => {
+		itWith("setpriv")("leave no npm process behind when the set-up is killed (needs Linux)", async () => {
 			link("setpriv");
 			npmThat("half", "trap '' TERM\necho $$ > begun.new\nmv begun.new begun\nwhile :; do sleep 0.05; done");
 			const child = spawn(process.execPath, words(), { env: { PATH: path }, stdio: "ignore" });
