@@ -79,7 +79,7 @@ export function wholeInQuick(): string[] {
 export const TURNS: readonly (readonly string[])[] = [
 	[...below("boards", "addresses application chaos update"), "host/page/screenshots", "scripts/verify/sim/command"],
 	[...below("boards", "amnesia bounds hardware night owner"), "host/page/page"],
-	[...below("boards", "aged install monitoring"), "firmware/board/recovery", "scripts/verify/sim-xs/"],
+	[...below("boards", "aged install monitoring restored"), "firmware/board/recovery", "scripts/verify/sim-xs/"],
 	[...below("boards", "adopt counter demo meter page programs rolling"), "host/mqtt/bridge-unattended"],
 ];
 
