@@ -328,6 +328,7 @@ export class Member implements Driver {
 		if (isIdle) {
 			this.scrubJournal();
 			this.storage.scrub();
+			this.snapshots.checkRoom();
 		}
 		if (this.journal.medium.isWorn && !this.requests.isWorn) {
 			// Mark: a node drains because its flash is worn out

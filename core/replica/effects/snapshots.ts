@@ -221,6 +221,14 @@ export class Snapshots {
 		} else if (this.warnsAboveBytes !== undefined && bytes < limit / 2) this.warnsAboveBytes = undefined;
 	}
 
+	/**
+	 * Asks for an upkeep if the log of an idle node is full. The upkeep after a write decides by the room before that
+	 * write, and a full log takes no further write that would bring another.
+	 */
+	checkRoom(): void {
+		if (this.member.raft.storageBytes < this.roomWanted && this.isDue()) this.waiting = true;
+	}
+
 	private open(): void {
 		const { raft } = this.member;
 		// Only one slot is free. An incoming snapshot whose sender went silent must start again from its first byte.
