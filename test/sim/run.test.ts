@@ -11,6 +11,11 @@ describe("runs of the simulator", () => {
 			assert.ok(installed > 5, `${installed} snapshots were installed`);
 		}));
 
+	it("free a log that the last write has filled, and never send a rotten snapshot under a matching hash", () => {
+		for (const seed of [813_502_153, 813_502_175])
+			assert.doesNotThrow(() => simulate(drawOptions(seed, { engines: true })), `seed ${seed}`);
+	});
+
 	it("have every fault within 150 seeds", () =>
 		reach(seedsUpTo(150), {}, (sum) => {
 			// If a fault never happened, the run shows nothing about it.

@@ -93,10 +93,11 @@ export class SnapshotStream {
 		let at = offsets[reader];
 		if (at < stored) {
 			const length = this.journal.readSnapshot(at, window, 0, Math.min(window.length, stored - at));
-			this.hash = crc32c(this.hash, window, 0, length);
-			offsets[reader] = at + length;
-			// The slot has rotted, and the next snapshot replaces it.
-			if (length === 0) this.isWanted = false;
+			// A hash of rotten bytes would make a peer accept them. The next snapshot replaces such a slot.
+			const isIntact = length > 0 && (at + length < stored || this.journal.verifySnapshot());
+			this.hash = isIntact ? crc32c(this.hash, window, 0, length) : 0;
+			offsets[reader] = isIntact ? at + length : 0;
+			if (!isIntact) this.isWanted = false;
 			return;
 		}
 		let isMore = this.seek(reader);
