@@ -216,6 +216,7 @@ export class Boards {
 	readonly #options: BoardsOptions;
 	readonly #programs: Programs;
 	readonly #random: Random;
+	readonly #bench: Bench;
 	#failure: { readonly error: unknown } | null = null;
 
 	/**
@@ -291,6 +292,7 @@ export class Boards {
 		this.#options = options;
 		this.#programs = programs;
 		this.#random = random;
+		this.#bench = bench;
 		this.network = network;
 		this.all = network.members = ids.map((id) => {
 			const chip = new Chip(network, id, random.next(), profile === "F" ? PROFILE_F_PARTITION_BYTES : undefined);
@@ -333,6 +335,16 @@ export class Boards {
 		await this.wait(member.cluster.ready());
 		for (const board of this.clients) await this.wait(enrol(board, clients, site));
 		for (const board of this.clients) board.powerOn();
+	}
+
+	/**
+	 * Puts a blank board into the network. It has no power yet, and is not among `all`.
+	 * @internal
+	 */
+	addBlank(id: number): Board {
+		const board = new Board(id, new Chip(this.network, id), this.#bench);
+		this.network.boards = [...this.network.boards, board];
+		return board;
 	}
 
 	/** Simulated milliseconds since the start. */
@@ -487,6 +499,7 @@ export class Boards {
 				settledChanges = promises.changes;
 			}
 			network.sender = null;
+			while (network.computer?.run()) await settled();
 			if (network.nowMs % RULE_MS === 0) {
 				if (model) ask(model, this, RULE_MS);
 				this.#askRule();

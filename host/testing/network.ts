@@ -24,11 +24,14 @@ export class TestNetwork extends Air {
 	readonly links = new Map<Board | null, Link>();
 	/** How many of a thousand datagrams are lost. The same number are delayed. */
 	lossPerMille = 0;
+	/** A computer beside the boards. Its `run` returns false if nothing was due. */
+	computer: { hear(datagram: Datagram): void; run(): boolean } | undefined;
 	private late: { readonly dueMs: number; readonly arrive: () => void }[] = [];
 
 	override send(datagram: Datagram): void {
 		const { boards, devices } = this;
 		if (this.isolates) return;
+		this.computer?.hear(datagram);
 		// The chips are the first devices.
 		for (let at = boards.length; at < devices.length; at++) devices[at].hear(datagram);
 		for (const board of boards) this.carryTo(board, () => board.chip.hear(datagram));

@@ -22,6 +22,15 @@ export class Browser {
 		this.#steps = this.#browse(token, choose);
 	}
 
+	/** The link has stopped working. With the next one, the owner enters the wish again. */
+	close(): void {
+		this.#steps = this.problems = this.accepted = undefined;
+	}
+
+	get isOpen(): boolean {
+		return this.#steps !== undefined;
+	}
+
 	step(): void {
 		this.#steps?.next();
 	}

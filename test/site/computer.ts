@@ -1,66 +1,199 @@
-/** What the owner does with the command `balsa`. The requests go through a member's client, which has the key. */
-import type { promise } from "../../core/application/promised";
-import { change, MembersPage, members } from "../../core/client/administration";
-import type { Call } from "../../core/client/call";
-import type { Verb } from "../../core/client/recipes/driver";
-import { type Configuration, slotsFor } from "../../core/configuration";
-import { PROFILE_A } from "../../core/limits";
-import { COUNT_ONLY } from "../../core/range-flags";
-import type { Board } from "../../host/testing/board";
-import type { Boards } from "../../host/testing/boards";
-import { libraryOf } from "../../host/testing/library";
-import { fill } from "../release/behaviour/site";
-import { Broken } from "./judge";
+/**
+ * A computer beside simulated boards, on which the real command `balsa` runs. The command is bundled, so that it gets the
+ * boards' network, clock and serial lines, and seeded random numbers. Only its files are real.
+ */
+import crypto from "node:crypto";
+import { EventEmitter } from "node:events";
+import { createRequire } from "node:module";
+import os from "node:os";
+import { join } from "node:path";
+import { compileFunction } from "node:vm";
+import { buildSync } from "esbuild";
+import type { main } from "../../host/cli/main";
+import { ROOT } from "../../host/paths";
+import type { Datagram } from "../../host/testing/esp32/air";
+import type { Chip } from "../../host/testing/esp32/chip";
+import type { TestNetwork } from "../../host/testing/network";
+import { addressName, addressNumber } from "../../platform/node/drivers/network";
+import type { Random } from "../../sim/random";
 
-/** A learner has caught up after so many tries, one a second. */
-const TRIES = 60;
-
-function ask<Result>(boards: Boards, via: Board, verb: Verb, result: (call: Call) => Result): Promise<Result> {
-	const begin = libraryOf("A", via.sources)["promise"] as typeof promise;
-	return boards.wait(via.inside((runtime) => begin(runtime, { subject: "the owner's request", verb, result })));
+interface Timer {
+	readonly dueMs: number;
+	readonly ring: () => void;
 }
 
-/** @param edit changes the configuration, and returns false if that is not needed any more */
-export async function changeMembers(
-	boards: Boards,
-	via: Board,
-	edit: (configuration: Configuration) => boolean,
-): Promise<void> {
-	const page = new MembersPage(slotsFor(PROFILE_A.members));
-	const bytes = new Uint8Array(PROFILE_A.commandBytes);
-	for (let tries = 1, { boots } = via; ; tries++, await boards.advance(1000))
-		try {
-			await ask(boards, via, members, (call) => page.read(call.answer, call.answerOffset, call.answerLength));
-			if (!edit(page.configuration)) return;
-			const length = page.write(bytes, page.configuration);
-			return await ask(
-				boards,
-				via,
-				(client, call) => change(client, call, bytes, 0, length),
-				() => {},
-			);
-		} catch (error) {
-			if (
-				!((error as Error).name === "ClusterError" || via.boots > boots) ||
-				error instanceof Broken ||
-				tries === TRIES
-			)
-				throw error;
+/** A command that was started. */
+export interface Invocation {
+	out: string;
+	errors: string;
+	/** Undefined while it runs. */
+	exitCode?: number;
+}
+
+const realModule = createRequire(import.meta.url);
+let load: ReturnType<typeof compileFunction> | undefined;
+
+function bundle(): string {
+	return buildSync({
+		entryPoints: [join(ROOT, "host/cli/main.ts")],
+		...({ bundle: true, format: "cjs", platform: "node", write: false, logLevel: "error" } as const),
+		// Commander must see the simulated environment. The other libraries serve commands that no operator needs here.
+		packages: "external",
+		alias: { commander: realModule.resolve("commander") },
+		external: ["*/serial-port"],
+		define: { "import.meta.dirname": JSON.stringify(join(ROOT, "host")) },
+	}).outputFiles[0].text;
+}
+
+/** Stands for `SerialPort`. */
+class Cable {
+	readonly #chip: Chip;
+	readonly #console: Chip["onOutput"];
+	readonly #received: Buffer[] = [];
+
+	constructor(chip: Chip) {
+		this.#chip = chip;
+		this.#console = chip.onOutput;
+		chip.onOutput = (bytes) => this.#received.push(bytes) && this.#console(bytes);
+	}
+
+	readonly read = () => Buffer.concat(this.#received.splice(0));
+	readonly write = (bytes: Uint8Array) => this.#chip.type(bytes);
+	readonly close = () => (this.#chip.onOutput = this.#console);
+}
+
+export function serialPortOf({ id }: { readonly id: number }): string {
+	return `/simulated/tty${id}`;
+}
+
+export class Computer {
+	readonly environment: Record<string, string> = {};
+	/** The commands hear their signals here. */
+	readonly signals = new EventEmitter();
+	readonly #network: TestNetwork;
+	readonly #random: Random;
+	readonly #main: typeof main;
+	readonly #timers = new Set<Timer>();
+	/** By port. */
+	readonly #sockets = new Map<number, EventEmitter>();
+	#lastPort = 10_000;
+
+	constructor(network: TestNetwork, random: Random) {
+		this.#network = network;
+		this.#random = random;
+		const modules = this.#modules();
+		const scope = {
+			module: { exports: {} as { main: typeof main } },
+			require: (name: string) => modules[name.replace(/^node:|^\..*\//, "") as "os"] ?? realModule(name),
+			process: modules.process,
+			performance: modules.perf_hooks.performance,
+			Date: Object.assign(class extends Date {}, { now: () => network.startMs + network.nowMs }),
+			setTimeout: (ring: () => void, delayMs: number) => this.#set(ring, Math.max(1, delayMs)),
+			setImmediate: (ring: () => void) => this.#set(ring, 0),
+			clearTimeout: (timer: Timer) => this.#timers.delete(timer),
+			fetch: undefined,
+		};
+		load ??= compileFunction(bundle(), Object.keys(scope));
+		load(...Object.values(scope));
+		this.#main = scope.module.exports.main;
+		network.computer = this;
+	}
+
+	get address(): string {
+		return `${this.#network.subnet}.200`;
+	}
+
+	/** The command runs while time passes for the boards. */
+	start(words: readonly string[]): Invocation {
+		const call: Invocation = { out: "", errors: "" };
+		const output = {
+			out: (text: unknown) => void (call.out += text),
+			error: (line: string) => void (call.errors += `${line}\n`),
+		};
+		this.#set(async () => (call.exitCode = await this.#main(words, output)), 0);
+		return call;
+	}
+
+	hear({ bytes, from, fromPort, to, toPort }: Datagram): void {
+		if (!this.#sockets.has(toPort) || to !== addressNumber(this.address)) return;
+		const source = { address: addressName(from), port: fromPort };
+		this.#set(() => this.#sockets.get(toPort)?.emit("message", Buffer.from(bytes), source), 0);
+	}
+
+	run(): boolean {
+		for (const timer of this.#timers) {
+			if (timer.dueMs > this.#network.nowMs) continue;
+			this.#timers.delete(timer);
+			timer.ring();
+			return true;
 		}
-}
+		return false;
+	}
 
-export async function fillStore(boards: Boards, freeKeys: number): Promise<void> {
-	const { cluster } = boards.all[0];
-	await boards.wait(fill(cluster));
-	for (let at = 0; at < freeKeys; at++) await boards.wait(cluster.delete(`filler${at}`));
-}
+	#set(ring: () => void, delayMs: number): Timer {
+		const timer = { dueMs: this.#network.nowMs + delayMs, ring, unref: () => timer };
+		this.#timers.add(timer);
+		return timer;
+	}
 
-/** Counts all keys but those of `fillStore`. */
-export async function countKeys(boards: Boards, via: Board): Promise<number> {
-	const count = (...range: string[]) => {
-		const [from, to] = range.map((text) => Buffer.from(text));
-		const verb: Verb = (client, call) => client.range(call, 0, from, 0, from.length, to, 0, to.length, 0, COUNT_ONLY);
-		return ask(boards, via, verb, (call) => call.count);
-	};
-	return (await count(" ", "~")) - (await count("filler", "filles"));
+	#sleep(milliseconds: number, value: unknown, { signal }: { signal?: AbortSignal } = {}): Promise<unknown> {
+		return new Promise((resolve, reject) => {
+			this.#set(() => resolve(value), Math.max(1, milliseconds));
+			signal?.addEventListener("abort", () => reject(signal.reason));
+		});
+	}
+
+	#socket(onMessage = () => {}): EventEmitter {
+		const socket = new EventEmitter().on("message", onMessage);
+		let port = 0;
+		return Object.assign(socket, {
+			bind: (at?: { port?: number }, onBound = () => {}) => {
+				this.#sockets.set((port = at?.port ?? ++this.#lastPort), socket);
+				this.#set(() => socket.emit("listening"), 0);
+				return socket.once("listening", onBound);
+			},
+			address: () => ({ port }),
+			setMulticastInterface() {},
+			close: () => this.#sockets.delete(port),
+			send: (buffer: Uint8Array, ...rest: [number, string, (() => void)?]) => {
+				// An offset and a length may come first.
+				const [offset = 0, length = buffer.length] = rest.splice(0, rest.length > 3 ? 2 : 0).map(Number);
+				const [toPort, address, onSent] = rest;
+				const [from, to] = [this.address, address].map(addressNumber);
+				this.#network.send({
+					from,
+					fromPort: port,
+					to,
+					toPort,
+					bytes: new Uint8Array(buffer.subarray(offset, offset + length)),
+				});
+				if (onSent) this.#set(onSent, 0);
+			},
+		});
+	}
+
+	#modules() {
+		const [network, random] = [this.#network, this.#random];
+		const getRandomValues = (words: Uint32Array) => words.map(() => random.next());
+		function SerialPort(path: string): Cable {
+			return new Cable(network.boards.filter((board) => serialPortOf(board) === path)[0].chip);
+		}
+		return {
+			// The boards' addresses must never reach a real network.
+			...{ http: {}, https: {}, net: { isIPv4: realModule("node:net").isIPv4 } },
+			"dns/promises": { lookup: async (address: string) => ({ address }) },
+			crypto: {
+				...crypto,
+				randomBytes: (length: number) => Buffer.from(getRandomValues(new Uint32Array(length))),
+				randomInt: (bound: number) => random.below(bound),
+				webcrypto: { getRandomValues },
+			},
+			dgram: { createSocket: (_: unknown, onMessage?: () => void) => this.#socket(onMessage) },
+			os: { ...os, networkInterfaces: () => ({ wifi: [{ family: "IPv4", address: this.address }] }) },
+			perf_hooks: { performance: { now: () => network.nowMs } },
+			process: { ...process, env: this.environment, on: this.signals.on.bind(this.signals) },
+			"serial-port": { SerialPort },
+			"timers/promises": { setTimeout: this.#sleep.bind(this) },
+		};
+	}
 }

@@ -31,6 +31,7 @@ class History {
 	readonly unlisted = new Set<number>();
 	#revision = 0;
 	#serial = 0;
+	#losses = 0;
 
 	constructor(boards: Boards) {
 		for (const { chip, id } of boards.all) {
@@ -69,16 +70,22 @@ class History {
 	}
 
 	/** @returns the events that a board's copy has for the first time, in the order of their writes */
-	news(board: Board): SiteEvent[] {
+	news(board: Board, losses: number): SiteEvent[] {
 		const view = board.runtime?.view(PREFIX);
 		if (!view || view.revision <= this.#revision || board.member?.work.isMidway) return [];
 		this.#revision = view.revision;
-		const found = linesIn(eventLinesAmong([...view.entries(PREFIX)]) ?? "")
+		const listed = linesIn(eventLinesAmong([...view.entries(PREFIX)]) ?? "")
 			.flatMap((line) =>
 				eventsIn(textOfLine(line)).map((event, at) => ({ event, serial: serialOf(at ? line.end : line.begin) })),
 			)
-			.filter(({ serial }) => serial > this.#serial)
 			.sort((one, other) => one.serial - other.serial);
+		if (losses > this.#losses) {
+			// A new cluster goes on from an earlier list.
+			this.#serial = Math.min(this.#serial, listed.at(-1)?.serial ?? 0);
+			for (const problem of this.#last.keys()) this.#last.set(problem, { kind: "unknown", fromMs: 0 });
+			this.#losses = losses;
+		}
+		const found = listed.filter(({ serial }) => serial > this.#serial);
 		this.#serial = found.at(-1)?.serial ?? this.#serial;
 		return found.map(({ event }) => event);
 	}
@@ -130,7 +137,7 @@ export const TRUE_EVENTS: SitePromise = {
 		const history = histories.get(judge) ?? new History(boards);
 		histories.set(judge, history);
 		for (const fact of factsOf(world, boards)) history.note(fact, nowMs);
-		for (const event of boards.all.flatMap((board) => history.news(board))) {
+		for (const event of boards.all.flatMap((board) => history.news(board, world.losses))) {
 			const atMs = event.utcMs === null ? undefined : event.utcMs - boards.network.startMs;
 			world.onEvent(`  the list gets "${event.message}" with the time ${atMs}`);
 			world.noteWork();

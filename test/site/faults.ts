@@ -1,13 +1,10 @@
 /** The faults of a site: those of `tryFaults`, and others that last longer or hit harder. */
-import { ROLE_LEARNER, ROLE_NONE, ROLE_VOTER } from "../../core/configuration";
 import { LOG_SECTOR } from "../../core/journal/medium/layout";
-import { DEFAULT_PORT, parseAddress } from "../../firmware/board/identity";
 import type { Board, Link } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
 import { HOUR_MS } from "../../host/testing/faults/duration";
 import { cutOff, KINDS, powerCut, ROUTER_OUTAGE, strike, TAKEOVER } from "../../host/testing/faults/kinds";
 import type { Stage } from "../../host/testing/faults/stage";
-import { changeMembers } from "./computer";
 import type { Dice, FaultName } from "./plan";
 import { PINS, STEP_MS, type World } from "./world";
 
@@ -26,7 +23,7 @@ export function raftLeaderOf({ all }: Boards): Board {
 }
 
 /** Repairs the site. @returns its boards, most often beginning with those whose failure hurts most */
-async function victims(stage: Stage, dice: Dice, { health }: World): Promise<Board[]> {
+export async function victims(stage: Stage, dice: Dice, { health }: World): Promise<Board[]> {
 	const { boards } = stage;
 	stage.repair();
 	await stage.pass(
@@ -143,72 +140,6 @@ const recurring: SiteFault = async (stage, dice) => {
 	}
 };
 
-async function setRole(
-	{ boards }: Stage,
-	via: Board,
-	{ chip, id }: Board,
-	role: number,
-	incarnation = 0,
-): Promise<void> {
-	await changeMembers(boards, via, (configuration) => {
-		const slot = configuration.slotOf(id);
-		if ((configuration.roles[slot] ?? ROLE_NONE) === role) return false;
-		if (slot < 0)
-			configuration.set(
-				configuration.count,
-				id,
-				incarnation,
-				role,
-				parseAddress(chip.address),
-				DEFAULT_PORT,
-				ROLE_NONE,
-			);
-		else configuration.roles[slot] = role;
-		// After a renumbering, another member may still be listed with this board's address.
-		for (const other of boards.all)
-			if (other.chip.address)
-				configuration.addresses[configuration.slotOf(other.id)] = parseAddress(other.chip.address);
-		if (role === ROLE_NONE) configuration.ids[slot] = 0;
-		return true;
-	});
-}
-
-const replacement: SiteFault = async (stage, dice, world) => {
-	const [board, via] = await victims(stage, dice, world);
-	const { chip, id } = board;
-	const { cluster, key } = chip.config;
-	const { password, ssid } = stage.boards.network;
-	// Any number will do that is higher than the last one.
-	const incarnation = board.boots + 1;
-	stage.record(`board ${id} is replaced by a blank one`);
-	world.health.sick.add(id);
-	board.cutPower();
-	await setRole(stage, via, board, ROLE_NONE);
-	chip.flash.bytes.fill(0xff);
-	for (const name of chip.nvs.keys()) if (name !== "spare") chip.nvs.delete(name);
-	const { config } = chip;
-	chip.config = { ssid, password };
-	board.powerOn();
-	for (const line of [`join ${cluster} ${id}.${incarnation}`, ...(key ? [`key ${key}`] : []), "restart"]) {
-		await stage.pass(2000);
-		board.type(line);
-	}
-	await stage.pass(2000);
-	await stage.boards.until(() => chip.address !== "");
-	chip.config = config;
-	for (const role of [ROLE_LEARNER, ROLE_VOTER]) await setRole(stage, via, board, role, incarnation);
-	world.health.sick.delete(id);
-};
-
-const removal: SiteFault = async (stage, dice, world) => {
-	const [board, via] = await victims(stage, dice, world);
-	const { network } = stage.boards;
-	if (!world.plan.causes.includes("removed board with power")) board.cutPower();
-	stage.record(`board ${board.id} is removed, and ${board.isOn ? "keeps its power" : "switched off"}`);
-	network.members = network.members.filter((other) => other !== board);
-	await setRole(stage, via, board, ROLE_NONE);
-};
-
 /** The next sector of the log that the board erases keeps some of its bits for good. */
 const wear: SiteFault = async (stage, dice, world) => {
 	const [{ chip, id }] = await victims(stage, dice, world);
@@ -237,9 +168,11 @@ export const FAULTS: Readonly<Record<FaultName, SiteFault>> = {
 	"late boot": lateBoot,
 	bug,
 	recurring,
-	replacement,
-	removal,
 	wear,
+	async renumbering(stage) {
+		stage.boards.renumber();
+		await strike(stage, null, "all boards wait for other addresses", 1000);
+	},
 	async hang(stage, dice) {
 		const [board, durationMs] = [dice.pick(...stage.boards.all), dice.between(500, 14_000)];
 		board.pause(durationMs);

@@ -29,6 +29,11 @@ export class HourMeter {
 		return 0.99 * this.#onMs - 20 * this.starts - this.#lostMs - unsavedMs;
 	}
 
+	/** The record may lack any of the time so far. */
+	loseAll(): void {
+		this.#lostMs = this.#onMs;
+	}
+
 	/** @param running the boards that keep the record, and whose pin is on from now on */
 	follow(running: readonly Board[], health: Health, nowMs: number): void {
 		for (const { id } of this.running) {

@@ -2,7 +2,7 @@
 
 import { npmCommand } from "../../host/terminal/npm-command";
 import { duration } from "../../host/testing/faults/duration";
-import { CAUSES, drawPlan } from "./plan";
+import { drawLife } from "./plan";
 import { sweep } from "./sweep";
 
 const { log, seed, seeds } = npmCommand(
@@ -15,6 +15,10 @@ const { log, seed, seeds } = npmCommand(
 	.parse()
 	.opts<{ log?: boolean; seed: number; seeds: number }>();
 
-const { failures, sum } = await sweep((each) => drawPlan(each, CAUSES), seed, seeds, log);
+const { failures, procedures, sum } = await sweep(drawLife, seed, seeds, log);
+const counts = [...new Set(procedures)]
+	.sort()
+	.map((name) => `${name} ${procedures.filter((one) => one === name).length}`);
+console.log(`The operator's procedures: ${counts.join(", ") || "none"}`);
 console.log(`${failures} of ${seeds} seeds have failed, in ${duration(sum("simulatedMs"))} of simulated time`);
 if (failures > 0) console.log("Repeat one with: npm run check -- site --seeds 1 --log --seed NUMBER");

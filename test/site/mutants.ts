@@ -54,14 +54,35 @@ export const MUTANTS: readonly { readonly name: string; readonly seed: number; r
 	},
 ];
 
+/** Mistakes that only an operator's procedure brings to light, and the promise that each of them breaks. */
+export const OPERATED_MUTANTS = [
+	{
+		name: "the id of a lease has 40 bits",
+		procedure: "restore",
+		promise: 3,
+		edit: { in: "waitersIn", find: "view.leaseIdMax", replace: "0xffffffffff" },
+	},
+	{
+		name: "a replaced board keeps its safe amount",
+		procedure: "live replacement",
+		promise: 2,
+		edit: { in: "FairCampaign.giveWay", find: "isReplaced(this.runtime.host, this.isReplaced)", replace: "false" },
+	},
+	{
+		name: "a replaced board reports for its successor",
+		procedure: "live replacement",
+		promise: 4,
+		edit: { in: "senderOf", find: "secondLength === 2", replace: "false" },
+	},
+] as const;
+
 /** @param use gets the root of a copy of the firmware's sources that has the mistake */
 export async function withMutant(edit: Edit, use: (sources: string) => Promise<void>): Promise<void> {
 	const root = mkdtempSync(join(tmpdir(), "balsa-mutant-"));
 	try {
 		for (const path of ["core", "firmware", "platform", "package.json", "tsconfig.json"])
 			cpSync(join(ROOT, path), join(root, path), { recursive: true });
-		for (const [path, text] of applyEdits([edit], readSources("core/application")))
-			writeFileSync(join(root, path), text);
+		for (const [path, text] of applyEdits([edit], readSources("core"))) writeFileSync(join(root, path), text);
 		await use(root);
 	} finally {
 		rmSync(root, { recursive: true });

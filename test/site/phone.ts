@@ -28,6 +28,10 @@ export class Phone {
 	troubleMs = 0;
 	/** By subject: the boards on which the owner believes it to stand. */
 	readonly words = new Map<string, Set<number>>();
+	/** The subjects whose begin a new cluster may not know of, so that it posts no end. */
+	readonly forgotten = new Set<string>();
+	/** Once it is set, no other URL leads here. */
+	url: string | undefined;
 	readonly #plan: Plan;
 	readonly #dice: Dice;
 
@@ -50,6 +54,10 @@ export class Phone {
 		return Boolean(this.words.get(subject)?.size);
 	}
 
+	loseLedger(): void {
+		for (const subject of this.words.keys()) this.forgotten.add(subject);
+	}
+
 	/** @returns the outcome for the board */
 	take(post: Post): number {
 		const habit = this.misbehaves && this.#dice.chance(500) ? this.#plan.server : "works";
@@ -69,7 +77,7 @@ export class Phone {
 	#read(post: Post): void {
 		const boards = this.words.get(subjectOf(post)) ?? new Set();
 		this.words.set(subjectOf(post), boards);
-		// The last release needs an owner who keeps an account for each board.
+		// Below level 6, the owner must keep an account for each board.
 		if (this.#plan.causes.includes("alarm that moves")) boards.clear();
 		boards.delete(post.board);
 		if (post.state === "begun") boards.add(post.board);

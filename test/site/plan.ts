@@ -1,9 +1,10 @@
 /** What a seed draws: a site, its program, its world and its faults. */
-import { HIGHEST_LEVEL, PROBLEMS_LEVEL } from "../../core/level";
+import { HIGHEST_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../core/level";
 import { Random } from "../../sim/random";
+import type { Age } from "../old-flash";
 import { LAST_RELEASE } from "../release/released";
 
-/** The situations for which the last release promises nothing. A site without one avoids it, or expects less in it. */
+/** The situations for which a level below 6 promises nothing. A site without one avoids it, or expects less in it. */
 export const CAUSES = [
 	"alarm that moves",
 	"fatal setting",
@@ -31,9 +32,23 @@ const PASSING_FAULTS = [
 	"late boot",
 	"failing holder",
 	"bug",
-	"replacement",
 ] as const;
-export type FaultName = (typeof PASSING_FAULTS)[number] | "ordinary" | "recurring" | "death" | "removal" | "wear";
+export type FaultName = (typeof PASSING_FAULTS)[number] | "ordinary" | "recurring" | "renumbering" | "death" | "wear";
+
+/** What an operator may do to any site whose boards are new, in any order. */
+const ROUTINES = [
+	"replacement",
+	"live replacement",
+	"removal and addition",
+	"drain",
+	"witness",
+	"new key",
+	"restore",
+	"recovery",
+	"recovery on the console",
+] as const;
+export type ProcedureName = (typeof ROUTINES)[number] | "removal" | "update" | "higher level";
+type Step = FaultName | ProcedureName;
 
 export class Dice extends Random {
 	/** Each part of a run has dice of its own, so that a change of one part leaves the others as they were. */
@@ -58,7 +73,7 @@ function drawSite(dice: Dice, isLong: boolean) {
 	return {
 		boards,
 		old,
-		level: dice.maybe(100, dice.between(3, PROBLEMS_LEVEL)) ?? (old ? PROBLEMS_LEVEL : HIGHEST_LEVEL),
+		level: dice.maybe(100, dice.between(3, PROBLEMS_LEVEL)) ?? (old ? SITE_LEVEL : HIGHEST_LEVEL),
 		spareChannel: dice.maybe(150, dice.pick(1, 6, 11)),
 		freeKeys: dice.maybe(100, dice.below(6)),
 	};
@@ -79,10 +94,18 @@ function drawAlarms(dice: Dice, causes: readonly Cause[]) {
 	};
 }
 
+const ALL_SAFE: Record<number, number> = { 1: 6, 2: 6, 3: 6 };
+
 /** @param old the boards that know only one limit */
-export function drawChargers(dice: Dice, boards: number, causes: readonly Cause[], old: readonly number[] = []) {
+export function drawChargers(
+	dice: Dice,
+	boards: number,
+	causes: readonly Cause[],
+	old: readonly number[] = [],
+	given?: typeof ALL_SAFE,
+) {
 	const phases: readonly string[] = dice.pick(["L1"], ["L1", "L2", "L3"]);
-	const safe = dice.pick<Record<number, number>>({}, {}, { 1: 6, 2: 6, 3: 6 }, { 2: 10 });
+	const safe = given ?? dice.pick<typeof ALL_SAFE>({}, {}, ALL_SAFE, { 2: 10 });
 	const drawCar = (id: number) => {
 		const habit = dice.chance(750) ? "obeys" : dice.pick("never lowers", "always draws 16 A");
 		const errorAmperes = dice.maybe(200, dice.pick(-0.4, 0.2, 0.6)) ?? 0;
@@ -132,23 +155,21 @@ function drawProgram(dice: Dice, isLong: boolean) {
 	};
 }
 
-function drawFaults(dice: Dice, isLong: boolean): FaultName[] {
+function drawFaults(dice: Dice, isLong: boolean): Step[] {
 	const passing = Array.from({ length: dice.between(1, 4) }, () =>
-		dice.chance(400) ? "ordinary" : dice.pick(...PASSING_FAULTS),
+		dice.chance(400) ? "ordinary" : dice.pick(...PASSING_FAULTS, "replacement"),
 	);
 	const lasting = dice.chance(250) ? [dice.pick("death", "removal", "wear")] : [];
 	return [...(isLong ? (["recurring"] as const) : passing), ...lasting];
 }
 
-/** @param allowed the causes that the site may have, if all its boards are new and its level is the highest */
+/** @param allowed the causes that the site may have, if its level allows them */
 export function drawPlan(seed: number, allowed: readonly Cause[]) {
 	const dice = (part: string) => new Dice(seed, part);
 	const isLong = dice("length").chance(15);
 	const site = drawSite(dice("site"), isLong);
 	const causes =
-		site.old || site.level < HIGHEST_LEVEL
-			? []
-			: allowed.filter((cause) => !OF_OPTIONS.includes(cause) || dice(cause).chance(800));
+		site.level < SITE_LEVEL ? [] : allowed.filter((cause) => !OF_OPTIONS.includes(cause) || dice(cause).chance(800));
 	const program = drawProgram(dice("program"), isLong);
 	const server = dice("server").chance(850) ? "works" : dice("posts").pick("refuses", "delays", "drops");
 	return {
@@ -159,16 +180,58 @@ export function drawPlan(seed: number, allowed: readonly Cause[]) {
 		hasPage: program.hasPage && site.level >= PROBLEMS_LEVEL,
 		// A site without a key simulates faster.
 		hasKey: program.hasPage || site.spareChannel !== undefined || dice("key").chance(200),
-		events: site.old ? undefined : dice("list").maybe(500, { hasClock: dice("clock").chance(800) }),
+		events: dice("list").maybe(500, { hasClock: dice("clock").chance(800) }),
 		alarms: dice("alarms").maybe(700, drawAlarms(dice("rooms"), causes)),
-		chargers: dice("chargers").maybe(400, drawChargers(dice("cars"), site.boards, causes, site.old?.ids)),
+		chargers: dice("chargers").maybe(400, drawChargers(dice("cars"), site.boards, causes)),
 		server: server === "drops" && !causes.includes("dropped post") ? "works" : server,
 		/** If true, the program throws while the owner's setting is 0. */
 		dividesBySetting: dice("setting").chance(300) && causes.includes("fatal setting"),
-		/** If true, the outputs of the pump and the sump keep records, except on old boards. */
+		/** If true, the outputs of the pump and the sump keep records. */
 		hasRecords: dice("records").chance(500),
-		/** It takes effect at a site with a key and the highest level. */
+		/** It takes effect at a site with a key, from level 6 on. */
 		hasNewRouter: dice("new router").chance(150),
 		faults: drawFaults(dice("faults"), isLong),
+		/** The numbers with which the cluster begins, if it is not new. */
+		age: undefined as Age | undefined,
+		/** If true, an operator adopts the boards of a new cluster, and sets the URL of its alerts. */
+		hasOperator: false,
 	};
+}
+
+/** @returns a number of up to so many bits. Half of them pass a power of two within a run */
+function drawLarge(dice: Dice, bitsMax: number): number {
+	const power = 2 ** Math.min(bitsMax, dice.pick(31, 32, 40, dice.between(8, 48), dice.between(40, 48)));
+	const number = power - (dice.chance(500) ? dice.below(60) : Math.floor((power * dice.next()) / 2 ** 33));
+	// The last index is a defined stop.
+	return Math.min(number, 2 ** 48 - 2 ** 20);
+}
+
+function drawAge(dice: Dice, { old }: Plan, hasOperator: boolean): Age {
+	// Release 0.6.0 fails with large numbers, and a restore refuses those of the last sixteenth.
+	const index = drawLarge(dice, old ? 30 : hasOperator ? 47 : 48);
+	return { index, revision: Math.min(index, dice.pick(index, drawLarge(dice, 48))) };
+}
+
+/** Puts procedures in the place of the first faults. The last fault stays last, because it may be for good. */
+function withOperator(dice: Dice, plan: Plan): Plan {
+	const level = Math.min(plan.level, dice.maybe(200, SITE_LEVEL) ?? HIGHEST_LEVEL);
+	const steps: Step[] = dice.shuffle([...ROUTINES]).slice(0, dice.between(1, 2));
+	if (level < HIGHEST_LEVEL && dice.chance(700)) steps.push("higher level");
+	if (dice.chance(200)) steps.push("renumbering");
+	const faults = [...dice.shuffle([...steps, ...plan.faults.slice(2, -1)]), ...plan.faults.slice(-1)];
+	if (plan.old) faults.unshift("update");
+	// A safe amount belongs to an id, which two boards have in a live replacement.
+	const chargers = steps.includes("live replacement")
+		? drawChargers(dice, plan.boards, plan.causes, [], ALL_SAFE)
+		: plan.chargers;
+	return { ...plan, chargers, level, faults, hasOperator: true, hasKey: true, hasNewRouter: false };
+}
+
+/** Draws a site of the sweep. A third of them are old, and about as many have an operator. */
+export function drawLife(seed: number): Plan {
+	const [plan, dice] = [drawPlan(seed, CAUSES), new Dice(seed, "life")];
+	// Seven members leave no room for a witness or a successor.
+	const hasOperator = dice.chance(400) && plan.boards < 7 && !plan.faults.includes("recurring");
+	const age = dice.maybe(333, drawAge(dice, plan, hasOperator));
+	return { ...(hasOperator ? withOperator(dice, plan) : plan), age };
 }

@@ -5,7 +5,7 @@ import type { Cluster } from "../../core/application/cluster";
 import type * as Recipes from "../../core/application/recipes/all";
 import { FUSE_AMPERES, type Garage } from "./garage";
 import { plantedError } from "./health";
-import { HEATERS_AMPERES, heaterAmperes, PINS, SETTING, type World } from "./world";
+import { HEATERS_AMPERES, heaterAmperes, OLD_BOARD, PINS, SETTING, UNWIRED, type World } from "./world";
 
 export type Kit = typeof Recipes & {
 	readonly cluster: Cluster;
@@ -30,8 +30,7 @@ function callbacks({ Timer }: Kit, { health }: World, id: number) {
 
 /** A job whose output follows the need for water. */
 function pumping({ cluster, outputRecord }: Kit, world: World, name: "pump" | "sump", restMs: number, options: object) {
-	// A blank board of the last release has no id yet, and lacks the recipe.
-	const record = world.keepsRecords(cluster.id) && outputRecord?.(cluster, `${name}/record`);
+	const record = world.plan.hasRecords && outputRecord(cluster, `${name}/record`);
 	const rest = { ...(restMs > 0 && { restMs }), ...(record && { record }) };
 	let job = cluster.lead(name, options);
 	let output = job.output(PINS[name], rest);
@@ -89,9 +88,7 @@ const heater: Feature = (kit, world, id) => {
 	return hasHeaters ? sharing(kit, world, "heater", { ...options, ...callbacks(kit, world, id) }) : undefined;
 };
 
-/** @returns the options of `fairShare` that the last release lacks */
-function newOptions({ plan }: World, { cars, phases, plan: { meter, tolerance } }: Garage, id: number): object {
-	if (plan.old?.ids.includes(id)) return {};
+function furtherOptions({ plan }: World, { cars, phases, plan: { meter, tolerance } }: Garage, id: number): object {
 	const limits = Object.fromEntries(phases.map(({ name, safe }) => [name, { safe }]));
 	return {
 		...(phases.length > 1 && { limits, uses: cars[id - 1].plan.uses }),
@@ -111,7 +108,7 @@ const charger: Feature = (kit, world, id) => {
 	}
 	let mine: Recipes.FairShare | undefined;
 	let most = 0;
-	const further = newOptions(world, world.garage, id);
+	const further = furtherOptions(world, world.garage, id);
 	const ask = () => {
 		const onAmount = (amperes: number) => {
 			if (world.hasWhim(10)) throw plantedError();
@@ -152,20 +149,17 @@ const meter: Feature = ({ cluster }, world, id) => {
 };
 
 const doser: Feature = ({ cluster, Queue, Timer }, world, id) => {
-	const { old, queue: options } = world.plan;
+	const { queue: options } = world.plan;
 	if (!options) return undefined;
 	const queue = new Queue(cluster, "doses");
-	queue.work(
-		async (item) => {
-			const order = world.orders[Number(item.value)];
-			order.doses++;
-			world.noteWork();
-			await new Promise((resolve) => Timer.set(resolve, DOSE_MS));
-			if (order.jams) throw plantedError();
-			order.isDone = true;
-		},
-		old ? { tries: options.tries } : options,
-	);
+	queue.work(async (item) => {
+		const order = world.orders[Number(item.value)];
+		order.doses++;
+		world.noteWork();
+		await new Promise((resolve) => Timer.set(resolve, DOSE_MS));
+		if (order.jams) throw plantedError();
+		order.isDone = true;
+	}, options);
 	return () => {
 		const order = world.orders.at(-1);
 		if (order?.board !== id || order.isSeen) return;
@@ -206,6 +200,19 @@ const readings: Feature = ({ ageOf, cluster }, world, id) => {
 	};
 };
 
+/** A board that is being replaced has lost its sensors and machines, but for a load that follows at once. */
+function leftOver({ alarm, cluster, fairShare, Timer }: Kit, world: World): void {
+	const { garage } = world;
+	Timer.repeat(() => world.replaced && alarm(cluster, UNWIRED, `reads ${world.nowMs}`), TICK_MS);
+	if (!garage) return;
+	const { least } = garage.cars[cluster.id - 1].plan;
+	const onAmount = (amperes: number) => (world.leftOverAmperes = amperes);
+	const options = { total: FUSE_AMPERES, least, most: 16, safe: garage.plan.safe, onAmount };
+	const mine = fairShare(cluster, "charger", { ...options, ...furtherOptions(world, garage, cluster.id) });
+	mine.output(PINS.charger).write(1);
+	Timer.repeat(() => mine.confirm(mine.amount), TICK_MS);
+}
+
 export function main(kit: Kit, world: World, id: number): void {
 	const { cluster, Timer } = kit;
 	const { health, plan } = world;
@@ -215,6 +222,7 @@ export function main(kit: Kit, world: World, id: number): void {
 	if (plan.events) kit.keepEvents(cluster);
 	if (plan.events?.hasClock) kit.timeOfDay(cluster);
 	if (plan.hasContact) kit.faultContact(cluster, PINS.contact);
+	if (id === OLD_BOARD) return leftOver(kit, world);
 	const ticks = [pumpWithAlarms, sump, heater, charger, meter, doser, readings].map((begin) => begin(kit, world, id));
 	health.noteStart(id);
 	cluster.watch(SETTING, (_, value) => world.displays.set(id, value));

@@ -1,12 +1,12 @@
 /**
  * What a site promises. Each check compares the modelled world with what a person can observe: pins, posts, the page, and
- * the wear of the flash. A clause that names a cause goes beyond the last release (plan.ts).
+ * the wear of the flash. A clause that names a cause needs level 6 (plan.ts).
  */
 import { PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
 import { TRUE_EVENTS } from "./events";
 import type { Judge, SitePromise } from "./judge";
-import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, type World } from "./world";
+import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, UNWIRED, type World } from "./world";
 
 const [SECOND, MINUTE] = [1000, 60_000];
 const THREE_ELECTIONS = 7200;
@@ -37,20 +37,22 @@ const WITHIN_TOTAL: SitePromise = {
 	sentence:
 		"If each car obeys or is truly measured, the real loads stay within each total and their tolerances. A lower total holds 11 s after its write, and with maxAgeMs after a minute if the meter cannot write. With a tolerance, a car that ignores its limit adds to that for 15 s at most.",
 	isInstant: true,
-	check({ garage, nowMs, plan }, { all }, judge) {
+	check({ garage, leftOverAmperes, nowMs, plan, replaced }, { all }, judge) {
 		const heaters = plan.hasHeaters ? all.filter((board) => board.pin(PINS.heater) === 0) : [];
 		const heating = heaters.reduce((sum, { id }) => sum + heaterAmperes(plan.seed, id), 0);
 		// A pin that is active low reads 0 until a program has opened it.
 		if (heating > HEATERS_AMPERES && nowMs > SECOND) judge.fail(`the heaters draw ${heating} A`);
 		for (const phase of garage?.phases ?? []) {
-			const amperes = phase.amperes - phase.marginAmperes;
+			const isLeftOn = replaced?.board.pin(PINS.charger) && phase.cars.some((car) => car.plan.id === replaced.id);
+			const drawn = phase.amperes + (isLeftOn ? leftOverAmperes : 0);
+			const amperes = drawn - phase.marginAmperes;
 			if (plan.causes.includes("dead meter") && amperes > Math.max(phase.room, phase.safeAmperes))
 				judge.allow(MINUTE, `the cars exceed the ${phase.room} A that the house leaves on ${phase.name}`);
 			if (amperes <= phase.writtenTotal(nowMs)) continue;
 			const culprits = phase.cars.filter(({ isDefiant }) => isDefiant);
 			for (const car of culprits) judge.allow(15 * SECOND, `car ${car.plan.id} overloads a phase`);
 			if (culprits.length === 0)
-				judge.fail(`the cars draw ${phase.amperes} of ${phase.writtenTotal(nowMs)} A on ${phase.name}`);
+				judge.fail(`the cars draw ${drawn} of ${phase.writtenTotal(nowMs)} A on ${phase.name}`);
 		}
 	},
 };
@@ -89,14 +91,18 @@ const WORK_GETS_DONE: SitePromise = {
 		const undone = orders.findIndex(({ isAccepted, isDone }) => isAccepted && !isDone);
 		if (undone >= 0 && !isOwnerWarned(world, boards, "ITEMS_SET_ASIDE"))
 			judge.allow(2 * MINUTE + world.phone.backoffMs, `dose ${undone} waits`);
-		if (garage?.hasRoomForAll && !(plan.old && garage.phases.length > 1))
+		if (garage?.hasRoomForAll)
 			for (const { id } of health.working)
 				if (garage.cars[id - 1].isWaiting) judge.allow(3 * MINUTE, `car ${id} waits`);
 	},
 };
 
 /** @returns by subject, whether a problem stands. What the boards cannot know is left out */
-function truthOf({ health, nowMs, plan, sensors }: World, { network }: Boards, judge: Judge): Map<string, boolean> {
+function truthOf(
+	{ health, losses, nowMs, plan, sensors }: World,
+	{ network }: Boards,
+	judge: Judge,
+): Map<string, boolean> {
 	const truth = new Map<string, boolean>();
 	const hasRoom = plan.freeKeys === undefined;
 	for (const { board, holder, isBad, raisedMs = -Infinity, subject } of sensors) {
@@ -111,7 +117,7 @@ function truthOf({ health, nowMs, plan, sensors }: World, { network }: Boards, j
 			sensors.length <= 16 &&
 			judge.lasted(`${subject} is raised`) > 20 * SECOND;
 		// Once it is stored, an alarm of the site stands until its cause is gone.
-		if (judge.latch(subject, Boolean(isStored), !isBad) || isRaised) truth.set(subject, true);
+		if (judge.latch(`${subject} ${losses}`, Boolean(isStored), !isBad) || isRaised) truth.set(subject, true);
 		else if (!isBad && isHeard && health.isWhole && (hasRoom || !plan.alarms?.areOfHolder)) truth.set(subject, false);
 	}
 	if (plan.dividesBySetting)
@@ -123,8 +129,8 @@ function truthOf({ health, nowMs, plan, sensors }: World, { network }: Boards, j
 }
 
 function checkPhone({ health, nowMs, phone, plan }: World, subject: string, stands: boolean, judge: Judge): void {
-	// An old board may restart before it has recorded a begin, and below level 5 no other board ends its alarms.
-	if (!stands && health.dropouts > 0 && (plan.old || plan.level < PROBLEMS_LEVEL)) return;
+	// Below level 5, no other board ends the alarms of a board that restarts.
+	if (!stands && (phone.forgotten.has(subject) || (health.dropouts > 0 && plan.level < PROBLEMS_LEVEL))) return;
 	const isReserved =
 		plan.causes.includes("storm of posts") && !phone.knows(subject) && !phone.hasDropped && phone.spentOnNews < RESERVE;
 	const mayPost = isReserved || phone.spent < (stands && !phone.hasDropped ? BURST : BURST / 2) - 1;
@@ -135,9 +141,10 @@ function checkPhone({ health, nowMs, phone, plan }: World, subject: string, stan
 
 const TRUE_WORDS: SitePromise = {
 	sentence:
-		'While a majority works, the page is true within 45 s. While the last message about a problem is false, the next one comes within 30 s and 30 more for each board, if the server, the backoff and the rate of posts allow it. From level 5 on, "All is well" and a closed contact never outlast a problem by more than 45 s.',
+		'While a majority works, the page is true within 45 s. While the last message about a problem is false, the next one comes within 30 s and 30 more for each board, if the server, the backoff and the rate of posts allow it. From level 5 on, "All is well" and a closed contact never outlast a problem by more than 45 s. A board that knows of its replacement is not heard.',
 	check(world, boards, judge) {
 		const { browser, health, phone, plan, sensors } = world;
+		if (phone.knows(UNWIRED) || browser.problems?.includes(UNWIRED)) judge.fail("a replaced board is heard");
 		// Alarms beyond the limit are only counted.
 		const areCounted = sensors.filter(({ isBad }) => isBad).length > (plan.alarms?.hasLongNames ? 6 : 15);
 		// A site ends 16 of its alarms at once, and then one in ten minutes.
@@ -158,7 +165,7 @@ const PAGE_WORKS: SitePromise = {
 	sentence:
 		"While a majority has power and Wi-Fi, the page answers within 30 s, and a change reaches each board within a minute. Hangs, a full heap and a full store are excepted.",
 	check({ browser, displays, health, plan }, _, judge) {
-		if (!plan.hasPage || !health.hasMajority || plan.freeKeys !== undefined) return;
+		if (!browser.isOpen || !health.hasMajority || plan.freeKeys !== undefined) return;
 		const { problems, shown, wish } = browser;
 		if (problems === undefined) judge.allow(30 * SECOND, "the page does not answer");
 		// A program that the setting has crashed may be left out before its last boot has seen the setting.
@@ -171,9 +178,11 @@ const PAGE_WORKS: SitePromise = {
 
 const BOUNDS: SitePromise = {
 	sentence:
-		"A site posts at most 56 messages, and 6.5 an hour; with the last release, each boot may do so. If the store cannot record them, it may post 17 for each board instead. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site or a record one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage.",
-	check({ garage, health, idleWrites, keys, nowMs, orders, phone, plan, workMs }, { all }, judge) {
-		const senders = plan.causes.includes("storm of posts") ? 1 : all.reduce((sum, board) => sum + board.boots, 0);
+		"A site posts at most 56 messages, and 6.5 an hour; below level 6, each boot may do so. If the store cannot record them, it may post 17 for each board instead. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site or a record one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage. After a restore or a recovery, the counts of posts and doses may begin again.",
+	check({ garage, health, idleWrites, keys, losses, nowMs, orders, phone, plan, workMs }, { all }, judge) {
+		const senders = plan.causes.includes("storm of posts")
+			? 1 + losses
+			: all.reduce((sum, board) => sum + board.boots, 0);
 		const ownProblems = judge.latch("unrecorded posts", !phone.isRecorded, false) ? 17 * plan.boards : 0;
 		if (phone.messages > senders * (Math.max(BURST + RESERVE, ownProblems) + (6.5 * nowMs) / (60 * MINUTE)))
 			judge.fail(`there are ${phone.messages} posts`);
@@ -189,9 +198,9 @@ const BOUNDS: SitePromise = {
 		const sheets = Math.min(5, Math.floor(phone.messages / 5));
 		if (keys > plan.boards * (jobs + 2) + 3 * undone + alarms + records + sheets + (plan.events ? 4 : 0) + 6)
 			judge.fail(`the store has ${keys} keys`);
-		const repeats = plan.queue?.countOutages && !plan.old ? 0 : health.dropouts;
+		const repeats = plan.queue?.countOutages ? 0 : health.dropouts;
 		for (const [at, { doses, jams }] of orders.entries())
-			if (doses > Math.min((plan.queue?.tries ?? 0) + repeats, jams ? Infinity : 1 + health.dropouts))
+			if (doses > (1 + losses) * Math.min((plan.queue?.tries ?? 0) + repeats, jams ? Infinity : 1 + health.dropouts))
 				judge.fail(`dose ${at} is given ${doses} times`);
 	},
 };

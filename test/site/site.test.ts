@@ -3,14 +3,19 @@ import assert from "node:assert/strict";
 import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash";
 import { trySeeds } from "../cases";
 import { AIMS } from "./aims";
-import { MUTANTS, withMutant } from "./mutants";
-import { CAUSES, drawPlan, type Plan } from "./plan";
+import { MUTANTS, OPERATED_MUTANTS, withMutant } from "./mutants";
+import { drawLife, drawPlan, type Plan } from "./plan";
 import { type RunOptions, runSite } from "./run";
 
 async function pass(plan: Plan, options?: RunOptions) {
 	const { failure, figures } = await runSite(plan, options);
 	assert.ok(!failure, failure?.report);
 	return figures;
+}
+
+/** Blank boards with chargers, alarms and messages, which an operator adopts. */
+function operated(...faults: Plan["faults"]): Plan {
+	return { ...drawLife(129), age: undefined, faults };
 }
 
 describe("the simulator of whole sites", function () {
@@ -29,9 +34,21 @@ describe("the simulator of whole sites", function () {
 				await pass(plan);
 			}));
 
+	for (const { edit, name, procedure, promise } of OPERATED_MUTANTS)
+		it(`notices after a ${procedure} that ${name}`, () =>
+			withMutant(edit, async (sources) => {
+				const { failure } = await runSite(operated(procedure), { sources });
+				assert.equal(failure?.promise, promise, failure?.report);
+			}));
+
+	it("keeps the promises in a live replacement", () => pass(operated("live replacement")));
+
+	it("adds a member although all addresses in the operator's shell are out of date", () =>
+		pass(operated("renumbering", "witness")));
+
 	it("repeats a seed exactly", async () => {
 		const logs: string[][] = [[], []];
-		for (const lines of logs) await pass(drawPlan(5, CAUSES), { log: (line) => lines.push(line) });
+		for (const lines of logs) await pass(operated("restore"), { log: (line) => lines.push(line) });
 		assert.ok(logs[0].length > 20);
 		assert.deepEqual(logs[0], logs[1]);
 	});

@@ -1,8 +1,9 @@
 /** Everything around the boards: the machines, the sensors and the owner. */
 import type { Post } from "../../core/application/alerts/post";
+import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
 import { Browser } from "./browser";
-import { Garage } from "./garage";
+import { FUSE_AMPERES, Garage } from "./garage";
 import { Health } from "./health";
 import { HourMeter } from "./hours";
 import { Phone } from "./phone";
@@ -13,6 +14,10 @@ export const PINS = Object.freeze({ pump: 4, sump: 5, heater: 6, charger: 7, con
 export const SETTING = "speed";
 export const HEATERS_AMPERES = 32;
 export const STEP_MS = 100;
+/** The number of the board that keeps its power after its replacement. */
+export const OLD_BOARD = 99;
+/** The alarm that this board raises, because its sensors are gone. */
+export const UNWIRED = "unwired";
 const ORDERS_MAX = 12;
 
 export function heaterAmperes(seed: number, id: number): number {
@@ -79,6 +84,14 @@ export class World {
 	keys = 0;
 	/** How often a room has become warm again. */
 	ends = 0;
+	/** The operator's procedures so far, and how many of them have lost data. */
+	readonly procedures: string[] = [];
+	losses = 0;
+	/** True during a procedure, in which the owner sets nothing that crashes the program. */
+	isOperated = false;
+	/** A replaced board that has had the time to switch its load off, the id that it had, and what that load may draw. */
+	replaced: { readonly board: Board; readonly id: number } | undefined;
+	leftOverAmperes = 0;
 	starts = 0;
 	peakAmperes = 0;
 	onEvent: (text: string) => void = () => {};
@@ -109,7 +122,8 @@ export class World {
 	}
 
 	/** @returns the outcome for the board */
-	takePost(post: Post): number {
+	takePost(post: Post, url: string): number {
+		if (post.state === "trial" || (this.phone.url ?? url) !== url) return 200;
 		if (post.state !== "alive") {
 			this.phone.messageMs = this.nowMs;
 			this.noteWork();
@@ -117,8 +131,15 @@ export class World {
 		return this.phone.take(post);
 	}
 
-	keepsRecords(id: number): boolean {
-		return this.plan.hasRecords && !this.plan.old?.ids.includes(id);
+	/** A restore or a recovery loses writes, and the link to the page. */
+	loseData(): void {
+		this.losses++;
+		this.browser.close();
+		this.phone.loseLedger();
+		this.readings.finished.clear();
+		for (const meter of Object.values(this.hours)) meter.loseAll();
+		for (const order of this.orders) order.isAccepted = false;
+		for (const phase of this.garage?.phases ?? []) phase.announce(FUSE_AMPERES);
 	}
 
 	/** Lets the machines follow the pins. */
@@ -126,7 +147,7 @@ export class World {
 		this.nowMs = nowMs;
 		for (const board of all) this.garage?.cars[board.id - 1].follow(board.pin(PINS.charger) === 1, nowMs);
 		for (const name of ["pump", "sump"] as const) {
-			const running = all.filter((board) => this.keepsRecords(board.id) && board.pin(PINS[name]) === 1);
+			const running = all.filter((board) => this.plan.hasRecords && board.pin(PINS[name]) === 1);
 			this.hours[name].follow(running, this.health, nowMs);
 		}
 	}
@@ -185,7 +206,7 @@ export class World {
 			for (const room of chosen) room.isBad = isBad;
 			yield `${chosen.length > 1 ? "each room" : chosen[0].subject} is ${isBad ? "cold" : "warm"}`;
 		}
-		if (every(40) && plan.hasPage) yield this.#set(dice.pick(0, 9, dice.below(10)));
+		if (every(40) && plan.hasPage) yield this.#set(dice.pick(0, 9, dice.below(10)) || Number(this.isOperated));
 		if (every(plan.isRestless ? 3 : 15) && garage) yield garage.change(dice);
 		if (every(20) && plan.queue && orders.length < ORDERS_MAX) {
 			orders.push({ board: dice.between(1, plan.boards), jams: dice.chance(150), doses: 0 });

@@ -427,6 +427,8 @@ export class Connection {
 	 */
 	async #seekNamesake(): Promise<void> {
 		this.#namesakeMs = Infinity;
+		// A blank node that answers also hides from the scout that all members have moved.
+		void this.#searchMembers();
 		// The members take turns, because a blank or a dead one tells nothing.
 		const asked = this.#namesakeSearches++ % this.#client.members.count;
 		const verb: Verb = (client, call) => client.ask(call, client.question(OPERATION_MEMBERS, MEMBERS_OF_ANY), asked);
