@@ -127,7 +127,8 @@ class EventWriter extends Chore implements Activity, EventList {
 		const view = side.local();
 		if (this.readNext(view, nowMs)) this.readNext(view, nowMs);
 		this.takeovers.look(activities, this.notices, nowMs);
-		const isLed = view && calls.link.hasLeader && this.problems && !this.lacksMajority;
+		// The events of a replaced board would pass for those of its successor.
+		const isLed = view && !this.list.isRemoved && calls.link.hasLeader && this.problems && !this.lacksMajority;
 		const isSteady = isLed && side.term === this.term && nowMs < this.lookedMs + HELD_UP_MS;
 		this.steadyMs = isSteady ? Math.min(this.steadyMs, nowMs) : Infinity;
 		this.term = side.term;

@@ -9,9 +9,10 @@ export function clusterKeysOf(host: Host): Keys | undefined {
 	return host.node?.status.sealed?.keys;
 }
 
-/** @returns 0 while the node does not run */
+/** @returns 0 while the node does not run, or waits to be added and so does not know the level */
 export function levelOf(host: Host): number {
-	return host.node?.member?.raft.configuration.level ?? 0;
+	const raft = host.node?.member?.raft;
+	return raft === undefined || raft.isBlank ? 0 : raft.configuration.level;
 }
 
 /** @returns 0 while the node does not run */

@@ -1,5 +1,6 @@
 /** A board keeps its power while another one takes its id. */
 import assert from "node:assert/strict";
+import { ownProblems } from "../../../core/application/problems/own";
 import { lookForProblems } from "../../../core/application/problems/reporter";
 import { alarm, problems } from "../../../core/application/recipes/all";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
@@ -37,6 +38,15 @@ async function replacing() {
 	}
 	return { ...chargers, change, old, replace, successor };
 }
+
+describe("a board that waits to be added", () => {
+	it("does not take an alarm of the site for its own", async () => {
+		const { plant, successor } = await replacing();
+		await plant.advance(1000);
+		alarm(successor.cluster, "flood", "high", { site: true });
+		assert.deepEqual([ownProblems(successor.runtime, undefined), successor.lines], [[], []]);
+	});
+});
 
 describe("a board that was replaced", () => {
 	it("does not hide the alarm of its successor", async () => {
