@@ -115,7 +115,9 @@ export class Operator {
 		board.chip.flash.bytes.set(readFileSync(this.path(file)));
 		board.powerOn();
 		const { spareChannel } = this.world.plan;
+		const { boots } = board;
 		await this.type([board], `bind ${board.id}`, ...(spareChannel ? [`spare ${spareChannel}`] : []), "restart");
+		await this.stage.boards.until(() => board.boots > boots);
 	}
 
 	/** Types lines on the console of each board. */

@@ -143,6 +143,7 @@ async function newCluster(operator: Operator, boards: readonly Board[], make: ()
 		await operator.awaitNetwork(boards);
 		Object.assign(computer.environment, { BALSA_CLUSTER: addressesOf(boards), BALSA_CLUSTER_ID: cluster });
 		network.members = boards;
+		await stage.boards.until(() => boards.every((board) => board.cluster.isReady));
 	});
 	const others = stage.boards.all.filter((board) => !boards.includes(board));
 	for (const board of others) operator.renew(board);
@@ -170,7 +171,6 @@ const restore: Procedure = async (operator) => {
 		for (const board of all) await operator.writeJournal(board, `new/${board.id}.flash`);
 		return said;
 	});
-	await operator.balsa(["status"]);
 };
 
 /** docs/recovery.md#with-a-computer */
@@ -239,10 +239,7 @@ export async function operate(operator: Operator, name: ProcedureName): Promise<
 	world.isOperated = true;
 	world.undo();
 	stage.repair();
-	await stage.boards.until(
-		() => world.browser.accepted === world.browser.wish || world.plan.freeKeys !== undefined,
-		300_000,
-	);
+	await stage.pass(300_000, () => world.browser.accepted === world.browser.wish || world.plan.freeKeys !== undefined);
 	const boards = await victims(stage, dice, world);
 	operator.isUnlucky = dice.chance(500);
 	await PROCEDURES[name](operator, boards);
