@@ -325,8 +325,9 @@ export class Member implements Driver {
 	 * @param isIdle true if this turn had nothing else to do
 	 */
 	maintain(isIdle: boolean): void {
+		// A leader that sends a rotten snapshot again and again may never be idle.
+		if (isIdle || sendsSnapshot(this.raft)) this.scrubJournal();
 		if (isIdle) {
-			this.scrubJournal();
 			this.storage.scrub();
 			this.snapshots.checkRoom();
 		}

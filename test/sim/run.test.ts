@@ -11,8 +11,8 @@ describe("runs of the simulator", () => {
 			assert.ok(installed > 5, `${installed} snapshots were installed`);
 		}));
 
-	it("free a log that the last write has filled, and never send a rotten snapshot under a matching hash", () => {
-		for (const seed of [813_502_153, 813_502_175])
+	it("free a log that the last write has filled, and replace a snapshot that rots before or while it is sent", () => {
+		for (const seed of [813_502_153, 813_502_175, 813_504_235])
 			assert.doesNotThrow(() => simulate(drawOptions(seed, { engines: true })), `seed ${seed}`);
 	});
 

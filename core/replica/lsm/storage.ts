@@ -170,13 +170,11 @@ export class TreeStorage implements Storage {
 	 * @returns true if there is more to do
 	 */
 	private stepStream(): boolean {
-		const { comparison, inbox, raft, snapshots } = this.member;
+		const { inbox, raft } = this.member;
 		const { stream } = this;
 		if (!stream.isWanted) return stream.approach(inbox);
 		stream.hashStep(inbox);
 		if (stream.isHashed) raft.nameSnapshotStream(raft.snapshot.size, stream.hash);
-		// The slot has rotted. The scrubber would not replace it, because a node with a waiting peer is never idle.
-		else if (!stream.isWanted && !comparison.isInDoubt() && !isReceivingSnapshot(raft)) snapshots.take();
 		return stream.isWanted;
 	}
 
