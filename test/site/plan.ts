@@ -5,7 +5,7 @@ import type { Age } from "../old-flash";
 import { LAST_RELEASE } from "../release/released";
 
 /** The situations for which a level below 6 promises nothing. A site without one avoids it, or expects less in it. */
-export const CAUSES = [
+const CAUSES = [
 	"alarm that moves",
 	"fatal setting",
 	"alarms beyond their limit",

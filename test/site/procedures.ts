@@ -197,7 +197,7 @@ const consoleRecovery: Procedure = (operator, [survivor]) =>
 		return [...survivor.lines].reverse().join("\n");
 	});
 
-export const PROCEDURES: Readonly<Record<ProcedureName, Procedure>> = {
+const PROCEDURES: Readonly<Record<ProcedureName, Procedure>> = {
 	replacement,
 	"live replacement": liveReplacement,
 	"removal and addition": removalAndAddition,
