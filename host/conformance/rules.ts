@@ -57,6 +57,17 @@ function takesAnyBytes(trial: Trial): void {
 	}
 }
 
+/** Most valid questions are a few small bytes, which damaged commands seldom are. */
+function onlyReadsInQueries(trial: Trial): void {
+	const [machine, random, page] = [trial.grown(1), new Random(2), new Uint8Array(PAGE_BYTES)];
+	const hash = machine.stateHash();
+	for (let i = 0; i < 5000; i++) {
+		const bytes = new Uint8Array(random.below(5)).map(() => random.below(2 << random.below(8)));
+		lend(bytes, (...question) => machine.query?.(...question, page, PAGE_BYTES));
+	}
+	assert.equal(machine.stateHash(), hash, CHANGED);
+}
+
 function survivesSnapshots(trial: Trial): void {
 	for (let count = 0; count <= COMMANDS; count += COMMANDS / 8) {
 		const machine = trial.grown(count, count);
@@ -141,10 +152,11 @@ export const RULES: Readonly<Record<string, (trial: Trial) => unknown>> = {
 	"has a hash that follows its state": hashesItsState,
 	"only moves the applied index for an entry that is no command": skipsOtherEntries,
 	"answers any bytes with a reason, and never with an exception": takesAnyBytes,
+	"changes nothing in query": onlyReadsInQueries,
 	"can be cleared": clears,
 	"survives a snapshot, written in slices and read in windows of any size": survivesSnapshots,
 	"goes on after a restart from a snapshot as if it had applied every entry": goesOnAfterRestarts,
 	"applies commands while it verifies a snapshot, and those that it admits while it writes one": appliesDuringSnapshots,
-	"refuses every cut or longer stream, and its state does not change": refusesOtherLengths,
+	"refuses every cut or longer stream, and changes nothing after beginReading(false)": refusesOtherLengths,
 	"loads what it has verified, whatever the bytes are": loadsWhatItVerified,
 };

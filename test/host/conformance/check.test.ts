@@ -39,6 +39,15 @@ describe("checkStateMachine", () => {
 		[/no command changes stateHash/, { stateHash: () => 1 }],
 		[/longer than stateBytesMax/, { stateBytesMax: () => 10 }],
 		[/never with an exception.*too short/, { query: () => assert.fail("too short") }],
+		[
+			/changes nothing in query/,
+			{
+				query(bytes: Uint8Array, at: number, length: number) {
+					if (length === 2 && bytes[at] === 1 && bytes[at + 1] === 3) this.clear();
+					return 0;
+				},
+			},
+		],
 		[/clear leaves/, { clear() {} }],
 		[/while it writes one/, { admits: () => true }],
 	];
