@@ -16,7 +16,7 @@
  *
  * A program may use such a spelling too. So a key counts as Balsa's only if its lease or its value also fits.
  */
-import { asciiOf, utf8Of } from "../bytes";
+import { asciiOf, copy, utf8Of } from "../bytes";
 
 /** The letter in the key of a waiter that wants a job or lock alone. It waits for all earlier waiters. */
 export const EXCLUDING = "w";
@@ -58,23 +58,36 @@ export function spellingOf(bytes: Uint8Array): string {
 	return text;
 }
 
-/** @param tail in ASCII */
-function keyBelow(name: string | Uint8Array, tail: string): Uint8Array {
+/**
+ * It writes the digits itself, because XS takes several times as long by way of a string.
+ * @param kind EXCLUDING or SHARING
+ */
+export function waiterKey(name: string | Uint8Array, kind: string, lease: number): Uint8Array {
 	const start = typeof name === "string" ? new Uint8Array(utf8Of(name, false)) : name;
-	const key = new Uint8Array(start.length + 1 + tail.length);
-	key.set(start);
-	key.set(new Uint8Array(utf8Of(`/${tail}`, false)), start.length);
+	const { length } = start;
+	const key = new Uint8Array(length + WAITER_BYTES);
+	copy(key, 0, start, 0, length);
+	key[length] = 0x2f;
+	key[length + 1] = kind.charCodeAt(0);
+	const high = lease < 0x1000000 ? 0 : Math.floor(lease / 0x1000000);
+	writeSixDigits(key, length + 2, high);
+	writeSixDigits(key, length + 8, lease - high * 0x1000000);
 	return key;
 }
 
-/** @param kind EXCLUDING or SHARING */
-export function waiterKey(name: string | Uint8Array, kind: string, lease: number): Uint8Array {
-	return keyBelow(name, kind + lease.toString(16).padStart(12, "0"));
+/** @param number of 24 bits */
+function writeSixDigits(bytes: Uint8Array, at: number, number: number): void {
+	let rest = number | 0;
+	for (let index = at + 5; index >= at; index--) {
+		const digit = rest & 15;
+		bytes[index] = digit + (digit < 10 ? 0x30 : 0x57);
+		rest >>= 4;
+	}
 }
 
 /** @returns what the keys of all waiters of one kind begin with. Many keys of a program may begin with it too */
 export function waiterPrefix(name: string | Uint8Array, kind: string): Uint8Array {
-	return keyBelow(name, kind);
+	return waiterKey(name, kind, 0).slice(0, 2 - WAITER_BYTES);
 }
 
 /**

@@ -71,7 +71,7 @@ export class Place extends Chore {
 		this.name = name;
 		this.key = name;
 		this.options = options;
-		this.view = this.openView();
+		this.view = runtime.view(name);
 		// Two places with one name and one lease would have the same key.
 		const isRival = ({ place }: Activity & { place?: Place }, lease: Lease) =>
 			place?.lease === lease && compare(place.name, 0, place.name.length, name, 0, name.length) === 0;
@@ -201,11 +201,6 @@ export class Place extends Chore {
 		return this.rank === BEHIND_OTHER_KIND ? otherKind : this.kind;
 	}
 
-	private openView(): View {
-		const range = waiterRange(this.name, this.followedKind, leaseIdBound(this.keyLease));
-		return this.runtime.view(range[0], range[1]);
-	}
-
 	private forget(): void {
 		this.position = 0;
 		this.lookedAt = 0;
@@ -217,7 +212,8 @@ export class Place extends Chore {
 		this.lookedAt = 0;
 		if (this.isClosed) return;
 		this.view.close?.();
-		this.view = this.openView();
+		const range = waiterRange(this.name, this.followedKind, leaseIdBound(this.keyLease));
+		this.view = this.runtime.view(range[0], range[1]);
 	}
 
 	/** Moves up in the queue as far as the view allows, and checks that this board's key is still there. */
