@@ -11,6 +11,8 @@ import { Program } from "./program";
 import { unpack } from "./stored-folder";
 
 const PATIENCE_MS = 120_000;
+/** The first start compiles the firmware, beside other tests. */
+const BUILD_MS = 420_000;
 
 // Each test goes on with the cluster of the one before it.
 for (const example of ["pump", "well"])
@@ -22,7 +24,8 @@ for (const example of ["pump", "well"])
 		async function start(...options: string[]): Promise<void> {
 			const words = ["start", "--folder", folder, "--app", `examples/${example}/main.js`, ...options];
 			launcher = new Program(process.execPath, ["host/cli/balsa.mjs", ...words]);
-			await launcher.until(() => /^Ready after/m.test(launcher.output) || launcher.child.exitCode !== null);
+			const hasStarted = (output: string) => /^Ready after/m.test(output) || launcher.child.exitCode !== null;
+			await waitFor("the start", BUILD_MS, () => launcher.output, hasStarted);
 			assert.equal(launcher.child.exitCode, null, launcher.output);
 		}
 
