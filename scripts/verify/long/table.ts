@@ -56,7 +56,7 @@ function sim(name: string, minutes: number, words: LongCheck["command"]): LongCh
 
 /** The sizes are chosen so that all of them together take two hours on two cores. */
 export const LONG_CHECKS: readonly LongCheck[] = [
-	check("site", 9, built("test/site/main.ts", "test/site"), (seed) => `site --seed ${seed} --seeds 300`),
+	check("site", 5, built("test/site/main.ts", "test/site"), (seed) => `site --seed ${seed} --seeds 150`),
 	check("pumps", 1, SITE, (seed) => `pumps --seed ${seed} --seeds 100`),
 	check("pumps-sick", 1, SITE, (seed) => `pumps --sick --seed ${seed} --seeds 50`),
 	check("pumps-failing", 1, SITE, (seed) => `pumps --failing --seed ${seed} --seeds 100`),

@@ -96,7 +96,7 @@ const ADDED: readonly Group[] = [
 
 const INTERNAL: readonly Group[] = [
 	{
-		why: "They reach into a running member, or replace its clock.",
+		why: "They reach into a running member or client, or replace its clock.",
 		tests: [
 			["0.1.0", "reads all 64 events of a ring in their order"],
 			["0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0", "restores a full store into a tree"],
