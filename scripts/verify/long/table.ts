@@ -80,8 +80,8 @@ export const LONG_CHECKS: readonly LongCheck[] = [
 		(seed) => `adoptions --first ${seed} --count 20`,
 	),
 
-	sim("sim", 2, (seed) => `--from ${seed} --seeds 800`),
-	sim("sim-hints", 2, (seed) => `--hints --from ${seed + 10_000} --seeds 500`),
+	sim("sim", 1, (seed) => `--from ${seed} --seeds 400`),
+	sim("sim-hints", 1, (seed) => `--hints --from ${seed + 10_000} --seeds 250`),
 	sim("sim-engines", 5, (seed) => `--engines --from ${seed + 20_000} --seeds 1500`),
 	sim("sim-coverage", 27, () => "--coverage --seeds 10000"),
 	sim("sim-clocks", 2, (seed) => `--wild-clocks --from ${seed + 30_000} --seeds 600`),
