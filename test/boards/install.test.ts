@@ -27,7 +27,9 @@ const MODDABLE = ["manifest*.json", "core", "firmware", "platform/moddable", "pl
 /** @param type runs a line in the project, and returns its output */
 type Task = (type: (line: string) => Promise<string>, launcher: Program) => Promise<void>;
 
-describe("an installed Balsa", () => {
+describe("an installed Balsa", function () {
+	// It only ends a hang. The tutorial computes for minutes, and shares the processors with other tests.
+	this.timeout(1_200_000);
 	let folder: string;
 	let repository: string;
 	let launcher: Program | undefined;
