@@ -4,7 +4,7 @@
  */
 import { crc32c } from "../../bytes";
 import { countedBytes } from "../../text/problem-report";
-import { Allowance } from "../problems/allowance";
+import { TokenBucket } from "../token-bucket";
 
 const BURST = 32;
 const PAUSE_MS = 600_000;
@@ -29,8 +29,8 @@ function checksumOf(subject: string): number {
 }
 
 export class Budget {
-	private readonly common = new Allowance(PAUSE_MS);
-	private readonly reserve = new Allowance(RESERVE_PAUSE_MS);
+	private readonly common = new TokenBucket(PAUSE_MS);
+	private readonly reserve = new TokenBucket(RESERVE_PAUSE_MS);
 	/** The checksums of the subjects that have drawn on the reserve. A board that keeps restarting must not draw again. */
 	private drawn: number[] = [];
 	/** What a post costs that needs a new line in the store. */

@@ -13,10 +13,10 @@ import { Chore } from "../chore";
 import { Cluster } from "../cluster";
 import { textOf } from "../data";
 import { memberIdsOf } from "../member/roster";
-import { Allowance } from "../problems/allowance";
 import { type EventList, ProblemList } from "../problems/list";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import type { Keeper } from "../time/keeper";
+import { TokenBucket } from "../token-bucket";
 import { Draft } from "../transaction";
 import { NO_STATE, type View } from "../view";
 import { CHANGE, EVENTS, isSameCause, linesIn, RESTART, SHEET_BYTES, SHEETS, STANDING, stampOf } from "./lines";
@@ -42,7 +42,7 @@ class EventWriter extends Chore implements Activity, EventList {
 	readonly notices = new Notices(this.runtime.host.id);
 	private readonly list = ProblemList.follow(this.runtime);
 	private readonly takeovers = new Takeovers();
-	private readonly writes = new Allowance(PAUSE_MS);
+	private readonly writes = new TokenBucket(PAUSE_MS);
 	private readonly prefix = bytesOf(EVENTS);
 	/** What the notices have read: a revision of the store, and a list of problems. */
 	private revision = NO_STATE;

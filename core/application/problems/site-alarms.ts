@@ -16,8 +16,8 @@ import { type Finding, type Problem, THE_SITE } from "../../wire/problems";
 import { textOf } from "../data";
 import { hasStore, levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
+import { TokenBucket } from "../token-bucket";
 import { NO_STATE, type View } from "../view";
-import { Allowance } from "./allowance";
 import { Writer } from "./writer";
 
 const PREFIX = "balsa/alerts/site/";
@@ -63,7 +63,7 @@ export class SiteAlarms {
 	private alarms: SiteAlarm[] = [];
 	/** The names that another board raises or holds. */
 	private standing: readonly string[] = [];
-	private readonly ends = new Allowance(END_PAUSE_MS);
+	private readonly ends = new TokenBucket(END_PAUSE_MS);
 	private writer: Writer | undefined = undefined;
 	/** Of the store, when the board has read the keys. */
 	private revision = NO_STATE;

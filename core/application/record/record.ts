@@ -33,8 +33,8 @@ import { Cluster } from "../cluster";
 import { keyFrom, textOf } from "../data";
 import type { OutputMaker, OutputRecord, Outputs } from "../job/output";
 import { Place } from "../job/place";
-import { Allowance } from "../problems/allowance";
 import type { Activity, Runtime } from "../runtime";
+import { TokenBucket } from "../token-bucket";
 import { RecordedOutput } from "./output";
 import { type OutputState, presentState } from "./value";
 import { RecordWatch } from "./watch";
@@ -51,7 +51,7 @@ class Recorder implements Activity, OutputMaker {
 	readonly watch: RecordWatch;
 	private readonly runtime: Runtime;
 	private readonly writer: RecordWriter;
-	private readonly allowance = new Allowance(PAUSE_MS);
+	private readonly writes = new TokenBucket(PAUSE_MS);
 	private output: RecordedOutput | undefined = undefined;
 	/** The queue position at which this board has last been first. */
 	private heldAt = 0;
@@ -122,7 +122,7 @@ class Recorder implements Activity, OutputMaker {
 	}
 
 	private save(output: RecordedOutput, nowMs: number): void {
-		const { allowance, writer } = this;
+		const { writes, writer } = this;
 		const { front, value } = this.watch;
 		if (output.isFirst) this.heldAt = front;
 		const state = this.stateToSave(output);
@@ -131,8 +131,8 @@ class Recorder implements Activity, OutputMaker {
 		const isUrgent =
 			enrols || (output.isFirst && value?.holder !== front) || (state === "on" && (isNews || !writer.allowsOn));
 		const isDue = isNews || writer.unsavedStarts > 0 || writer.unsavedMs >= (output.isPinOn ? SAVE_MS : 1000);
-		if (!isUrgent && !(isDue && nowMs >= allowance.freeMs(BURST))) return;
-		if (writer.offer(output.job.place, state, enrols) && !isUrgent) allowance.spend(nowMs);
+		if (!isUrgent && !(isDue && nowMs >= writes.freeMs(BURST))) return;
+		if (writer.offer(output.job.place, state, enrols) && !isUrgent) writes.spend(nowMs);
 	}
 
 	/** @returns undefined if this board has no say */

@@ -1,5 +1,5 @@
 /** A rate limit: a burst at once, and then one for each pause. */
-export class Allowance {
+export class TokenBucket {
 	/** When the pauses of all that was spent will have passed. */
 	paidMs = 0;
 	private readonly pauseMs: number;
