@@ -1,13 +1,17 @@
 /**
  * The port `Cipher` for simulated boards. It produces the same bytes as platform/node/drivers/cipher.ts, but faster.
  * OpenSSL's CCM needs a new context for each frame, which would take most of a simulation's time. So this file builds
- * CCM (RFC 3610) on the AES of a library. It does not run in constant time: never use it for real keys.
+ * CCM (RFC 3610) on the block function of aes.ts. It does not run in constant time: never use it for real keys.
  */
-import { unsafe as aes } from "@noble/ciphers/aes";
+import { hash } from "node:crypto";
 import { type Cipher, KEY_BYTES, NONCE_BYTES, SEAL_TAG_BYTES } from "../../core/ports";
+import { check, compare, copy } from "../../core/twin/ranges";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
+import { encrypt, roundKeysOf } from "./aes";
 
 const BLOCK_BYTES = 16;
+const PAD_BYTES = 64;
+const HASH_BYTES = 32;
 const KEYS_MAX = 256;
 const KEPT_BYTES = 127;
 /** The flag bytes of CCM's blocks. They encode a two-byte length field, an eight-byte tag, and associated data. */
@@ -32,31 +36,22 @@ function halfOf(number: number): number {
 	return (number >> 8) | ((number & 0xff) << 8);
 }
 
-function encrypt(key: Uint32Array, block: Int32Array): void {
-	({
-		s0: block[0],
-		s1: block[1],
-		s2: block[2],
-		s3: block[3],
-	} = aes.encrypt(key, block[0], block[1], block[2], block[3]));
-}
-
 /** The round keys, by the first bits of their key. */
-const keys = new Map<number, Uint32Array>();
+const keys = new Map<number, Int32Array>();
 
-function keyAt(bytes: Uint8Array, offset: number): Uint32Array {
+function keyAt(bytes: Uint8Array, offset: number): Int32Array {
 	const name = wordAt(bytes, offset) >> 2;
 	let key = keys.get(name);
-	for (let i = 0; i < 4; i++) if (key !== undefined && (key[i] | 0) !== wordAt(bytes, offset + 4 * i)) key = undefined;
+	for (let i = 0; i < 4; i++) if (key !== undefined && key[i] !== wordAt(bytes, offset + 4 * i)) key = undefined;
 	if (key !== undefined) return key;
 	if (keys.size === KEYS_MAX) keys.clear();
-	key = aes.expandKeyLE(Uint8Array.from(bytes.subarray(offset, offset + KEY_BYTES)));
+	key = roundKeysOf(bytes.subarray(offset, offset + KEY_BYTES));
 	keys.set(name, key);
 	return key;
 }
 
 /** Encrypts a block that consists of the flags, the nonce and a number. */
-function begin(key: Uint32Array, block: Int32Array, flags: number, frame: Uint8Array, nonce: number, n: number): void {
+function begin(key: Int32Array, block: Int32Array, flags: number, frame: Uint8Array, nonce: number, n: number): void {
 	block[0] = flags | (wordAt(frame, nonce) << 8);
 	block[1] = wordAt(frame, nonce + 3);
 	block[2] = wordAt(frame, nonce + 7);
@@ -65,7 +60,7 @@ function begin(key: Uint32Array, block: Int32Array, flags: number, frame: Uint8A
 }
 
 /** Adds bytes to the MAC, padded to whole blocks. @param filled the bytes that the first block has already */
-function absorb(key: Uint32Array, bytes: Uint8Array, offset: number, length: number, filled: number): void {
+function absorb(key: Int32Array, bytes: Uint8Array, offset: number, length: number, filled: number): void {
 	for (let i = 0; i < length; ) {
 		const at = (filled + i) & (BLOCK_BYTES - 1);
 		const isWord = (at & 3) === 0 && i + 4 <= length;
@@ -77,7 +72,7 @@ function absorb(key: Uint32Array, bytes: Uint8Array, offset: number, length: num
 
 /** A short frame that was sealed lately. Its receiver runs in the same process, and need not compute its text again. */
 interface Sealed {
-	key: Uint32Array | null;
+	key: Int32Array | null;
 	shape: number;
 	readonly frame: Uint8Array;
 	readonly text: Uint8Array;
@@ -99,8 +94,34 @@ function shapeOf(headBytes: number, nonce: number, at: number, length: number): 
 	return isKept ? (headBytes << 21) | (nonce << 14) | (at << 7) | length : 0;
 }
 
+/** What HMAC (RFC 2104) hashes: a padded key, and behind it the message or the inner hash. */
+const inner = new Uint8Array(PAD_BYTES + KEPT_BYTES);
+const outer = new Uint8Array(PAD_BYTES + HASH_BYTES);
+
+/** The hash comes as a string, because a new buffer would take longer than the hashing. */
+function writeHash(bytes: Uint8Array, target: Uint8Array, at: number, length: number): void {
+	const digest = hash("sha256", bytes, "binary");
+	for (let i = 0; i < length; i++) target[at + i] = digest.charCodeAt(i);
+}
+
 export const QUICK_CIPHER: Cipher = {
 	...NODE_CIPHER,
+
+	authenticate(key, bytes, offset, length, target, at, tagBytes) {
+		if (key.length > PAD_BYTES || length > KEPT_BYTES)
+			return NODE_CIPHER.authenticate(key, bytes, offset, length, target, at, tagBytes);
+		for (let i = 0; i < PAD_BYTES; i++) {
+			const byte = i < key.length ? key[i] : 0;
+			inner[i] = byte ^ 0x36;
+			outer[i] = byte ^ 0x5c;
+		}
+		copy(inner, PAD_BYTES, bytes, offset, length);
+		check(target, at, tagBytes);
+		writeHash(inner.subarray(0, PAD_BYTES + length), outer, PAD_BYTES, HASH_BYTES);
+		return writeHash(outer, target, at, tagBytes);
+	},
+
+	equals: (a, aOffset, b, bOffset, length) => compare(a, aOffset, length, b, bOffset, length) === 0,
 
 	seal(keyBytes, keyOffset, target, headBytes, nonce, at, source, offset, length) {
 		const key = keyAt(keyBytes, keyOffset);

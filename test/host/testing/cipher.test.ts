@@ -27,4 +27,18 @@ describe("the cipher of simulated boards", () => {
 			assert.ok(!QUICK_CIPHER.open(keys, key, expected, head, head, head + 13, length, 2));
 		}
 	});
+
+	it("authenticates as OpenSSL does, with keys and messages of any length", () => {
+		const random = new Random(1);
+		const bytesOf = (length: number) => Uint8Array.from({ length }, () => random.below(256));
+		for (let length = 0; length < 300; length++) {
+			const [key, frame, tagBytes] = [bytesOf(length % 70), bytesOf(length + 40), 1 + random.below(32)];
+			const expected = frame.slice();
+			NODE_CIPHER.authenticate(key, expected, 3, length, expected, 3 + length, tagBytes);
+			QUICK_CIPHER.authenticate(key, frame, 3, length, frame, 3 + length, tagBytes);
+			assert.deepEqual(frame, expected);
+			frame[2 + length + tagBytes] ^= length % 2;
+			assert.equal(QUICK_CIPHER.equals(frame, 3 + length, expected, 3 + length, tagBytes), length % 2 === 0);
+		}
+	});
 });
