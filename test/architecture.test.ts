@@ -119,6 +119,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	"host/page/browser/": [
 		"core/client/keys",
 		"core/application/record/value",
+		"core/application/alerts/problem-words",
 		"core/application/page/",
 		"core/application/recipes/press",
 		"host/entities/events",

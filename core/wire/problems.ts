@@ -2,35 +2,57 @@
  * A member's report of its own problems (messages.cddl). Hosts read it with RECORD_PROBLEMS, and the
  * leader passes it on to the programs of the other members with OPERATION_PROBLEMS.
  */
+import { OPERATIONS_LEVEL, SITE_LEVEL } from "../level";
 
-/** A report has the position of a code in this list, so add new codes at the end. */
-export const PROBLEM_CODES = Object.freeze([
-	"UNKNOWN",
-	"ALARM",
-	"JOB_FAILS",
-	"JOB_WITHOUT_MAJORITY",
-	"ITEMS_SET_ASIDE",
-	"WRITE_REFUSED",
-	"SHARE_TOTAL",
-	"PROGRAM_ERROR",
-	"PROGRAM_CRASHED",
-	"PROGRAM_ENDED",
-	"PROGRAM_LEFT_OUT",
-	"NO_ANSWER",
-	"NO_MAJORITY",
-	"LOAD_EXCEEDS",
-	"STALE_TOTAL",
-	"FLASH_WORN",
-	"NO_SPACE",
-	"NODE_FAULT",
-	"NO_SPARE_PATH",
-	// No list shows these (core/application/problems/site-alarms.ts).
-	"SITE_RAISED",
-	"SITE_CLEARED",
-	"SITE_HELD",
-] as const);
-/** Members report the codes from this position on only at SITE_LEVEL, so an update alone opens no site's contacts. */
-export const FIRST_SITE_CODE = 13;
+/**
+ * An `alarm` is the program's, and a `fault` is Balsa's own. A `warning` opens no contact and stops no sign of life, but it
+ * counts as a fault below OPERATIONS_LEVEL. No list shows a `signal`, which boards only tell each other.
+ */
+type Priority = "alarm" | "fault" | "warning" | "signal";
+
+/** @param level members report the code only from this cluster level on, so an update alone opens no site's contacts */
+function row<Given extends Priority>(level: number, priority: Given) {
+	return Object.freeze({ level, priority });
+}
+
+/**
+ * The table of problems. A report has the index of a code, so add new rows at the end. The words of each row are in
+ * core/application/alerts/problem-words.ts, so that only programs with alerts pay for them.
+ */
+export const PROBLEMS = Object.freeze({
+	UNKNOWN: row(0, "fault"),
+	ALARM: row(0, "alarm"),
+	JOB_FAILS: row(0, "fault"),
+	JOB_WITHOUT_MAJORITY: row(0, "fault"),
+	ITEMS_SET_ASIDE: row(0, "fault"),
+	WRITE_REFUSED: row(0, "fault"),
+	SHARE_TOTAL: row(0, "fault"),
+	PROGRAM_ERROR: row(0, "fault"),
+	PROGRAM_CRASHED: row(0, "fault"),
+	PROGRAM_ENDED: row(0, "fault"),
+	PROGRAM_LEFT_OUT: row(0, "fault"),
+	NO_ANSWER: row(0, "fault"),
+	NO_MAJORITY: row(0, "fault"),
+	LOAD_EXCEEDS: row(SITE_LEVEL, "fault"),
+	STALE_TOTAL: row(SITE_LEVEL, "fault"),
+	FLASH_WORN: row(SITE_LEVEL, "fault"),
+	NO_SPACE: row(SITE_LEVEL, "fault"),
+	NODE_FAULT: row(SITE_LEVEL, "fault"),
+	NO_SPARE_PATH: row(SITE_LEVEL, "warning"),
+	SITE_RAISED: row(SITE_LEVEL, "signal"),
+	SITE_CLEARED: row(SITE_LEVEL, "signal"),
+	SITE_HELD: row(SITE_LEVEL, "signal"),
+	STALE_LOAD: row(OPERATIONS_LEVEL, "fault"),
+	NO_WIFI: row(OPERATIONS_LEVEL, "warning"),
+});
+
+export type ProblemCode = keyof typeof PROBLEMS;
+/** The codes that people see. Key a table by this type, so that a missing row does not compile. */
+export type ListedCode = {
+	[Code in ProblemCode]: (typeof PROBLEMS)[Code]["priority"] extends "signal" ? never : Code;
+}[ProblemCode];
+
+export const PROBLEM_CODES = Object.freeze(Object.keys(PROBLEMS) as ProblemCode[]);
 
 /** An entry of the cluster's list of problems. */
 export interface Problem {
@@ -44,6 +66,8 @@ export interface Problem {
 	readonly text: string;
 	/** True for the alarm of a board that has fallen silent. */
 	readonly isLastKnown?: boolean;
+	/** True for a warning, which opens no fault contact and stops no sign of life. Warnings need cluster level 7. */
+	readonly isWarning?: boolean;
 }
 
 /** The `board` of a problem that concerns all boards. */
@@ -51,7 +75,7 @@ export const THE_SITE = 0;
 
 /** A problem in its member's own report. */
 export interface Finding extends Pick<Problem, "name" | "text"> {
-	readonly code: (typeof PROBLEM_CODES)[number];
+	readonly code: ProblemCode;
 }
 
 /** The text of JOB_FAILS for an output whose rest never ends. */

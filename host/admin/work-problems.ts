@@ -1,5 +1,5 @@
 /** Words what the members' programs report about their work: alarms, jobs, queues and writes. */
-import { ENDLESS_REST, type Finding } from "../../core/wire/problems";
+import { ENDLESS_REST, type Finding, type ListedCode } from "../../core/wire/problems";
 import { inert } from "../../firmware/board/text";
 import type { Problem } from "./status-problems";
 
@@ -8,42 +8,58 @@ export function oneLine(text: string): string {
 	return inert(text.replace(/\s+/g, " "));
 }
 
-function wordsOf(members: readonly number[], subject: string, detail: string) {
+/** The other questions of a survey find these, also on older firmware. A board without Wi-Fi does not answer at all. */
+type Surveyed =
+	| `PROGRAM_${"ERROR" | "CRASHED" | "ENDED" | "LEFT_OUT"}`
+	| `NO_${"ANSWER" | "MAJORITY" | "SPACE" | "SPARE_PATH" | "WIFI"}`
+	| "FLASH_WORN"
+	| "NODE_FAULT";
+type Lines = { [Code in Exclude<ListedCode, Surveyed>]: { name: Code; text: string } };
+
+function wordsOf(members: readonly number[], subject: string, detail: string): Lines {
 	const who = `member ${members.join(" and ")}`;
-	return [
-		{ name: "ALARM", text: `${subject}: ${detail} (raised on ${who})` },
-		{
+	return {
+		ALARM: { name: "ALARM", text: `${subject}: ${detail} (raised on ${who})` },
+		JOB_FAILS: {
 			name: "JOB_FAILS",
 			text: `the job ${subject} keeps failing to start on ${who}: ${detail}. ${detail === ENDLESS_REST ? "Check the network, and give its output a record (docs/record.md)" : "Check what its onStart needs, or correct the program (docs/debugging.md)"}`,
 		},
-		{
+		JOB_WITHOUT_MAJORITY: {
 			name: "JOB_WITHOUT_MAJORITY",
 			text: `the job ${subject} runs without a majority on ${who}, so other boards may run it too. Bring back the network, or the members that are down (docs/debugging.md)`,
 		},
-		{
+		ITEMS_SET_ASIDE: {
 			name: "ITEMS_SET_ASIDE",
 			text: `the queue ${subject} has ${detail} set aside after the last try. Remove the cause, and then call retry() of the queue, or delete the keys that begin with ${subject}/aside/ (docs/debugging.md)`,
 		},
-		{
+		WRITE_REFUSED: {
 			name: "WRITE_REFUSED",
 			text: `${who} cannot write for ${subject}, and keeps trying: ${detail}. Make room in the store, or correct the key or its value (docs/debugging.md)`,
 		},
-		{ name: "SHARE_TOTAL", text: `the budget ${subject} has no valid total on ${who}: ${detail} (docs/debugging.md)` },
-		{
+		SHARE_TOTAL: {
+			name: "SHARE_TOTAL",
+			text: `the budget ${subject} cannot follow its total on ${who}: ${detail} (docs/debugging.md)`,
+		},
+		LOAD_EXCEEDS: {
 			name: "LOAD_EXCEEDS",
 			text: `the load of ${who} draws more than its amount of the budget ${subject}: ${detail}. Check the load and its meter (docs/debugging.md)`,
 		},
-		{
+		STALE_TOTAL: {
 			name: "STALE_TOTAL",
 			text: `the total of the budget ${subject} is too old or missing on ${who}: ${detail}. Check the meter that writes it (docs/debugging.md)`,
 		},
-		{ name: "UNKNOWN", text: `${who} reports a problem that only a later Balsa can name: ${subject} ${detail}` },
-	];
+		STALE_LOAD: {
+			name: "STALE_LOAD",
+			text: `the load of ${who} on the budget ${subject} is not measured: ${detail}. Check its meter (docs/debugging.md)`,
+		},
+		UNKNOWN: {
+			name: "UNKNOWN",
+			text: `${who} reports a problem that only a later Balsa can name: ${subject} ${detail}`,
+		},
+	};
 }
 
 /**
- * Failed programs and the problems of the node are left out, because the other questions of a survey also learn of them
- * from older firmware.
  * @param reports the findings of each member
  * @returns one problem for each finding, with all members that report it
  */
@@ -56,7 +72,7 @@ export function workProblems(reports: ReadonlyMap<number, readonly Finding[]>): 
 	}
 	return [...groups.values()].flatMap(({ finding, members }) => {
 		const [subject, detail] = [oneLine(finding.name), oneLine(finding.text)];
-		const words = wordsOf(members, subject, detail).filter(({ name }) => name === finding.code);
+		const words = Object.values(wordsOf(members, subject, detail)).filter(({ name }) => name === finding.code);
 		return words.map((one) => ({ ...one, members, isOfCluster: false, subject, detail }));
 	});
 }

@@ -4,6 +4,7 @@ import { type Problem, THE_SITE } from "../../wire/problems";
 import { checkOptions } from "../data";
 import type { Kind } from "./entry";
 import { flat, type Post, tidy } from "./post";
+import { phraseOf } from "./problem-words";
 
 /** The options of `sendAlerts`. With `site` or `boards`, messages have everyday words instead of codes. */
 export interface AlertOptions {
@@ -17,26 +18,6 @@ export interface AlertOptions {
 	 */
 	readonly remindMinutes?: number;
 }
-
-/** By code. A problem's name comes before the words, and its text follows words that end with a colon. */
-const WORDS: Readonly<Record<string, string>> = Object.freeze({
-	JOB_FAILS: "keeps failing to start:",
-	JOB_WITHOUT_MAJORITY: "runs on a board that is cut off, and may run twice",
-	ITEMS_SET_ASIDE: "has work that could not be done:",
-	WRITE_REFUSED: "cannot store its data",
-	SHARE_TOTAL: "has no valid limit",
-	LOAD_EXCEEDS: "has a load that draws too much:",
-	STALE_TOTAL: "has no recent reading of its meter",
-	PROGRAM_ERROR: "the program has reported an error:",
-	PROGRAM_CRASHED: "the program has crashed:",
-	PROGRAM_ENDED: "the program has ended with an error:",
-	PROGRAM_LEFT_OUT: "the program does not run:",
-	NO_ANSWER: "a board does not answer",
-	NO_MAJORITY: "a board cannot reach the others",
-	FLASH_WORN: "the storage is worn out:",
-	NO_SPACE: "the storage is full",
-	NO_SPARE_PATH: "a failure of the router may stop the work",
-});
 
 /** @throws TypeError, RangeError */
 export function checkAlertOptions(options: AlertOptions): void {
@@ -59,8 +40,11 @@ export class Wording {
 		return { message: this.message(words + this.source({ board })), state, board };
 	}
 
-	/** @param copy the same problem on another board, if it stands there */
-	post(kind: Kind, problem: Problem, copy: Problem | undefined): Post {
+	/**
+	 * @param copy the same problem on another board, if it stands there
+	 * @param isUnwatched true if the problem has ended only because its board no longer looks
+	 */
+	post(kind: Kind, problem: Problem, copy: Problem | undefined, isUnwatched = false): Post {
 		const { board, code } = problem;
 		const short = relayed(problem);
 		const name = flat(short.name);
@@ -72,14 +56,14 @@ export class Wording {
 		const words =
 			copy && code === "ALARM"
 				? `${subject}: still stands${this.source(copy)}, and is over only on ${this.boardName(board)}`
-				: `Over: ${subject}${this.source({ board })}`;
+				: `${isUnwatched ? `${name}: the meter is no longer watched` : `Over: ${subject}`}${this.source({ board })}`;
 		return { message: this.message(words), state: "ended", board, code, name };
 	}
 
 	private describe(code: string, name: string, text: string): [subject: string, text: string] {
 		if (code === "ALARM") return [name, text];
 		if (this.options.site === undefined && !this.options.boards) return [`${code} ${name}`.trim(), text];
-		const words = `${name} ${WORDS[code] ?? "a board needs attention"}`.trim();
+		const words = `${name} ${phraseOf(code, text)}`.trim();
 		return words.endsWith(":") ? [words.slice(0, -1), text] : [words, ""];
 	}
 

@@ -1,6 +1,6 @@
 /** The one list of the site's problems, which a board makes from its own findings and the leader's answers. */
 import { compare } from "../../bytes";
-import { PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
+import { OPERATIONS_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
 import { BAD_REQUEST, DONE } from "../../reasons";
 import { decodeReport } from "../../text/problem-report";
 import {
@@ -9,7 +9,9 @@ import {
 	MEMBER_KNOWN,
 	MEMBER_SILENT,
 	MEMBER_UNSURE,
+	PROBLEMS,
 	type Problem,
+	type ProblemCode,
 	THE_SITE,
 } from "../../wire/problems";
 import { noteSpareMisses } from "../member/node-faults";
@@ -18,7 +20,7 @@ import type { Runtime } from "../runtime";
 import { noteLasting } from "./lasting";
 import { NONE } from "./own";
 import { isSame, type Reader, Reporter } from "./reporter";
-import { isOfSite, SiteAlarms } from "./site-alarms";
+import { SiteAlarms } from "./site-alarms";
 
 /** Several elections fit into this time. */
 const NO_MAJORITY_MS = 15_000;
@@ -56,6 +58,14 @@ function partAt(answer: Uint8Array, at: number): Uint8Array {
 
 function problemOf(board: number, { code, name, text }: Finding): Problem {
 	return Object.freeze({ code, board, name, text });
+}
+
+function priorityOf({ code }: Problem) {
+	return PROBLEMS[code as ProblemCode].priority;
+}
+
+function isFault({ isWarning }: Problem): boolean {
+	return !isWarning;
 }
 
 /** @param known what the board had before */
@@ -97,6 +107,7 @@ export class ProblemList implements Reader {
 	/** Undefined until a leader has answered, or the time for that is over. */
 	private hasMajority: boolean | undefined = undefined;
 	private isDisowned = false;
+	private level = 0;
 
 	private constructor(runtime: Runtime, reporter: Reporter) {
 		this.runtime = runtime;
@@ -120,6 +131,22 @@ export class ProblemList implements Reader {
 	get siteAlarms(): SiteAlarms {
 		this.site ??= new SiteAlarms(this.runtime);
 		return this.site;
+	}
+
+	/** True if the board knows that the site has no problem, apart from warnings. */
+	get isWell(): boolean {
+		const { problems } = this;
+		return problems !== undefined && (problems.length === 0 || !problems.some(isFault));
+	}
+
+	/** Says what has become of a problem that the list does not have. */
+	statusOf({ board, code }: Omit<Problem, "text">): "cleared" | "unknown" | "unwatched" {
+		const { host } = this.runtime;
+		if (!this.problems || !this.hasMajority) return "unknown";
+		const others = this.problems.filter((one) => one.board === board);
+		if (code === "PROGRAM_CRASHED" && others.some((one) => one.code === "PROGRAM_LEFT_OUT")) return "unknown";
+		if (board === host.id || board === THE_SITE) return "cleared";
+		return levelOf(host) >= PROBLEMS_LEVEL && others.length === 0 ? "cleared" : "unknown";
 	}
 
 	/** True if the board knows that it is no longer a member. */
@@ -148,7 +175,7 @@ export class ProblemList implements Reader {
 
 	turn(own: readonly Finding[], nowMs: number): void {
 		if (this.hasMajority !== false && nowMs >= this.answeredMs + NO_MAJORITY_MS) this.loseMajority();
-		if (own !== this.own) this.make(own);
+		if (own !== this.own || levelOf(this.runtime.host) !== this.level) this.make(own);
 	}
 
 	read(reason: number, bytes: Uint8Array, offset: number, length: number): void {
@@ -195,20 +222,28 @@ export class ProblemList implements Reader {
 	private make(own: readonly Finding[]): void {
 		const { host } = this.runtime;
 		this.own = own;
+		this.level = levelOf(host);
 		const [alarms, others, full, misses, heard]: Problem[][] = [[], [], [], [], []];
 		for (const problem of this.reported(own)) {
 			if (problem.code === "ALARM") alarms.push(problem);
 			else if (problem.code === "NO_SPACE") full[0] = problemOf(THE_SITE, problem as Finding);
 			else if (problem.code === "NO_SPARE_PATH") misses.push(problem);
-			else if (!isOfSite(problem)) others.push(problem);
+			else if (priorityOf(problem) !== "signal") others.push(problem);
 			else if (problem.board !== host.id) heard.push(problem);
 		}
 		const site = levelOf(host) >= SITE_LEVEL ? this.siteAlarms : undefined;
 		site?.hear(heard);
-		const list = (this.site?.problems() ?? []).concat(alarms, others, full, brokenPaths(misses));
-		// An empty list says that all is well, which only a leader and the store can confirm.
-		if (list.length === 0 && (!this.hasMajority || site?.isKnown === false)) this.problems = undefined;
+		const list = (this.site?.problems() ?? [])
+			.concat(alarms, others, full, brokenPaths(misses))
+			.map((one) => this.ranked(one));
+		// A list without faults says that all is well, which only a leader and the store can confirm.
+		if (!list.some(isFault) && (!this.hasMajority || site?.isKnown === false)) this.problems = undefined;
 		else if (!this.problems || !isSame(list, this.problems)) this.problems = Object.freeze(list);
+	}
+
+	private ranked(problem: Problem): Problem {
+		const isWarning = this.level >= OPERATIONS_LEVEL && priorityOf(problem) === "warning";
+		return isWarning ? Object.freeze({ ...problem, isWarning }) : problem;
 	}
 
 	/** @returns what all boards report, in the order of their ids */

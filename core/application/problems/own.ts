@@ -1,6 +1,6 @@
 /** Finds the problems that a member knows by itself. While there are none, it allocates nothing. */
-import { SITE_LEVEL } from "../../level";
-import { FIRST_SITE_CODE, type Finding, PROBLEM_CODES, RECENT_FAILURE_MS } from "../../wire/problems";
+import { HIGHEST_LEVEL, SITE_LEVEL } from "../../level";
+import { type Finding, PROBLEMS, RECENT_FAILURE_MS } from "../../wire/problems";
 import { PROGRAM_ENDED, PROGRAM_ERROR } from "../../wire/records";
 import type { Campaign } from "../campaign";
 import type { LoneCampaign } from "../lone-campaign";
@@ -41,13 +41,14 @@ function plus(found: readonly Finding[], one: Finding | undefined): readonly Fin
 	return longer;
 }
 
-function isOfEachLevel({ code }: Finding): boolean {
-	return PROBLEM_CODES.indexOf(code) < FIRST_SITE_CODE;
+function upToLevel(found: readonly Finding[], level: number): Finding[] {
+	return found.filter(({ code }) => PROBLEMS[code].level <= level);
 }
 
 export function ownProblems(runtime: Runtime, failure: ProgramFailure | undefined): readonly Finding[] {
 	const { activities, nowMs } = runtime;
-	const hasSiteLevel = levelOf(runtime.host) >= SITE_LEVEL;
+	const level = levelOf(runtime.host);
+	const hasSiteLevel = level >= SITE_LEVEL;
 	if (hasSiteLevel) noteNodeFaults(runtime, noteLasting);
 	let found = plus(NONE, failure && programProblem(failure, nowMs));
 	for (let at = 0; at < activities.length; at++) {
@@ -63,5 +64,5 @@ export function ownProblems(runtime: Runtime, failure: ProgramFailure | undefine
 		if (nowMs < notes[at].untilMs) found = plus(found, notes[at].problem());
 		else notes.splice(at--, 1);
 	}
-	return found.length === 0 || hasSiteLevel ? found : found.filter(isOfEachLevel);
+	return found.length === 0 || level >= HIGHEST_LEVEL ? found : upToLevel(found, level);
 }

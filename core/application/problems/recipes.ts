@@ -71,7 +71,7 @@ class Contact extends Follower {
 	}
 
 	turn(nowMs: number): number {
-		if (this.isOver || this.list.problems?.length !== 0) this.switchOff();
+		if (this.isOver || !this.list.isWell) this.switchOff();
 		else if (nowMs >= this.renewMs) {
 			this.renewMs = nowMs + LOOK_MS;
 			// After a missed deadline, the pin stays off until it has been driven with 0.
@@ -158,8 +158,8 @@ export function problems(cluster: Cluster, onChange: (list: readonly Problem[]) 
 }
 
 /**
- * Drives a pin that is on only while the list of `problems` is empty. A timer below the JavaScript engine switches it off
- * if the program hangs. An election, or a planned restart of another board, does not switch it off.
+ * Drives a pin that is on only while the list of `problems` is empty, apart from warnings. A timer below the JavaScript
+ * engine switches it off if the program hangs. An election, or a planned restart of another board, does not switch it off.
  *
  * The pin is off after a boot until a leader has answered, and at most five seconds after a hang begins.
  * @param pin must not be an output of a job

@@ -35,7 +35,8 @@ const REPEAT_MS = 2000;
 export function isSame(one: readonly Partial<Problem>[], other: readonly Partial<Problem>[]): boolean {
 	if (one.length !== other.length) return false;
 	for (let at = 0; at < one.length; at++) {
-		const { board, code, name, text } = other[at];
+		const { board, code, isWarning, name, text } = other[at];
+		if (one[at].isWarning !== isWarning) return false;
 		if (one[at].code !== code || one[at].name !== name || one[at].text !== text || one[at].board !== board)
 			return false;
 	}

@@ -52,10 +52,6 @@ class SiteAlarm {
 	}
 }
 
-export function isOfSite({ code }: { readonly code: string }): boolean {
-	return code.startsWith("SITE_");
-}
-
 export class SiteAlarms {
 	private readonly runtime: Runtime;
 	private readonly prefix = bytesOf(PREFIX);

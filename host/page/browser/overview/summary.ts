@@ -1,4 +1,5 @@
 /** Says in everyday words whether all is well, and what has stopped if not. */
+import { phraseOf, WORDS, type Words } from "../../../../core/application/alerts/problem-words";
 import {
 	type BoardHealth,
 	type BoardProblem,
@@ -25,29 +26,14 @@ interface Work {
 	readonly holder: string | undefined;
 }
 
-/** By the name of a problem of the work: what is wrong with its job, queue or budget, and with the board that reports it. */
-const WORK_PROBLEMS: Readonly<Record<string, readonly [title: string, state: string]>> = {
-	ALARM: ["", "alarm"],
-	JOB_FAILS: ["keeps failing to start", "job fails to start"],
-	JOB_WITHOUT_MAJORITY: ["runs on a board that is cut off, and may run twice", "runs a job alone"],
-	ITEMS_SET_ASIDE: ["has work that could not be done", "work is left undone"],
-	WRITE_REFUSED: ["cannot store its data", "cannot store data"],
-	SHARE_TOTAL: ["has no valid limit", "has no valid limit"],
-	LOAD_EXCEEDS: ["has a load that draws too much", "draws too much"],
-	STALE_TOTAL: ["has no recent reading of its meter", "has no recent limit"],
-};
-/** By the name of a problem: what is wrong with the boards that it names. The most urgent comes first. */
-const PROBLEMS: Readonly<Record<string, readonly [title: string, state: string]>> = {
-	PROGRAM_LEFT_OUT: ["The program does not run on", "program does not run"],
-	PROGRAM_ENDED: ["The program has ended with an error on", "program has ended"],
-	PROGRAM_CRASHED: ["The program has crashed on", "program has crashed"],
-	NO_ANSWER: ["No answer from", "no answer"],
-	PROGRAM_ERROR: ["The program has reported an error on", "program had an error"],
-	NO_SPACE: ["The storage is full on", "storage is full"],
-	FLASH_WORN: ["The storage is worn out on", "worn out"],
-	STARTING: ["Waiting for the start of", "starting"],
-	NO_LEADER: ["The work is interrupted on", "waits for the others"],
-	NO_SPARE_PATH: ["A failure of the router may stop the work on", "depends on the router"],
+const { NO_SPARE_PATH, NO_WIFI, ...FAULTS } = WORDS;
+/** With the problems that only a host sees. The most urgent comes first. */
+const PROBLEMS: Readonly<Record<string, Omit<Words, "phrase">>> = {
+	...FAULTS,
+	STARTING: { title: "Waiting for the start of", state: "starting" },
+	NO_LEADER: { title: "The work is interrupted on", state: "waits for the others" },
+	NO_WIFI,
+	NO_SPARE_PATH,
 };
 const ASK_FOR_HELP = "If this lasts, show this page to your installer.";
 /** More lines would push the controls off a phone's screen. */
@@ -70,11 +56,7 @@ export function holderName(holder: string, boards: readonly BoardHealth[] = []):
 
 /** @returns a few words on the health of a board */
 export function stateOf({ problems }: BoardHealth): string {
-	return (
-		[...new Set(problems.map(({ name }) => (PROBLEMS[name] ?? WORK_PROBLEMS[name])?.[1] ?? "needs attention"))].join(
-			", ",
-		) || "healthy"
-	);
+	return [...new Set(problems.map(({ name }) => (PROBLEMS[name] ?? WORDS.UNKNOWN).state))].join(", ") || "healthy";
 }
 
 /** @returns true if the label is that of a silent board. Such a board stays the holder until its lease runs out */
@@ -133,9 +115,9 @@ function outage(jobs: readonly Work[], boards: readonly BoardHealth[], isAnyAlon
 function troubleOf(boards: readonly BoardHealth[]): Summary | undefined {
 	const unwell = boards.filter(({ problems }) => problems.length > 0);
 	if (unwell.length === 0) return undefined;
-	for (const [problem, [title]] of Object.entries(PROBLEMS)) {
+	for (const [problem, { title }] of Object.entries(PROBLEMS)) {
 		const struck = unwell.filter(({ problems }) => problems.some(({ name }) => name === problem));
-		if (struck.length === 0) continue;
+		if (struck.length === 0 || title === "") continue;
 		const check = `Check the power and the network of ${named(struck)}.`;
 		const tone = unwell.length === boards.length ? "alarm" : "warning";
 		return { tone, title: `${title} ${named(struck)}`, advice: problem === "NO_ANSWER" ? check : ASK_FOR_HELP };
@@ -167,7 +149,8 @@ function service(keys: KeysReply, work: readonly Work[], boards: readonly BoardH
 /** @returns the line for a problem of the work, or for an alarm */
 function lineOf({ boards, detail, name, subject = "" }: ListedProblem, keys: KeysReply | undefined): string {
 	if (name === "ALARM") return detail ? `${subject}: ${detail}` : subject;
-	return `${jobName(subject, keys)} ${WORK_PROBLEMS[name]?.[0] ?? `has a problem on ${named(boards)}`}`;
+	const phrase = phraseOf(name, detail ?? "").replace(/:$/, "");
+	return `${jobName(subject, keys)} ${phrase === WORDS.UNKNOWN.phrase ? `has a problem on ${named(boards)}` : phrase}`;
 }
 
 /** Puts the program's alarms, the sensors that report trouble, and the problems of the work before the rest. */

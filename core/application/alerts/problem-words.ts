@@ -1,0 +1,58 @@
+/** The everyday words for each row of the table of problems (core/wire/problems.ts), for posts, events and the page. */
+import type { ListedCode } from "../../wire/problems";
+
+/**
+ * @param phrase follows the problem's name. If it ends with a colon, a post adds the problem's text
+ * @param state stands beside a board on the page
+ * @param title for a problem of whole boards: the page's headline, which their names follow
+ */
+function words(phrase: string, state: string, title = "") {
+	return Object.freeze({ phrase, state, title });
+}
+
+export type Words = ReturnType<typeof words>;
+
+/** Of the rows with a title, the most urgent comes first. */
+export const WORDS: Readonly<Record<ListedCode, Words>> = Object.freeze({
+	ALARM: words("", "alarm"),
+	JOB_FAILS: words("keeps failing to start:", "job fails to start"),
+	JOB_WITHOUT_MAJORITY: words("runs on a board that is cut off, and may run twice", "runs a job alone"),
+	ITEMS_SET_ASIDE: words("has work that could not be done:", "work is left undone"),
+	WRITE_REFUSED: words("cannot store its data", "cannot store data"),
+	SHARE_TOTAL: words("has a limit that is too low, or is no number", "cannot follow its limit"),
+	LOAD_EXCEEDS: words("has a load that draws too much:", "draws too much"),
+	STALE_TOTAL: words("has no recent reading of its meter", "has no recent limit"),
+	STALE_LOAD: words("has a load whose meter gives no readings", "load is not measured"),
+	PROGRAM_LEFT_OUT: words("the program does not run:", "program does not run", "The program does not run on"),
+	PROGRAM_ENDED: words(
+		"the program has ended with an error:",
+		"program has ended",
+		"The program has ended with an error on",
+	),
+	PROGRAM_CRASHED: words("the program has crashed:", "program has crashed", "The program has crashed on"),
+	NO_ANSWER: words("a board does not answer", "no answer", "No answer from"),
+	PROGRAM_ERROR: words(
+		"the program has reported an error:",
+		"program had an error",
+		"The program has reported an error on",
+	),
+	NO_SPACE: words("the storage is full", "storage is full", "The storage is full on"),
+	FLASH_WORN: words("the storage is worn out:", "worn out", "The storage is worn out on"),
+	NO_MAJORITY: words("a board cannot reach the others", "cut off", "The others cannot be reached from"),
+	NO_WIFI: words("there is no Wi-Fi", "no Wi-Fi", "There is no Wi-Fi at"),
+	NO_SPARE_PATH: words(
+		"a failure of the router may stop the work",
+		"depends on the router",
+		"A failure of the router may stop the work on",
+	),
+	NODE_FAULT: words("a board needs attention", "needs attention"),
+	UNKNOWN: words("a board needs attention", "needs attention"),
+});
+
+/** @param text tells the two causes of SHARE_TOTAL apart, unless it was cut short */
+export function phraseOf(code: string, text: string): string {
+	if (code === "SHARE_TOTAL" && text.includes(" is below"))
+		return "has too little left for its loads, and may be overloaded";
+	if (code === "SHARE_TOTAL" && text.includes(" is no n")) return "has a limit that is no number";
+	return (WORDS[code as ListedCode] ?? WORDS.UNKNOWN).phrase;
+}
