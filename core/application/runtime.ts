@@ -58,8 +58,8 @@ export class Runtime {
 	closings = 0;
 	/** Belongs to recipes/receipts.ts. Only a program with recipes pays for the field. */
 	declare receipts?: { readonly key: Uint8Array };
-	/** Belongs to problems/notebook.ts. Only a program with notes pays for the field. */
-	declare notes?: object[];
+	/** Belongs to problems/sources.ts. Only a board with such sources pays for the field. */
+	declare problemSources?: object[];
 	readonly activities: Activity[] = [];
 
 	constructor(host: Host) {

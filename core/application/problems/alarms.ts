@@ -4,8 +4,8 @@ import { countedBytes, cutShort } from "../../text/problem-report";
 import type { Finding } from "../../wire/problems";
 import type { Runtime } from "../runtime";
 import { ProblemList } from "./list";
-import { NOTES_MAX, type Note, notesOf, placeOfNote, TimedNote } from "./notebook";
 import { Reporter } from "./reporter";
+import { indexOfSource, type ProblemSource, SOURCES_MAX, sourcesOf, TimedProblem } from "./sources";
 
 export const NAME_BYTES_MAX = 32;
 /** A tilde and eight digits. */
@@ -23,8 +23,8 @@ export function shortName(name: string): string {
 	return `${textFrom(start, 1, start.length - 1)}~${checksum}`;
 }
 
-/** Each listed alarm is a note of its own. This note has no name, and counts the further ones. */
-export class Alarms implements Note {
+/** Each listed alarm is a source of its own. This source has no name, and counts the further ones. */
+export class Alarms implements ProblemSource {
 	readonly code = "ALARM";
 	readonly name = "";
 	readonly untilMs = Infinity;
@@ -32,7 +32,7 @@ export class Alarms implements Note {
 	/** Each name that the program has given, and its short form. */
 	private readonly names: string[] = [];
 	private readonly shortNames: string[] = [];
-	private readonly further: TimedNote[] = [];
+	private readonly further: TimedProblem[] = [];
 	private listed = 0;
 	declare private list?: ProblemList;
 
@@ -41,9 +41,9 @@ export class Alarms implements Note {
 	}
 
 	static of(runtime: Runtime): Alarms {
-		const notes = notesOf(runtime);
-		const at = placeOfNote(runtime, "ALARM", "");
-		return notes[at < 0 ? notes.push(new Alarms(runtime)) - 1 : at] as Alarms;
+		const sources = sourcesOf(runtime);
+		const at = indexOfSource(runtime, "ALARM", "");
+		return sources[at < 0 ? sources.push(new Alarms(runtime)) - 1 : at] as Alarms;
 	}
 
 	problem(): Finding | undefined {
@@ -53,12 +53,12 @@ export class Alarms implements Note {
 		return { code: "ALARM", name: "more alarms", text };
 	}
 
-	set(given: string, whole: string | null | undefined, isOfSite: boolean): void {
+	set(given: string, whole: string | null | undefined, isSiteWide: boolean): void {
 		const name = this.shorten(given);
 		const text = whole && whole.length > TEXT_LENGTH_MAX ? cutShort(whole.slice(0, TEXT_LENGTH_MAX - 1)) : whole;
-		if (isOfSite) this.list ??= ProblemList.follow(this.runtime);
+		if (isSiteWide) this.list ??= ProblemList.follow(this.runtime);
 		// If the site has no room for the alarm, it is one of this board.
-		if ((isOfSite && this.list?.siteAlarms.say(name, text)) || text === undefined) this.clear(name);
+		if ((isSiteWide && this.list?.siteAlarms.say(name, text)) || text === undefined) this.clear(name);
 		else if (text !== null) this.raise(name, text);
 	}
 
@@ -75,22 +75,22 @@ export class Alarms implements Note {
 
 	private raise(name: string, text: string): void {
 		const { further, runtime } = this;
-		const at = placeOfNote(runtime, "ALARM", name);
-		const known = at < 0 ? further[this.placeOfFurther(name)] : (notesOf(runtime)[at] as TimedNote);
+		const at = indexOfSource(runtime, "ALARM", name);
+		const known = at < 0 ? further[this.indexOfFurther(name)] : (sourcesOf(runtime)[at] as TimedProblem);
 		if (known) known.text = text;
-		else if (further.length < KEPT_MAX) further.push(new TimedNote("ALARM", name, text));
+		else if (further.length < KEPT_MAX) further.push(new TimedProblem("ALARM", name, text));
 		this.fill();
 	}
 
 	private clear(name: string): void {
-		const at = placeOfNote(this.runtime, "ALARM", name);
-		if (at >= 0) this.listed -= notesOf(this.runtime).splice(at, 1).length;
-		else if (this.placeOfFurther(name) < this.further.length) this.further.splice(this.placeOfFurther(name), 1);
+		const at = indexOfSource(this.runtime, "ALARM", name);
+		if (at >= 0) this.listed -= sourcesOf(this.runtime).splice(at, 1).length;
+		else if (this.indexOfFurther(name) < this.further.length) this.further.splice(this.indexOfFurther(name), 1);
 		this.fill();
 	}
 
 	/** @returns the number of further alarms if none has the name */
-	private placeOfFurther(name: string): number {
+	private indexOfFurther(name: string): number {
 		let at = 0;
 		while (at < this.further.length && this.further[at].name !== name) at++;
 		return at;
@@ -98,8 +98,8 @@ export class Alarms implements Note {
 
 	/** Lists the oldest further alarm, if there is room. */
 	private fill(): void {
-		if (this.listed === NOTES_MAX || this.further.length === 0) return;
-		notesOf(this.runtime).push(this.further.shift() as TimedNote);
+		if (this.listed === SOURCES_MAX || this.further.length === 0) return;
+		sourcesOf(this.runtime).push(this.further.shift() as TimedProblem);
 		this.listed++;
 		// The reporter keeps the turns coming while the cluster rests.
 		Reporter.of(this.runtime);

@@ -4,12 +4,12 @@ import { keyOf } from "../../client/recipes/names";
 import type { Finding } from "../../wire/problems";
 import type { Runtime } from "../runtime";
 import { NO_STATE } from "../view";
-import type { Note } from "./notebook";
+import type { ProblemSource } from "./sources";
 
 /** Bounds the work of one count. */
 const COUNT_MAX = 32;
 
-export class AsideItems implements Note {
+export class AsideItems implements ProblemSource {
 	readonly name: string;
 	private readonly runtime: Runtime;
 	private readonly prefix: Uint8Array;

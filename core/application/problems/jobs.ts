@@ -7,7 +7,7 @@ import { firstWaiter } from "../job/waiters";
 import type { LoneCampaign } from "../lone-campaign";
 import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
-import { keepNote, type Note, notesOf, placeOfNote } from "./notebook";
+import { indexOfSource, keepSource, type ProblemSource, sourcesOf } from "./sources";
 
 /** A job counts as running when one board has held it for this much longer than a failed start has taken. */
 const RUNS_MS = 10_000;
@@ -26,7 +26,7 @@ function errorText(thrown: unknown): string {
  * Follows a job that has failed on this board. The board's count of failures ends only when the job starts well here, so
  * this class forgives the failures once any board has run the job for a while.
  */
-class FailedJob implements Note {
+class FailedJob implements ProblemSource {
 	readonly code = "JOB_FAILS";
 	readonly name: string;
 	readonly campaign: Campaign;
@@ -57,13 +57,13 @@ class FailedJob implements Note {
 		// The count begins again if the job has started well between two looks.
 		if (failure.count < this.forgiven) this.forgiven = 0;
 		if (failure.count > this.forgiven && this.hasRun(failure.atMs)) this.forgiven = failure.count;
-		if (failure.count < this.forgiven + FAILURES_MIN || this.isOfLoad) return undefined;
+		if (failure.count < this.forgiven + FAILURES_MIN || this.isCausedByLoad) return undefined;
 		return { code: this.code, name: this.name, text: errorText(failure.error) };
 	}
 
 	/** True if another problem says more exactly why this share fails. */
-	private get isOfLoad(): boolean {
-		return levelOf(this.runtime.host) >= SITE_LEVEL && placeOfNote(this.runtime, "LOAD_EXCEEDS", this.name) >= 0;
+	private get isCausedByLoad(): boolean {
+		return levelOf(this.runtime.host) >= SITE_LEVEL && indexOfSource(this.runtime, "LOAD_EXCEEDS", this.name) >= 0;
 	}
 
 	private hasRun(failedMs: number): boolean {
@@ -86,11 +86,11 @@ class FailedJob implements Note {
 
 /** Begins to follow a job that has failed. */
 export function noteFailure(runtime: Runtime, campaign: Campaign): void {
-	for (let at = 0, notes = notesOf(runtime); at < notes.length; at++)
-		if ((notes[at] as FailedJob).campaign === campaign) return;
-	const note = new FailedJob(runtime, campaign);
+	for (let at = 0, sources = sourcesOf(runtime); at < sources.length; at++)
+		if ((sources[at] as FailedJob).campaign === campaign) return;
+	const source = new FailedJob(runtime, campaign);
 	// Of two campaigns with one name, one is followed at a time.
-	if (placeOfNote(runtime, note.code, note.name) < 0) keepNote(runtime, note);
+	if (indexOfSource(runtime, source.code, source.name) < 0) keepSource(runtime, source);
 }
 
 export function loneProblem({ isAlone, name, startedMs, token }: LoneCampaign): Finding | undefined {

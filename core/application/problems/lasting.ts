@@ -1,13 +1,13 @@
 /** Faults that a look finds, and that are problems only if they last. */
 import type { Finding } from "../../wire/problems";
 import { LOOK_MS, type Runtime } from "../runtime";
-import { keepNote, type Note, notesOf, placeOfNote } from "./notebook";
+import { indexOfSource, keepSource, type ProblemSource, sourcesOf } from "./sources";
 
 /** A fault that a look has not found for so long is over. */
 const GAP_MS = 5 * LOOK_MS;
 
 /** A fault that is a problem once the looks have kept finding it for a while. */
-class Lasting implements Note, Finding {
+class Lasting implements ProblemSource, Finding {
 	readonly code: Finding["code"];
 	readonly name: string;
 	readonly text: string;
@@ -34,6 +34,6 @@ export function noteLasting(
 	afterMs: number,
 ): void {
 	const { nowMs } = runtime;
-	if (placeOfNote(runtime, code, name) < 0) keepNote(runtime, new Lasting(code, name, text, nowMs + afterMs));
-	(notesOf(runtime)[placeOfNote(runtime, code, name)] as Lasting).untilMs = nowMs + GAP_MS;
+	if (indexOfSource(runtime, code, name) < 0) keepSource(runtime, new Lasting(code, name, text, nowMs + afterMs));
+	(sourcesOf(runtime)[indexOfSource(runtime, code, name)] as Lasting).untilMs = nowMs + GAP_MS;
 }

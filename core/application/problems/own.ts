@@ -9,8 +9,8 @@ import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { loneProblem, noteFailure } from "./jobs";
 import { noteLasting } from "./lasting";
-import type { Note } from "./notebook";
 import { restProblem } from "./rests";
+import type { ProblemSource } from "./sources";
 
 /** What the supervisor knows, as `ProgramState` of core/replica/node-ports.ts. */
 export interface ProgramFailure {
@@ -59,10 +59,10 @@ export function ownProblems(runtime: Runtime, failure: ProgramFailure | undefine
 		if (job.isAlone) found = plus(found, loneProblem(job));
 		found = plus(found, activities[at].problem?.());
 	}
-	const notes = runtime.notes as Note[] | undefined;
-	for (let at = 0; notes !== undefined && at < notes.length; at++) {
-		if (nowMs < notes[at].untilMs) found = plus(found, notes[at].problem());
-		else notes.splice(at--, 1);
+	const sources = runtime.problemSources as ProblemSource[] | undefined;
+	for (let at = 0; sources !== undefined && at < sources.length; at++) {
+		if (nowMs < sources[at].untilMs) found = plus(found, sources[at].problem());
+		else sources.splice(at--, 1);
 	}
 	return found.length === 0 || level >= HIGHEST_LEVEL ? found : upToLevel(found, level);
 }

@@ -121,14 +121,14 @@ export function alarm(
 	options?: { readonly site?: boolean },
 ): void {
 	const runtime = memberRuntime(cluster, "alarm");
-	const isOfSite = options?.site === true;
+	const isSiteWide = options?.site === true;
 	if (typeof name !== "string") throw new TypeError("alarm needs a name as its second argument");
 	// The check allocates, and the usual call must not.
-	if (options !== undefined && !isOfSite) checkOptions(options, { site: "boolean" });
-	if ((text as unknown) === false || (text === null && !isOfSite))
+	if (options !== undefined && !isSiteWide) checkOptions(options, { site: "boolean" });
+	if ((text as unknown) === false || (text === null && !isSiteWide))
 		throw new TypeError("the text of an alarm must be a string, or undefined to clear the alarm");
 	// A reading or an error in place of the text would be noticed only when the alarm is due.
-	Alarms.of(runtime).set(name, text === undefined || text === null ? text : String(text), isOfSite);
+	Alarms.of(runtime).set(name, text === undefined || text === null ? text : String(text), isSiteWide);
 }
 
 /**

@@ -26,7 +26,7 @@ import {
 import { TTL_SECONDS_MAX } from "../expiry";
 import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "../lease";
 import { AsideItems } from "../problems/aside";
-import { keepNote, placeOfNote } from "../problems/notebook";
+import { indexOfSource, keepSource } from "../problems/sources";
 import { rejecting } from "../promised";
 import type { Activity, Runtime } from "../runtime";
 import { Draft } from "../transaction";
@@ -295,7 +295,7 @@ export class Queue {
 		checkRange(this.#capacity, "capacity", 1, limits.keys);
 		const { runtime } = receipts;
 		const aside = new AsideItems(runtime, this.#taker.name, this.#taker.prefix);
-		if (placeOfNote(runtime, aside.code, aside.name) < 0) keepNote(runtime, aside);
+		if (indexOfSource(runtime, aside.code, aside.name) < 0) keepSource(runtime, aside);
 	}
 
 	/**

@@ -7,7 +7,7 @@ import { keyOf, sortable } from "../../client/recipes/names";
 import { TARGET_MOD_REVISION } from "../../program";
 import { textOf, valueAs } from "../data";
 import { ClusterError } from "../errors";
-import { keepNote, TimedNote } from "../problems/notebook";
+import { keepSource, TimedProblem } from "../problems/sources";
 import { Draft } from "../transaction";
 import { type Entry, NO_STATE, type View } from "../view";
 import type { Wait } from "../waiting";
@@ -45,9 +45,9 @@ export class Taker {
 	/** Lists a refusal as a problem, until the attempt after the pause has had its time. */
 	noteRefusal(text: string, pauseMs: number): void {
 		const { runtime } = this.receipts;
-		keepNote(
+		keepSource(
 			runtime,
-			new TimedNote("WRITE_REFUSED", `the queue ${this.name}`, text, runtime.nowMs + pauseMs + ATTEMPT_MS),
+			new TimedProblem("WRITE_REFUSED", `the queue ${this.name}`, text, runtime.nowMs + pauseMs + ATTEMPT_MS),
 		);
 	}
 

@@ -51,9 +51,9 @@ import type { Finding } from "../../../wire/problems";
 import { Campaign } from "../../campaign";
 import { checkRange, textOf } from "../../data";
 import { guarded } from "../../errors";
-import { keepNote } from "../../problems/notebook";
+import { keepSource } from "../../problems/sources";
 import type { Runtime } from "../../runtime";
-import { Allowance } from "./allowance";
+import { Allocation } from "./allocation";
 import { ClaimPlace } from "./claim";
 import type { Limit } from "./division";
 import { Excess } from "./excess";
@@ -83,7 +83,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	readonly terms: FairTerms;
 	private readonly load: Load;
 	private readonly totals: Totals;
-	private readonly allowance = new Allowance();
+	private readonly allocation = new Allocation();
 	/** Only a load that has drawn too much pays for the field. */
 	declare private excess?: Excess;
 	/** An earlier share of this board with the same name, whose load may still use the safe amount. */
@@ -132,7 +132,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	}
 
 	override problem(): Finding | undefined {
-		const found = this.totals.problem(this.allowance.freshUntilMs);
+		const found = this.totals.problem(this.allocation.freshUntilMs);
 		// A lower cluster level leaves STALE_TOTAL out, so that problem must not hide a refusal.
 		return found?.code === "SHARE_TOTAL" ? found : (super.problem() ?? found);
 	}
@@ -181,7 +181,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	}
 
 	get claim(): number {
-		return Math.max(this.load.used, this.isLeaving ? 0 : Math.min(this.allowance.fair, this.most));
+		return Math.max(this.load.used, this.isLeaving ? 0 : Math.min(this.allocation.fair, this.most));
 	}
 
 	/** @returns until when the outputs may be on */
@@ -204,19 +204,19 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 
 	/** Follows the lease and the store. */
 	private follow(nowMs: number): void {
-		const { allowance, place } = this;
+		const { allocation, place } = this;
 		const { lease } = place;
 		// Trust never ends in the past, because the response time counts from its end.
 		const endedMs = Math.min(this.trustedUntilMs, nowMs);
 		if (nowMs >= place.firstUntilMs) {
 			this.trustedUntilMs = endedMs;
-			return allowance.forget();
+			return allocation.forget();
 		}
 		const view = this.runtime.view(this.name);
-		const hasNews = view.reach(place.position) && view.changes !== allowance.changes;
-		const bound = hasNews ? allowance.review(view, place, this.terms.limits, this.totals) : Infinity;
+		const hasNews = view.reach(place.position) && view.changes !== allocation.changes;
+		const bound = hasNews ? allocation.review(view, place, this.terms.limits, this.totals) : Infinity;
 		const renewedUntilMs = view.reach(lease.revision) ? lease.untilMs : this.trustedUntilMs;
-		this.trustedUntilMs = Math.max(endedMs, Math.min(renewedUntilMs, allowance.freshUntilMs));
+		this.trustedUntilMs = Math.max(endedMs, Math.min(renewedUntilMs, allocation.freshUntilMs));
 		if (hasNews) this.lowerTo(bound, nowMs);
 	}
 
@@ -234,9 +234,9 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	/** Lowers the amount at once, and raises it as far as that is safe. */
 	private adjust(nowMs: number): void {
 		if (this.isLeaving || !this.isWilling(nowMs)) return this.amount > 0 ? this.tell(0, nowMs) : undefined;
-		const fair = nowMs < this.trustedUntilMs ? Math.min(this.allowance.fair, this.most) : 0;
+		const fair = nowMs < this.trustedUntilMs ? Math.min(this.allocation.fair, this.most) : 0;
 		this.lowerTo(fair, nowMs);
-		const granted = this.allowance.revision >= this.place.writtenRevision ? this.allowance.granted : 0;
+		const granted = this.allocation.revision >= this.place.writtenRevision ? this.allocation.granted : 0;
 		const allowed = Math.max(this.floor, Math.min(fair, granted));
 		if (allowed > this.amount && !this.load.isFalling) this.tell(allowed, nowMs);
 	}
@@ -267,11 +267,11 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 
 	/** @returns true if the load draws too much */
 	private noteExcess(nowMs: number): boolean {
-		const { allowance, load } = this;
+		const { allocation, load } = this;
 		const hasMeter = this.terms.tolerance !== undefined;
 		const isTooHigh = hasMeter
 			? load.readsTooHigh(nowMs)
-			: load.used > 0 && allowance.isClearlyExceeded(load.measured, load.used);
+			: load.used > 0 && allocation.isClearlyExceeded(load.measured, load.used);
 		if (isTooHigh) this.excess ??= new Excess(textOf(this.name), load.followMs);
 		this.excess?.note(isTooHigh, nowMs);
 		return isTooHigh;
@@ -283,7 +283,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		if (this.isLeaving) return load.cut();
 		const text = `measured ${Math.round(10 * load.reading) / 10}, allowed ${load.used}`;
 		const returnsMs = excess.overflow(text, load.used > 0, nowMs);
-		keepNote(runtime, excess);
+		keepSource(runtime, excess);
 		if (load.used === 0) return;
 		place.barredUntilMs = returnsMs;
 		const error = new Error(`the load of ${place.details} draws too much (${text})`);

@@ -4,7 +4,7 @@
  */
 import type { Finding } from "../../../wire/problems";
 import { doubled } from "../../chore";
-import type { Note } from "../../problems/notebook";
+import type { ProblemSource } from "../../problems/sources";
 
 /** The bucket empties so many times more slowly than it fills. */
 const LEAK = 10;
@@ -13,7 +13,7 @@ const BAR_MS_MAX = 960_000;
 /** An overflow is forgotten so long after the load was allowed to return. */
 const PROBATION_MS = 600_000;
 
-export class Excess implements Note, Finding {
+export class Excess implements ProblemSource, Finding {
 	readonly code = "LOAD_EXCEEDS";
 	readonly name: string;
 	text = "";

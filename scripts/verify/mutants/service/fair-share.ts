@@ -29,7 +29,7 @@ export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [
 		oracle: "S5",
 		why: "that write may have lowered its claim",
 		edits: [
-			{ in: "FairCampaign.adjust", find: "this.allowance.revision >= this.place.writtenRevision", replace: "true" },
+			{ in: "FairCampaign.adjust", find: "this.allocation.revision >= this.place.writtenRevision", replace: "true" },
 		],
 	},
 	{
@@ -37,7 +37,7 @@ export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [
 		name: "a board raises although the claims do not fit",
 		oracle: "S5",
 		why: "the others may not have lowered yet",
-		edits: [{ in: "Allowance.review", find: "unclaimed >= 0", replace: "true" }],
+		edits: [{ in: "Allocation.review", find: "unclaimed >= 0", replace: "true" }],
 	},
 	{
 		id: "350f",
@@ -92,7 +92,7 @@ export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [
 		name: "a board that has missed a total takes its fair amount",
 		oracle: "S5",
 		why: "the others have divided another total",
-		edits: [{ in: "Allowance.review", find: "own.claim + unclaimed", replace: "Infinity" }],
+		edits: [{ in: "Allocation.review", find: "own.claim + unclaimed", replace: "Infinity" }],
 	},
 	{
 		id: "350m",
@@ -127,7 +127,7 @@ export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [
 		name: "a board skips the states between the writes of two totals",
 		oracle: "S5",
 		why: "another board may have seen only the first",
-		edits: [{ in: "Allowance.review", find: "step.join() !== present.join()", replace: "false" }],
+		edits: [{ in: "Allocation.review", find: "step.join() !== present.join()", replace: "false" }],
 	},
 	{
 		id: "352",
@@ -176,13 +176,13 @@ export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [
 		name: "a clear overload has no consequence without a tolerance",
 		oracle: "S5",
 		why: "the board knows that the total is exceeded",
-		edits: [{ in: "Allowance.isClearlyExceeded", find: "bound < Infinity", replace: "false" }],
+		edits: [{ in: "Allocation.isClearlyExceeded", find: "bound < Infinity", replace: "false" }],
 	},
 	{
 		id: "352h",
 		name: "a board relies on an old total",
 		oracle: "S5",
 		why: "the house may draw more since its meter died",
-		edits: [{ in: "FairCampaign.follow", find: "allowance.freshUntilMs", replace: "Infinity" }],
+		edits: [{ in: "FairCampaign.follow", find: "allocation.freshUntilMs", replace: "Infinity" }],
 	},
 ];

@@ -8,7 +8,7 @@ import type { Totals } from "./totals";
 const CLEAR_SHARE = 0.1;
 const CLEAR_AMOUNT = 2;
 
-export class Allowance {
+export class Allocation {
 	fair = 0;
 	/** The board's claim if all claims on its limits fit, and otherwise 0. */
 	granted = 0;

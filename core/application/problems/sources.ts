@@ -1,0 +1,59 @@
+/** What a board must remember to know its problems, besides what its activities know. Closing the `Cluster` keeps it. */
+import type { Finding } from "../../wire/problems";
+import type { Runtime } from "../runtime";
+
+/** A source of a problem that is no activity, such as an alarm. */
+export interface ProblemSource {
+	readonly code: Finding["code"];
+	readonly name: string;
+	/** When the board forgets the source. */
+	readonly untilMs: number;
+	/** As `Activity.problem`. */
+	problem(): Finding | undefined;
+}
+
+/** The most sources with one code. */
+export const SOURCES_MAX = 16;
+
+/** @returns the board's sources, the oldest first */
+export function sourcesOf(runtime: Runtime): ProblemSource[] {
+	runtime.problemSources ??= [];
+	return runtime.problemSources as ProblemSource[];
+}
+
+/** @returns -1 if the board has no such source */
+export function indexOfSource(runtime: Runtime, code: ProblemSource["code"], name: string): number {
+	const sources = sourcesOf(runtime);
+	for (let at = 0; at < sources.length; at++) if (sources[at].code === code && sources[at].name === name) return at;
+	return -1;
+}
+
+/** Adds a source, or replaces the one with its code and name. Beyond the bound, the oldest of its code gives way. */
+export function keepSource(runtime: Runtime, source: ProblemSource): void {
+	// Nobody would read the sources of a client.
+	if (!runtime.side.isMember) return;
+	const sources = sourcesOf(runtime);
+	const at = indexOfSource(runtime, source.code, source.name);
+	sources[at < 0 ? sources.length : at] = source;
+	const alike = sources.filter(({ code }) => code === source.code);
+	if (alike.length > SOURCES_MAX) sources.splice(sources.indexOf(alike[0]), 1);
+}
+
+/** A problem with a fixed text, such as an alarm. It ends at `untilMs`, unless it is noted again. */
+export class TimedProblem implements ProblemSource, Finding {
+	readonly code: Finding["code"];
+	readonly name: string;
+	readonly untilMs: number;
+	text: string;
+
+	constructor(code: Finding["code"], name: string, text: string, untilMs = Infinity) {
+		this.code = code;
+		this.name = name;
+		this.text = text;
+		this.untilMs = untilMs;
+	}
+
+	problem(): Finding {
+		return this;
+	}
+}
