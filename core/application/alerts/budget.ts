@@ -21,7 +21,7 @@ export const BEGIN = 1;
 export const REPETITION = 2;
 export const END = 3;
 
-export type SavedBudget = [commonMs: number, reserveMs: number, drawn: number[], price: number];
+export type SavedBudget = [commonMs: number, reserveMs: number, reserveUsers: number[], cost: number];
 
 function checksumOf(subject: string): number {
 	const bytes = countedBytes(subject, Infinity);
@@ -32,18 +32,18 @@ export class Budget {
 	private readonly common = new TokenBucket(PAUSE_MS);
 	private readonly reserve = new TokenBucket(RESERVE_PAUSE_MS);
 	/** The checksums of the subjects that have drawn on the reserve. A board that keeps restarting must not draw again. */
-	private drawn: number[] = [];
+	private reserveUsers: number[] = [];
 	/** What a post costs that needs a new line in the store. */
-	price = 1;
+	cost = 1;
 	/** The posts that have cost 1 in the hope of such a line. */
-	onCredit = 0;
+	unrecorded = 0;
 
 	get saved(): SavedBudget {
-		return [this.common.paidMs, this.reserve.paidMs, this.drawn, this.price];
+		return [this.common.paidMs, this.reserve.paidMs, this.reserveUsers, this.cost];
 	}
 
 	set saved(saved: SavedBudget) {
-		[this.common.paidMs, this.reserve.paidMs, this.drawn, this.price = 1] = saved;
+		[this.common.paidMs, this.reserve.paidMs, this.reserveUsers, this.cost = 1] = saved;
 	}
 
 	/** When nothing is owed any more. */
@@ -51,35 +51,35 @@ export class Budget {
 		return Math.max(this.common.paidMs, this.reserve.paidMs);
 	}
 
-	hasDrawn(subject: string): boolean {
-		return this.drawn.length > 0 && this.drawn.includes(checksumOf(subject));
+	hasUsedReserve(subject: string): boolean {
+		return this.reserveUsers.length > 0 && this.reserveUsers.includes(checksumOf(subject));
 	}
 
-	/** The last post must be affordable at its whole price. */
+	/** The last post must be affordable at its whole cost. */
 	private get burst(): number {
-		return BURST - (this.price - 1);
+		return BURST - (this.cost - 1);
 	}
 
 	/**
-	 * A board that is cut off can post all its own problems, at any price. If each member does that, a site of five still
+	 * A board that is cut off can post all its own problems, at any cost. If each member does that, a site of five still
 	 * stays below 250 a day, but a larger one may not.
 	 */
 	private get reserveBurst(): number {
-		return Math.max(RESERVE, OWN_PROBLEMS * this.price - BURST);
+		return Math.max(RESERVE, OWN_PROBLEMS * this.cost - BURST);
 	}
 
 	/** While the store takes no line, each member may send the same post. That includes the posts on credit. */
-	raisePrice(members: number, nowMs: number): void {
-		this.price = members;
-		if (this.onCredit === 0) return;
-		this.common.spend(nowMs, this.onCredit * (members - 1), BURST + members);
-		this.onCredit = 0;
+	raiseCost(members: number, nowMs: number): void {
+		this.cost = members;
+		if (this.unrecorded === 0) return;
+		this.common.spend(nowMs, this.unrecorded * (members - 1), BURST + members);
+		this.unrecorded = 0;
 	}
 
 	/** Pays for a post that has arrived and needs a new line. */
 	spendUnrecorded(subject: string, isNews: boolean, nowMs: number): void {
-		if (this.price === 1) this.onCredit++;
-		this.spend(subject, isNews, this.price, nowMs);
+		if (this.cost === 1) this.unrecorded++;
+		this.spend(subject, isNews, this.cost, nowMs);
 	}
 
 	/** @returns from when a post of this rank is allowed */
@@ -91,11 +91,11 @@ export class Budget {
 	/** @param count more than 1 if other boards may send the same post without this board's knowledge */
 	spend(subject: string, isNews: boolean, count: number, nowMs: number): void {
 		const { common, reserve } = this;
-		if (nowMs >= common.freeMs(BURST_OF_LESSER)) this.drawn = [];
+		if (nowMs >= common.freeMs(BURST_OF_LESSER)) this.reserveUsers = [];
 		// Another board's post may find both spent. The reserve would forgive it, and leave this board a post of its own.
 		const isOfReserve = isNews && nowMs < common.freeMs(this.burst) && nowMs >= reserve.freeMs(this.reserveBurst);
 		if (!isOfReserve) return common.spend(nowMs, count, BURST + count);
 		reserve.spend(nowMs, count);
-		this.drawn = [...this.drawn.slice(1 - RESERVE), checksumOf(subject)];
+		this.reserveUsers = [...this.reserveUsers.slice(1 - RESERVE), checksumOf(subject)];
 	}
 }

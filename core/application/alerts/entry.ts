@@ -2,38 +2,38 @@
  * What the owner has been told about one problem. Only the methods here change that.
  *
  *             begun           reminded              reminded
- *   UNTOLD ────────▶ TOLD ────────────▶ REMINDED ◀──────────▶ REMINDED_AGAIN
+ *   UNSENT ────────▶ SENT ────────────▶ REMINDED ◀──────────▶ REMINDED_AGAIN
  *    ▲  │             ▲ └─────────────────┴───────┬───────────────┘
  *    │  │ doubt       │ begun                     │ seen
  *    │  ▼             │         doubt             ▼
- *    DOUBTFUL ────────┘ ◀── from each state ──  SEEN
+ *    UNCERTAIN ────────┘ ◀── from each state ──  SEEN
  *   ended
  *
- * In the state DOUBTFUL nobody knows what has arrived last. So the begin is due if the problem stands, and otherwise the
- * end. A board records that state before it posts an end, so TOLD never hides a problem that has returned after its sender
+ * In the state UNCERTAIN nobody knows what has arrived last. So the begin is due if the problem stands, and otherwise the
+ * end. A board records that state before it posts an end, so SENT never hides a problem that has returned after its sender
  * has died.
  */
 import type { Problem } from "../../wire/problems";
 import { doubled } from "../chore";
 
-// Each state is its mark in the store (sheet.ts). Below cluster level 6 there are only the first three.
-export const UNTOLD = "";
-export const DOUBTFUL = "?";
-const TOLD = "+";
+// Each state is its mark in the store (shards.ts). Below cluster level 6 there are only the first three.
+export const UNSENT = "";
+export const UNCERTAIN = "?";
+const SENT = "+";
 /** Two marks take turns, so that the other boards notice each reminder. */
 const REMINDED = "*";
 const REMINDED_AGAIN = "#";
 export const SEEN = "=";
 export type State =
-	| typeof UNTOLD
-	| typeof DOUBTFUL
-	| typeof TOLD
+	| typeof UNSENT
+	| typeof UNCERTAIN
+	| typeof SENT
 	| typeof REMINDED
 	| typeof REMINDED_AGAIN
 	| typeof SEEN;
 
 /** A problem is hidden if this board would not see it, because its board is silent for example. */
-export type Sight = "stands" | "gone" | "hidden";
+export type Status = "active" | "cleared" | "unknown";
 export type Kind = "begin" | "reminder" | "end";
 
 /** A problem is over when it has been gone for so long. A restart or an election hides it for less. */
@@ -42,8 +42,8 @@ export const RETRY_MS_MIN = 5000;
 export const RETRY_MS_MAX = 300_000;
 const DAY_MS = 86_400_000;
 
-export function isTold(state: State): boolean {
-	return state !== UNTOLD && state !== DOUBTFUL;
+export function isSent(state: State): boolean {
+	return state !== UNSENT && state !== UNCERTAIN;
 }
 
 /** A site may have a hundred entries, and each field takes an XS slot. So some exist only once they are needed. */
@@ -52,14 +52,14 @@ export class Entry {
 	readonly id: string;
 	/** As it was listed last. */
 	problem: Problem;
-	sight: Sight = "hidden";
-	sightMs = 0;
-	state: State = UNTOLD;
-	/** What the store says, and in which of its sheets. */
-	recorded: State = UNTOLD;
-	declare sheet?: number;
+	status: Status = "unknown";
+	statusMs = 0;
+	state: State = UNSENT;
+	/** What the store says, and in which of its shards. */
+	recorded: State = UNSENT;
+	declare shard?: number;
 	/** When the owner has heard of it last. */
-	declare toldMs?: number;
+	declare sentMs?: number;
 	/** The backoff after a post that has failed, and its end. */
 	declare backoffMs?: number;
 	declare retryMs?: number;
@@ -85,44 +85,44 @@ export class Entry {
 
 	/** The post that comes next, sooner or later. */
 	get next(): Kind | undefined {
-		const { sight, state } = this;
-		if (sight !== "stands") return sight === "gone" && state !== UNTOLD ? "end" : undefined;
-		return state === SEEN ? undefined : isTold(state) ? "reminder" : "begin";
+		const { status, state } = this;
+		if (status !== "active") return status === "cleared" && state !== UNSENT ? "end" : undefined;
+		return state === SEEN ? undefined : isSent(state) ? "reminder" : "begin";
 	}
 
 	/** @param remindMs from the begin to the first reminder; Infinity for no reminders */
 	readyMs(kind: Kind, remindMs: number): number {
-		if (kind !== "reminder") return this.sightMs + (kind === "end" ? END_MS : 0);
+		if (kind !== "reminder") return this.statusMs + (kind === "end" ? END_MS : 0);
 		return Math.max(
-			this.sightMs,
-			(this.toldMs ?? 0) + (this.state === TOLD || remindMs === Infinity ? remindMs : DAY_MS),
+			this.statusMs,
+			(this.sentMs ?? 0) + (this.state === SENT || remindMs === Infinity ? remindMs : DAY_MS),
 		);
 	}
 
-	see(sight: Sight, nowMs: number): void {
-		if (sight === this.sight) return;
+	see(status: Status, nowMs: number): void {
+		if (status === this.status) return;
 		// Its sender may have died before it recorded the post. And an alarm that came and went in an outage deserves one.
-		if (this.sight === "stands" && this.state === UNTOLD && this.problem.code === "ALARM") this.doubt();
-		if (isTold(this.state)) this.forgive();
-		this.sight = sight;
-		this.sightMs = nowMs;
+		if (this.status === "active" && this.state === UNSENT && this.problem.code === "ALARM") this.doubt();
+		if (isSent(this.state)) this.forgive();
+		this.status = status;
+		this.statusMs = nowMs;
 	}
 
 	doubt(): void {
-		this.state = DOUBTFUL;
+		this.state = UNCERTAIN;
 	}
 
 	delivered(kind: Kind, nowMs: number): void {
-		if (kind === "end") this.state = UNTOLD;
-		else if (!isTold(this.state)) this.state = TOLD;
+		if (kind === "end") this.state = UNSENT;
+		else if (!isSent(this.state)) this.state = SENT;
 		else if (kind === "reminder" && this.state !== SEEN)
 			this.state = this.state === REMINDED ? REMINDED_AGAIN : REMINDED;
-		this.toldMs = nowMs;
+		this.sentMs = nowMs;
 		this.forgive();
 	}
 
 	failed(kind: Kind, mayHaveArrived: boolean, nowMs: number): void {
-		if (kind === "end" || (mayHaveArrived && this.state === UNTOLD)) this.doubt();
+		if (kind === "end" || (mayHaveArrived && this.state === UNSENT)) this.doubt();
 		this.backoffMs = doubled(this.backoffMs ?? 0, RETRY_MS_MIN, RETRY_MS_MAX);
 		this.retryMs = nowMs + this.backoffMs;
 		if (mayHaveArrived) this.unanswered = (this.unanswered ?? 0) + 1;
@@ -133,11 +133,11 @@ export class Entry {
 	}
 
 	/** Its line has changed, which counts more than what this board knows. @param isPost true if a post has changed it */
-	adopt(recorded: State, sheet: number, isPost: boolean, nowMs: number): void {
-		if (isPost || !this.toldMs) this.toldMs = nowMs;
+	adopt(recorded: State, shard: number, isPost: boolean, nowMs: number): void {
+		if (isPost || !this.sentMs) this.sentMs = nowMs;
 		if (isPost) this.forgive();
 		this.state = this.recorded = recorded;
-		this.sheet = sheet;
+		this.shard = shard;
 	}
 
 	/** Ends the backoff. */

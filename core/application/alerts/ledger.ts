@@ -1,10 +1,10 @@
 /**
  * Compares the problems that stand with those that have been posted, and says which post is due. There is no sender that
- * could die: all boards keep a ledger, and share it through the store (sheet.ts).
+ * could die: all boards keep a ledger, and share it through the store (shards.ts).
  */
 import type { Problem } from "../../wire/problems";
 import { BEGIN, Budget, END, NEWS, REPETITION } from "./budget";
-import { DOUBTFUL, END_MS, Entry, isTold, type Kind, SEEN, type Sight, type State, UNTOLD } from "./entry";
+import { END_MS, Entry, isSent, type Kind, SEEN, type State, type Status, UNCERTAIN, UNSENT } from "./entry";
 import { isDelivered, mayHaveArrived, NO_URL, tidy } from "./post";
 
 /** Beyond so many entries, the ledger forgets those that are over and not in the store. */
@@ -35,7 +35,7 @@ export class Ledger {
 	}
 
 	/** Adds the entry if it is missing. */
-	private placeOf(id: string, ids: string[]): number {
+	private indexOf(id: string, ids: string[]): number {
 		const at = ids.indexOf(id);
 		if (at >= 0) return at;
 		ids.push(id);
@@ -43,32 +43,32 @@ export class Ledger {
 	}
 
 	/**
-	 * Takes the lines of a sheet.
-	 * @param isFirst true if the board has not read the sheet before, so that its lines tell of no recent posts
+	 * Takes the lines of a shard.
+	 * @param isFirst true if the board has not read the shard before, so that its lines tell of no recent posts
 	 */
-	read(sheet: number, lines: ReadonlyMap<string, State>, isFirst: boolean, nowMs: number): void {
-		this.budget.onCredit = 0;
+	read(shard: number, lines: ReadonlyMap<string, State>, isFirst: boolean, nowMs: number): void {
+		this.budget.unrecorded = 0;
 		const ids = this.ids();
-		for (const id of lines.keys()) this.placeOf(id, ids);
+		for (const id of lines.keys()) this.indexOf(id, ids);
 		for (const entry of this.entries) {
-			const state = lines.get(entry.id) ?? UNTOLD;
-			// Of two lines for one problem, that in the earlier sheet counts.
+			const state = lines.get(entry.id) ?? UNSENT;
+			// Of two lines for one problem, that in the earlier shard counts.
 			const isHere =
-				entry.sheet === sheet || (state !== UNTOLD && (entry.recorded === UNTOLD || sheet < (entry.sheet ?? 0)));
-			if (!isHere || (state === entry.recorded && sheet === entry.sheet)) continue;
-			const isPost = !isFirst && state !== entry.state && state !== DOUBTFUL && state !== SEEN;
-			if (isPost) this.budget.spend(entry.subject, state !== UNTOLD && this.isNews(entry), 1, nowMs);
+				entry.shard === shard || (state !== UNSENT && (entry.recorded === UNSENT || shard < (entry.shard ?? 0)));
+			if (!isHere || (state === entry.recorded && shard === entry.shard)) continue;
+			const isPost = !isFirst && state !== entry.state && state !== UNCERTAIN && state !== SEEN;
+			if (isPost) this.budget.spend(entry.subject, state !== UNSENT && this.isNews(entry), 1, nowMs);
 			if (isPost) this.othersMs = nowMs;
-			entry.adopt(state, sheet, isPost, nowMs);
+			entry.adopt(state, shard, isPost, nowMs);
 		}
 	}
 
 	/**
 	 * Takes the list of problems.
-	 * @param sightOf says what it means that an entry's problem is not in the list
+	 * @param statusOf says what it means that an entry's problem is not in the list
 	 * @returns false if it has left new problems to the next call
 	 */
-	see(list: readonly Problem[], sightOf: (entry: Entry) => Sight, nowMs: number): boolean {
+	see(list: readonly Problem[], statusOf: (entry: Entry) => Status, nowMs: number): boolean {
 		const { entries } = this;
 		const ids = this.ids();
 		const listed = new Uint8Array(entries.length + ADDED_MAX);
@@ -77,39 +77,39 @@ export class Ledger {
 			let at = ids.indexOf(start + problem.name);
 			if (at < 0 && entries.length === listed.length) return false;
 			// All boards must find the same id, whether the problem is their own or not.
-			if (at < 0) at = this.placeOf(start + tidy(problem.name), ids);
+			if (at < 0) at = this.indexOf(start + tidy(problem.name), ids);
 			entries[at].problem = problem;
 			listed[at] = 1;
 		}
-		for (let at = 0; at < entries.length; at++) entries[at].see(listed[at] ? "stands" : sightOf(entries[at]), nowMs);
+		for (let at = 0; at < entries.length; at++) entries[at].see(listed[at] ? "active" : statusOf(entries[at]), nowMs);
 		this.forgetLeftovers();
 		return true;
 	}
 
 	private forgetLeftovers(): void {
-		const isLeftover = (one: Entry) => one.sight !== "stands" && one.recorded === UNTOLD && one !== this.current;
+		const isLeftover = (one: Entry) => one.status !== "active" && one.recorded === UNSENT && one !== this.current;
 		if (!this.entries.some(isLeftover)) return;
 		let excess = this.entries.length - ENTRIES_MAX;
-		this.entries = this.entries.filter((one) => !isLeftover(one) || (excess-- <= 0 && one.state !== UNTOLD));
+		this.entries = this.entries.filter((one) => !isLeftover(one) || (excess-- <= 0 && one.state !== UNSENT));
 	}
 
-	/** True if no problem has stood lately, and none may still stand out of sight. */
+	/** True if no problem has stood lately, and none may still stand unlisted. */
 	isCalm(nowMs: number): boolean {
-		return this.entries.every(({ sight, sightMs }) => sight === "gone" && nowMs >= sightMs + END_MS);
+		return this.entries.every(({ status, statusMs }) => status === "cleared" && nowMs >= statusMs + END_MS);
 	}
 
 	/** @returns a copy of the entry's problem that stands on another board */
 	copyOf({ id, subject }: Entry): Problem | undefined {
-		return this.entries.find((one) => one.subject === subject && one.id !== id && one.sight === "stands")?.problem;
+		return this.entries.find((one) => one.subject === subject && one.id !== id && one.status === "active")?.problem;
 	}
 
 	/** @returns the subjects of which the owner has heard, or may have */
 	private heardSubjects(): string[] {
-		return this.entries.filter((one) => isTold(one.state) || one.unanswered).map((one) => one.subject);
+		return this.entries.filter((one) => isSent(one.state) || one.unanswered).map((one) => one.subject);
 	}
 
 	private isNews({ subject }: Entry): boolean {
-		return !this.heardSubjects().includes(subject) && !this.budget.hasDrawn(subject);
+		return !this.heardSubjects().includes(subject) && !this.budget.hasUsedReserve(subject);
 	}
 
 	/**
@@ -130,7 +130,7 @@ export class Ledger {
 			let rank = kind === "end" ? END : isRepeated ? REPETITION : BEGIN;
 			const mayBeNews = rank === BEGIN && !heard.includes(entry.subject);
 			const isDueAsNews = mayBeNews && nowMs >= turns.turnMs(entry, Math.max(readyMs, budget.freeMs(NEWS)));
-			if (isDueAsNews && !budget.hasDrawn(entry.subject)) rank = NEWS;
+			if (isDueAsNews && !budget.hasUsedReserve(entry.subject)) rank = NEWS;
 			if (rank >= bestRank || nowMs < turns.turnMs(entry, Math.max(readyMs, budget.freeMs(rank)))) continue;
 			best = entry;
 			bestRank = rank;
@@ -143,7 +143,7 @@ export class Ledger {
 		const { budget } = this;
 		const isNews = kind === "begin" && this.isNews(entry);
 		this.current = undefined;
-		if (isDelivered(outcome) && entry.recorded === UNTOLD) budget.spendUnrecorded(entry.subject, isNews, nowMs);
+		if (isDelivered(outcome) && entry.recorded === UNSENT) budget.spendUnrecorded(entry.subject, isNews, nowMs);
 		else if (mayHaveArrived(outcome)) budget.spend(entry.subject, isNews, isDelivered(outcome) ? 1 : members, nowMs);
 		// An end without a URL costs too, because it is written to the store.
 		else if (outcome === NO_URL && kind !== "begin") budget.spend(entry.subject, false, 1, nowMs);

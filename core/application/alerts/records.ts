@@ -4,7 +4,7 @@
  *   balsa/alerts/url/problems   a sealed URL (core/secure/sealed-note.ts)
  *   balsa/alerts/url/alive      the same for the sign of life
  *   balsa/alerts/trial          "problems" or "alive" asks for a trial message; "2 200" says that board 2 got status 200
- *   balsa/alerts/posted         the problems that have been posted (sheet.ts)
+ *   balsa/alerts/posted         the problems that have been posted (shards.ts)
  *   balsa/alerts/site/NAME      the text of an alarm of the site (../problems/site-alarms.ts)
  *
  * The store brings the URLs to each member, also to one that joins later. Only a holder of the cluster key can open them.

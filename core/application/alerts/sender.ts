@@ -1,6 +1,6 @@
 /**
  * Posts the problems of the site, and a sign of life. Each member runs a sender, and they take turns: a board leaves each
- * post for a while to every living member with a lower id. The board that posts it notes that in the store (sheet.ts).
+ * post for a while to every living member with a lower id. The board that posts it notes that in the store (shards.ts).
  */
 import { bytesOf } from "../../client/recipes/names";
 import { PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
@@ -15,12 +15,12 @@ import { ProblemList, type Reminders } from "../problems/list";
 import { Writer } from "../problems/writer";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { NO_STATE, type View } from "../view";
-import { type Entry, isTold, type Kind, RETRY_MS_MAX, RETRY_MS_MIN, SEEN, type Sight, UNTOLD } from "./entry";
+import { type Entry, isSent, type Kind, RETRY_MS_MAX, RETRY_MS_MIN, SEEN, type Status, UNSENT } from "./entry";
 import { Ledger } from "./ledger";
-import { Memo } from "./memo";
 import { isDelivered, NO_STATUS, outcomeText, type Post, type Poster, UNDER_WAY } from "./post";
 import { TRIAL, URLS } from "./records";
-import { Sheets } from "./sheet";
+import { SavedAlertState } from "./saved-state";
+import { Shards } from "./shards";
 import { Url } from "./urls";
 import { type AlertOptions, checkAlertOptions, Wording } from "./wording";
 
@@ -57,8 +57,8 @@ class Sender implements Activity, Reminders {
 	private readonly remindMs: number;
 	private readonly writer: Writer;
 	private readonly ledger = new Ledger();
-	private readonly sheets = new Sheets(this.ledger);
-	private readonly memo: Memo;
+	private readonly shards = new Shards(this.ledger);
+	private readonly savedState: SavedAlertState;
 	/** A board that boots without a majority needs the URLs most, so it reads them from its snapshot. */
 	private readonly saved: SavedKeys;
 	private readonly problemsUrl = new Url("problems");
@@ -90,7 +90,7 @@ class Sender implements Activity, Reminders {
 		this.wording = new Wording(options);
 		this.remindMs = 60_000 * (options.remindMinutes ?? Infinity);
 		this.writer = new Writer(runtime);
-		this.memo = new Memo(runtime.host, this.ledger);
+		this.savedState = new SavedAlertState(runtime.host, this.ledger);
 		this.saved = new SavedKeys(runtime.host, bytesOf(URLS));
 		this.list = ProblemList.follow(runtime);
 		this.list.reminders = this;
@@ -104,9 +104,9 @@ class Sender implements Activity, Reminders {
 		return true;
 	}
 
-	/** All times of the sender and its ledger are on the clock of the memo. */
+	/** All times of the sender and its ledger are on the clock of the saved state. */
 	private get nowMs(): number {
-		return this.memo.bootMs + this.runtime.nowMs;
+		return this.savedState.bootMs + this.runtime.nowMs;
 	}
 
 	private get members(): number {
@@ -125,7 +125,7 @@ class Sender implements Activity, Reminders {
 
 	end(seenMs: number): void {
 		for (const entry of this.areOn ? this.ledger.entries : [])
-			if (entry.next === "reminder" && entry.sightMs <= this.memo.bootMs + seenMs) entry.seen();
+			if (entry.next === "reminder" && entry.statusMs <= this.savedState.bootMs + seenMs) entry.seen();
 	}
 
 	close(): void {
@@ -153,21 +153,21 @@ class Sender implements Activity, Reminders {
 
 	/** Does one piece of work whose time grows with the number of problems. @returns true if there may be more */
 	private step(nowMs: number): boolean {
-		const { memo, runtime, sheets, writer } = this;
+		const { savedState, runtime, shards, writer } = this;
 		const view = runtime.view(this.trialKey);
 		const hasCopy = view.revision !== NO_STATE;
-		if (this.poll(nowMs) || (hasCopy && sheets.read(view, runtime.host, nowMs))) {
-			memo.save(nowMs);
+		if (this.poll(nowMs) || (hasCopy && shards.read(view, runtime.host, nowMs))) {
+			savedState.save(nowMs);
 			this.seen = null;
 			return true;
 		}
-		if (hasCopy) memo.restoreTimes();
+		if (hasCopy) savedState.restoreTimes();
 		if (this.list.problems !== this.seen) {
 			this.followList(nowMs);
 			return true;
 		}
-		memo.tick(nowMs);
-		this.followPrice(nowMs);
+		savedState.tick(nowMs);
+		this.followCost(nowMs);
 		this.followUrls(nowMs);
 		if (hasCopy || this.lacksMajority) this.lacksKey = this.problemsUrl.isUnreadable || this.aliveUrl.isUnreadable;
 		if (hasCopy) this.followTrial(view, nowMs);
@@ -175,17 +175,17 @@ class Sender implements Activity, Reminders {
 		if (!this.onOutcome && nowMs >= this.untilMs && (hasCopy || this.lacksMajority) && this.beginNext(nowMs))
 			return true;
 		writer.offer(this.trialKey, this.trialRevision, this.trial?.answer);
-		if (hasCopy) sheets.write(writer, runtime.host.limits.valueBytes, nowMs);
+		if (hasCopy) shards.write(writer, runtime.host.limits.valueBytes, nowMs);
 		return false;
 	}
 
-	/** After a restart the store has refused nothing yet, so the price falls only once no line is missing. */
-	private followPrice(nowMs: number): void {
+	/** After a restart the store has refused nothing yet, so the cost falls only once no line is missing. */
+	private followCost(nowMs: number): void {
 		const { budget, entries } = this.ledger;
-		if (this.writer.refusal !== DONE || this.sheets.areFull || this.lacksMajority)
-			budget.raisePrice(this.members, nowMs);
-		else if (budget.price > 1 && entries.every((one) => one.state === UNTOLD || one.recorded !== UNTOLD))
-			budget.price = 1;
+		if (this.writer.refusal !== DONE || this.shards.areFull || this.lacksMajority)
+			budget.raiseCost(this.members, nowMs);
+		else if (budget.cost > 1 && entries.every((one) => one.state === UNSENT || one.recorded !== UNSENT))
+			budget.cost = 1;
 	}
 
 	private followUrls(nowMs: number): void {
@@ -227,24 +227,24 @@ class Sender implements Activity, Reminders {
 		const before = memberIdsOf(host).filter((id) => id < host.id && !cannotPost(id));
 		this.waitMs = this.lacksMajority ? 0 : before.length * TURN_MS;
 		const isLed = problems !== undefined && !this.lacksMajority;
-		const sightOf = ({ problem: { board, code }, sight, state }: Entry): Sight => {
+		const statusOf = ({ problem: { board, code }, status, state }: Entry): Status => {
 			// The board that has raised an untold alarm may be dead.
-			if (!isLed) return code === "ALARM" && board !== host.id && state === UNTOLD ? sight : "hidden";
-			if (code === "PROGRAM_CRASHED" && leftOut.includes(board)) return "hidden";
-			if (board === host.id || board === THE_SITE) return "gone";
+			if (!isLed) return code === "ALARM" && board !== host.id && state === UNSENT ? status : "unknown";
+			if (code === "PROGRAM_CRASHED" && leftOut.includes(board)) return "unknown";
+			if (board === host.id || board === THE_SITE) return "cleared";
 			// A board that has other problems may be silent, or its report may be cut off. It knows best what has ended.
-			return levelOf(host) >= PROBLEMS_LEVEL && !troubled.has(board) ? "gone" : "hidden";
+			return levelOf(host) >= PROBLEMS_LEVEL && !troubled.has(board) ? "cleared" : "unknown";
 		};
 		const { length } = this.ledger.entries;
-		this.seen = this.ledger.see(list, sightOf, nowMs) ? problems : null;
-		if (this.ledger.entries.length < length) this.memo.save(nowMs);
+		this.seen = this.ledger.see(list, statusOf, nowMs) ? problems : null;
+		if (this.ledger.entries.length < length) this.savedState.save(nowMs);
 	}
 
 	/** @returns when this board sends a post that the boards before it have not sent */
-	turnMs({ problem, sight }: Entry, readyMs: number): number {
+	turnMs({ problem, status }: Entry, readyMs: number): number {
 		// Below that level, no other board knows the problems of this one.
 		if (this.level < PROBLEMS_LEVEL) return readyMs;
-		const isOnlyHere = problem.board === this.runtime.host.id && sight === "stands" && !this.list.isShared(problem);
+		const isOnlyHere = problem.board === this.runtime.host.id && status === "active" && !this.list.isShared(problem);
 		if (isOnlyHere) return readyMs + Math.min(this.waitMs, SHARING_MS);
 		return Math.max(readyMs, this.ledger.othersMs) + this.waitMs;
 	}
@@ -257,7 +257,7 @@ class Sender implements Activity, Reminders {
 		const entry = this.problemsUrl.isUnreadable ? undefined : ledger.due(nowMs, this);
 		if (trial && !trial.answer && nowMs >= trial.sinceMs + this.waitMs) this.postTrial(trial);
 		// The store must have the doubt before the end is posted.
-		else if (entry?.next === "end" && isTold(entry.recorded)) entry.doubt();
+		else if (entry?.next === "end" && isSent(entry.recorded)) entry.doubt();
 		else if (entry?.next) this.postProblem(entry, entry.next);
 		// Each board sends its own, because an agreement on the sender would need a write for each.
 		else if (this.seen?.length === 0 && nowMs >= this.aliveMs && this.isCalm(nowMs)) this.postAlive();
@@ -287,8 +287,8 @@ class Sender implements Activity, Reminders {
 		const { ledger, runtime } = this;
 		ledger.current = entry;
 		// Retries are left out, because they would wear the flash during a long outage.
-		this.memo.costIfCut = entry.backoffMs ? 0 : this.members;
-		this.memo.save(this.nowMs);
+		this.savedState.costIfCut = entry.backoffMs ? 0 : this.members;
+		this.savedState.save(this.nowMs);
 		const post = this.wording.post(kind, entry.problem, ledger.copyOf(entry));
 		this.post(this.problemsUrl, post, (outcome, nowMs) => {
 			ledger.settle(entry, kind, outcome, this.members, nowMs);

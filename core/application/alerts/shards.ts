@@ -13,57 +13,57 @@ import type { Host } from "../host";
 import { isInherited } from "../member/inherited";
 import type { Writer } from "../problems/writer";
 import { NO_STATE, type View } from "../view";
-import { DOUBTFUL, END_MS, type Entry, isTold, type State, UNTOLD } from "./entry";
+import { END_MS, type Entry, isSent, type State, UNCERTAIN, UNSENT } from "./entry";
 import type { Ledger } from "./ledger";
 import { POSTED } from "./records";
 
-const SHEETS = 6;
+const SHARDS = 6;
 
 /** A key as the board has read it last. */
-interface Sheet {
+interface Shard {
 	readonly revision: number;
 	readonly bytes: number;
 	readonly lines: number;
 }
 
-const UNREAD: Sheet = Object.freeze({ revision: 0, bytes: 0, lines: 0 });
+const UNREAD: Shard = Object.freeze({ revision: 0, bytes: 0, lines: 0 });
 
 function linesOf(entries: readonly Entry[]): Uint8Array {
-	return bytesOf(entries.flatMap(({ id, state }) => (state === UNTOLD ? [] : state + id)).join("\n"));
+	return bytesOf(entries.flatMap(({ id, state }) => (state === UNSENT ? [] : state + id)).join("\n"));
 }
 
-export class Sheets {
-	/** True if a line has found no room in any sheet. */
+export class Shards {
+	/** True if a line has found no room in any shard. */
 	areFull = false;
 	private readonly ledger: Ledger;
-	private readonly sheets = new Array<Sheet>(SHEETS).fill(UNREAD);
+	private readonly shards = new Array<Shard>(SHARDS).fill(UNREAD);
 	private readonly first = bytesOf(POSTED);
 	private readonly later = bytesOf(`${POSTED}/0`);
-	/** Of the store, when the board had read all sheets. */
+	/** Of the store, when the board had read all shards. */
 	private revision = NO_STATE;
 
 	constructor(ledger: Ledger) {
 		this.ledger = ledger;
 	}
 
-	/** @returns the key of a sheet, which is valid until the next call */
+	/** @returns the key of a shard, which is valid until the next call */
 	private keyOf(at: number): Uint8Array {
 		this.later[this.later.length - 1] = 0x30 + at;
 		return at === 0 ? this.first : this.later;
 	}
 
-	/** Gives the ledger one sheet that has changed, which bounds the turn. @returns false if there was none */
+	/** Gives the ledger one shard that has changed, which bounds the turn. @returns false if there was none */
 	read(view: View, host: Host, nowMs: number): boolean {
-		for (let at = 0; at < SHEETS && view.revision !== this.revision; at++) {
+		for (let at = 0; at < SHARDS && view.revision !== this.revision; at++) {
 			const revision = view.find(this.keyOf(at))?.modRevision ?? 0;
-			if (revision === this.sheets[at].revision) continue;
+			if (revision === this.shards[at].revision) continue;
 			const value = view.get(this.keyOf(at))?.value ?? new Uint8Array(0);
 			const lines = new Map<string, State>();
 			// The old cluster may have posted more than its backup or its survivor knows.
 			const isStale = isInherited(host, view.revision - revision);
 			for (const line of textOf(value).match(/^[+?*#=]\d+ \w+ .*$/gm) ?? [])
-				lines.set(line.slice(1), isStale ? DOUBTFUL : (line[0] as State));
-			this.sheets[at] = { revision, bytes: value.length, lines: lines.size };
+				lines.set(line.slice(1), isStale ? UNCERTAIN : (line[0] as State));
+			this.shards[at] = { revision, bytes: value.length, lines: lines.size };
 			this.ledger.read(at, lines, this.revision === NO_STATE, nowMs);
 			return true;
 		}
@@ -76,42 +76,42 @@ export class Sheets {
 		const { entries } = this.ledger;
 		let added: Entry | undefined;
 		let surplus = 0;
-		for (let at = 0; at < SHEETS; at++) surplus += this.sheets[at].lines;
+		for (let at = 0; at < SHARDS; at++) surplus += this.shards[at].lines;
 		for (let at = 0; at < entries.length; at++) {
-			const { recorded, sheet = 0, sight, sightMs, state } = entries[at];
-			if (recorded !== UNTOLD) surplus--;
+			const { recorded, shard = 0, status, statusMs, state } = entries[at];
+			if (recorded !== UNSENT) surplus--;
 			if (state === recorded) continue;
-			if (recorded !== UNTOLD) return this.offer(writer, sheet);
+			if (recorded !== UNSENT) return this.offer(writer, shard);
 			// A doubt waits, because the line of a board that has posted may be on its way.
-			if (isTold(state)) added = entries[at];
-			else if (sight !== "stands" && nowMs >= sightMs + END_MS / 2) added ??= entries[at];
+			if (isSent(state)) added = entries[at];
+			else if (status !== "active" && nowMs >= statusMs + END_MS / 2) added ??= entries[at];
 		}
 		this.areFull = false;
 		if (surplus > 0) this.dropDoubles(writer);
 		else if (added) this.add(writer, added, bytesMax);
 	}
 
-	/** Two boards may have added one problem to different sheets. */
+	/** Two boards may have added one problem to different shards. */
 	private dropDoubles(writer: Writer): void {
 		this.offer(
 			writer,
-			this.sheets.findIndex(({ lines }, at) => lines > this.entriesOf(at).length),
+			this.shards.findIndex(({ lines }, at) => lines > this.entriesOf(at).length),
 		);
 	}
 
 	private add(writer: Writer, added: Entry, bytesMax: number): void {
 		const room = bytesMax - linesOf([added]).length - 1;
-		const at = this.sheets.findIndex(({ bytes }) => bytes <= room);
+		const at = this.shards.findIndex(({ bytes }) => bytes <= room);
 		this.areFull = at < 0;
 		if (at >= 0) this.offer(writer, at, added);
 	}
 
-	private entriesOf(sheet: number): Entry[] {
-		return this.ledger.entries.filter((entry) => entry.sheet === sheet && entry.recorded !== UNTOLD);
+	private entriesOf(shard: number): Entry[] {
+		return this.ledger.entries.filter((entry) => entry.shard === shard && entry.recorded !== UNSENT);
 	}
 
 	private offer(writer: Writer, at: number, added?: Entry): void {
 		const value = linesOf(this.entriesOf(at).concat(added ?? []));
-		writer.offer(this.keyOf(at).slice(), this.sheets[at].revision, value.length === 0 && at > 0 ? null : value);
+		writer.offer(this.keyOf(at).slice(), this.shards[at].revision, value.length === 0 && at > 0 ? null : value);
 	}
 }

@@ -4,7 +4,7 @@
  */
 import type { Host } from "../host";
 import type { SavedBudget } from "./budget";
-import { type Entry, UNTOLD } from "./entry";
+import { type Entry, UNSENT } from "./entry";
 import type { Ledger } from "./ledger";
 
 const CLOCK = "alertsClock";
@@ -15,9 +15,9 @@ const ENTRIES_MAX = 12;
 const EMPTY = "[[0,0,[],1],[]]";
 
 /** The time is 0 for a post that the store does not know. `underWay` is the subject of a post that has no outcome yet. */
-type Saved = [budget: SavedBudget, entries: [id: string, toldMs: number][], underWay?: string, cost?: number];
+type Saved = [budget: SavedBudget, entries: [id: string, sentMs: number][], underWay?: string, cost?: number];
 
-export class Memo {
+export class SavedAlertState {
 	/** Add it to a time of the runtime. */
 	readonly bootMs: number;
 	/** What the current post takes from the budget if the board restarts before its outcome. */
@@ -25,7 +25,7 @@ export class Memo {
 	private readonly settings: Host["memos"];
 	private readonly ledger: Ledger;
 	private clockMs: number;
-	/** The saved times, until the sheets have been read. */
+	/** The saved times, until the shards have been read. */
 	private times: Saved[1] = [];
 
 	constructor({ memos: settings }: Host, ledger: Ledger) {
@@ -37,29 +37,29 @@ export class Memo {
 			if (this.bootMs > 0) ledger.budget.saved = budget;
 			// The radio's current may be what restarts the board, so this can repeat without end.
 			if (underWay) ledger.budget.spend(underWay, true, cost, this.bootMs);
-			for (const [id, toldMs] of entries) if (toldMs === 0) ledger.entryOf(id).doubt();
-			this.times = entries.filter(([, toldMs]) => toldMs > 0);
+			for (const [id, sentMs] of entries) if (sentMs === 0) ledger.entryOf(id).doubt();
+			this.times = entries.filter(([, sentMs]) => sentMs > 0);
 		} catch {
-			// Without the memo, the board only posts a little more.
+			// Without the saved state, the board only posts a little more.
 		}
 	}
 
-	/** Call it when the ledger has all sheets. */
+	/** Call it when the ledger has all shards. */
 	restoreTimes(): void {
 		while (this.times.length > 0) {
-			const [id, toldMs] = this.times.pop() as Saved[1][number];
-			this.ledger.entryOf(id).toldMs = toldMs;
+			const [id, sentMs] = this.times.pop() as Saved[1][number];
+			this.ledger.entryOf(id).sentMs = sentMs;
 		}
 	}
 
-	/** Call it when a post begins or ends, and when a sheet has changed or an entry has gone. */
+	/** Call it when a post begins or ends, and when a shard has changed or an entry has gone. */
 	save(nowMs: number): void {
 		const { budget, current, entries } = this.ledger;
 		const isOpen = (one: Entry) =>
-			one.recorded === UNTOLD && (one.state !== UNTOLD || one === current || one.backoffMs);
+			one.recorded === UNSENT && (one.state !== UNSENT || one === current || one.backoffMs);
 		const open = entries.filter(isOpen).slice(0, ENTRIES_MAX);
-		const told = entries.filter((one) => one.recorded !== UNTOLD).slice(0, ENTRIES_MAX);
-		const times = this.times.length > 0 ? this.times : told.map(({ id, toldMs }) => [id, toldMs]);
+		const sent = entries.filter((one) => one.recorded !== UNSENT).slice(0, ENTRIES_MAX);
+		const times = this.times.length > 0 ? this.times : sent.map(({ id, sentMs }) => [id, sentMs]);
 		const lines = [...open.map(({ id }) => [id, 0]), ...times].slice(0, ENTRIES_MAX);
 		const underWay = current && this.costIfCut > 0 ? [current.subject, this.costIfCut] : [];
 		const text = JSON.stringify([budget.saved, lines, ...underWay]);
