@@ -4,6 +4,7 @@ import {
 	BY_CRASH,
 	CHANGE,
 	EVENTS,
+	isAlarm,
 	type Line,
 	linesIn,
 	RESTART,
@@ -13,14 +14,14 @@ import {
 } from "../../core/application/events/lines";
 import type { Pair } from "../../core/client/keys";
 import { RESETS } from "../../core/text/resets";
-import { PROBLEM_CODES } from "../../core/wire/problems";
+import { PROBLEM_CODES, THE_SITE } from "../../core/wire/problems";
 import { type BoardNames, type Entity, visible } from "./model";
 
 export interface SiteEvent {
 	/** Milliseconds since 1970; null if the board did not know the time. */
 	readonly utcMs: number | null;
 	readonly kind: "begun" | "ended" | "restart" | "takeover" | "change";
-	/** 0 for a problem of the whole site. */
+	/** 0 for a problem of the whole site, or of several boards. */
 	readonly board: number;
 	/** Only for a problem. */
 	readonly code?: string;
@@ -74,7 +75,8 @@ function eventOf(
 	}
 	const problem = { board, code: PROBLEM_CODES[+kind] ?? "UNKNOWN", name, text };
 	const { message } = new Wording({ boards }).post(isEnd ? "end" : "begin", problem, undefined);
-	return { kind: isEnd ? "ended" : "begun", ...problem, message };
+	const isMerged = board === THE_SITE && !isAlarm(line) && problem.code !== "NO_SPACE";
+	return { kind: isEnd ? "ended" : "begun", ...problem, message: isMerged ? `${message} (several boards)` : message };
 }
 
 /** @returns the events, the oldest first */

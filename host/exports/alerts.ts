@@ -21,19 +21,24 @@ export type { AlertOptions };
  * - The living member with the lowest id posts a problem. If it has not succeeded after 30 s, the next member tries too.
  *   Below cluster level 5, each board posts only its own problems, so nobody posts a dead board.
  * - An end is posted when the problem has been gone for 30 s, and there is a majority. The alarms of a silent board do not
- *   end. An alarm that came and went in an outage gets only its end.
+ *   end. An alarm that came and went in an outage gets only its end. From level 7 on, it gets a late begin if the end
+ *   cannot be posted yet.
  * - An alarm of the site gets one message, with `board: 0`. A plain alarm gets one for each board, and its end says if it
- *   still stands on another board. "Seen" ends the reminders, while the problem stays listed and the contacts stay open.
+ *   still stands on another board. "Seen" ends the reminders of one occurrence, while the problem stays listed and the
+ *   contacts stay open.
  * - After 15 s without a majority, each board posts `NO_MAJORITY` and its own problems. A removed member posts nothing,
  *   unless it has never learned of its removal.
- * - Only a status from 200 to 299 counts as a success, and a redirect is not followed. The board repeats a failed post
- *   after 5 s, and doubles the pause up to five minutes.
+ * - Only a status from 200 to 299 counts as a success, and a redirect is not followed. The board retries one failed post
+ *   after 5 s, and doubles the pause up to five minutes. Boards that reach the server in vain take turns, and the first
+ *   success releases the other posts. Failed posts do not count towards the limit, unless the board restarts without an answer.
  * - The site posts up to 32 messages at once, and then one every ten minutes, also across restarts. Ends and reminders are
  *   held back after 16. A problem with a new name still goes out at once, from a reserve of 24 that gains one every two
  *   hours. Together that makes 212 posts a day.
- * - A message may come more than once if a sender dies, an answer is lost, or the store is full. A post that gets no
- *   answer, or that the store cannot record, counts towards the limit once for each member. The reserve then grows so
- *   far that a board can post 17 problems. If all boards of a large site do that, five stay below 250 a day, but six may not.
+ * - From level 7 on, the limit does not hold back the first 12 begins, 12 reminders and 12 ends of the program's alarms, and
+ *   then one of each every 40 minutes. Other posts wait longer for it, and a single day can have 36 more.
+ * - A message may come more than once if a sender dies, an answer is lost, or the store is full. A post that the store
+ *   cannot record counts towards the limit once for each member. The reserve then grows so far that a board can post 17
+ *   problems. If all boards of a large site do that, five stay below 250 a day, but six may not.
  *
  * A URL has at most 234 bytes. HTTPS needs TLS 1.2, and a certificate for the server's name that leads to one of the roots
  * in ESP-IDF's bundle. The certificate's dates are not checked, because a board may not know the date. A post begins only

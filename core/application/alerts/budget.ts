@@ -1,6 +1,13 @@
 /**
- * Limits the posts of the whole site, because ntfy.sh refuses all after 250 a day. The common allowance gives 32 + 144 a
- * day. When it is spent, a reserve of 24 + 12 is left for subjects of which the owner has not heard.
+ * Limits the delivered posts of the whole site, because ntfy.sh refuses all after 250 a day. A post may go if one of these
+ * token buckets has a token for it:
+ *
+ *   bucket    tokens     gains one every   is for
+ *   common    32         10 minutes        all posts, but the last 16 tokens only for begins
+ *   reserve   24         2 hours           news, once for each subject
+ *   quotas    3 × 12     40 minutes        the begins, reminders and ends of the program's alarms
+ *
+ * The first two make 212 posts a day. A quota adds no tokens, but lets a post borrow from the common bucket.
  */
 import { crc32c } from "../../bytes";
 import { countedBytes } from "../../text/problem-report";
@@ -8,20 +15,27 @@ import { TokenBucket } from "../token-bucket";
 
 const BURST = 32;
 const PAUSE_MS = 600_000;
-/** Posts that can wait leave the rest of the burst to begins. A flapping alarm cannot take that, because it needs its ends. */
-const BURST_OF_LESSER = 16;
+const BURST_OF_REPEATS = 16;
 const RESERVE = 24;
 const RESERVE_PAUSE_MS = 7_200_000;
+const QUOTA = 12;
+const QUOTA_PAUSE_MS = 2_400_000;
 /** The 16 alarms of a board, and its lack of a majority. */
 const OWN_PROBLEMS = 17;
 
-/** How urgent a post is. Lower ranks go first. */
+/** The ranks of posts, the most urgent first. News is a begin whose subject the owner has not heard of. */
 export const NEWS = 0;
 export const BEGIN = 1;
-export const REPETITION = 2;
+export const REMINDER = 2;
 export const END = 3;
 
-export type SavedBudget = [commonMs: number, reserveMs: number, reserveUsers: number[], cost: number];
+export type SavedBudget = [
+	commonMs: number,
+	reserveMs: number,
+	reserveUsers: number[],
+	cost: number,
+	...quotasMs: number[],
+];
 
 function checksumOf(subject: string): number {
 	const bytes = countedBytes(subject, Infinity);
@@ -31,71 +45,75 @@ function checksumOf(subject: string): number {
 export class Budget {
 	private readonly common = new TokenBucket(PAUSE_MS);
 	private readonly reserve = new TokenBucket(RESERVE_PAUSE_MS);
-	/** The checksums of the subjects that have drawn on the reserve. A board that keeps restarting must not draw again. */
+	private readonly quotas = [BEGIN, REMINDER, END].map(() => new TokenBucket(QUOTA_PAUSE_MS));
+	/** The checksums of the subjects that have had their token of the reserve. */
 	private reserveUsers: number[] = [];
-	/** What a post costs that needs a new line in the store. */
+	/** The tokens for a post that needs a new line in the store. If the store takes none, each member sends that post. */
 	cost = 1;
-	/** The posts that have cost 1 in the hope of such a line. */
+	/** The posts that have paid one token, and whose lines the store has not taken yet. */
 	unrecorded = 0;
 
 	get saved(): SavedBudget {
-		return [this.common.paidMs, this.reserve.paidMs, this.reserveUsers, this.cost];
+		const quotasMs = this.quotas.map(({ paidMs }) => paidMs);
+		return [
+			this.common.paidMs,
+			this.reserve.paidMs,
+			this.reserveUsers,
+			this.cost,
+			...(quotasMs.some(Boolean) ? quotasMs : []),
+		];
 	}
 
 	set saved(saved: SavedBudget) {
-		[this.common.paidMs, this.reserve.paidMs, this.reserveUsers, this.cost = 1] = saved;
+		let quotasMs: number[];
+		[this.common.paidMs, this.reserve.paidMs, this.reserveUsers, this.cost = 1, ...quotasMs] = saved;
+		for (let at = 0; at < this.quotas.length; at++) this.quotas[at].paidMs = quotasMs[at] ?? 0;
 	}
 
-	/** When nothing is owed any more. */
+	/** When all buckets are full again. */
 	get paidMs(): number {
-		return Math.max(this.common.paidMs, this.reserve.paidMs);
+		const { common, quotas, reserve } = this;
+		return Math.max(common.paidMs, reserve.paidMs, quotas[0].paidMs, quotas[1].paidMs, quotas[2].paidMs);
 	}
 
 	hasUsedReserve(subject: string): boolean {
 		return this.reserveUsers.length > 0 && this.reserveUsers.includes(checksumOf(subject));
 	}
 
-	/** The last post must be affordable at its whole cost. */
-	private get burst(): number {
-		return BURST - (this.cost - 1);
-	}
-
-	/**
-	 * A board that is cut off can post all its own problems, at any cost. If each member does that, a site of five still
-	 * stays below 250 a day, but a larger one may not.
-	 */
-	private get reserveBurst(): number {
-		return Math.max(RESERVE, OWN_PROBLEMS * this.cost - BURST);
-	}
-
-	/** While the store takes no line, each member may send the same post. That includes the posts on credit. */
+	/** Call it while the store takes no line. */
 	raiseCost(members: number, nowMs: number): void {
 		this.cost = members;
-		if (this.unrecorded === 0) return;
-		this.common.spend(nowMs, this.unrecorded * (members - 1), BURST + members);
+		if (this.unrecorded > 0) this.common.spend(nowMs, this.unrecorded * (members - 1), BURST + members);
 		this.unrecorded = 0;
 	}
 
-	/** Pays for a post that has arrived and needs a new line. */
-	spendUnrecorded(subject: string, isNews: boolean, nowMs: number): void {
-		if (this.cost === 1) this.unrecorded++;
-		this.spend(subject, isNews, this.cost, nowMs);
-	}
-
 	/** @returns from when a post of this rank is allowed */
-	freeMs(rank: number): number {
-		const commonMs = this.common.freeMs(rank > BEGIN ? BURST_OF_LESSER : this.burst);
-		return rank === NEWS ? Math.min(commonMs, this.reserve.freeMs(this.reserveBurst)) : commonMs;
+	freeMs(rank: number, hasQuota = false): number {
+		const { common, cost, reserve } = this;
+		if (hasQuota) return Math.min(this.freeMs(rank), this.quotaOf(rank).freeMs(QUOTA));
+		const commonMs = common.freeMs(rank > BEGIN ? BURST_OF_REPEATS : BURST - (cost - 1));
+		// A board that is cut off can post all its own problems, at any cost.
+		return rank > NEWS ? commonMs : Math.min(commonMs, reserve.freeMs(Math.max(RESERVE, OWN_PROBLEMS * cost - BURST)));
 	}
 
-	/** @param count more than 1 if other boards may send the same post without this board's knowledge */
-	spend(subject: string, isNews: boolean, count: number, nowMs: number): void {
-		const { common, reserve } = this;
-		if (nowMs >= common.freeMs(BURST_OF_LESSER)) this.reserveUsers = [];
-		// Another board's post may find both spent. The reserve would forgive it, and leave this board a post of its own.
-		const isOfReserve = isNews && nowMs < common.freeMs(this.burst) && nowMs >= reserve.freeMs(this.reserveBurst);
-		if (!isOfReserve) return common.spend(nowMs, count, BURST + count);
-		reserve.spend(nowMs, count);
+	/** @returns from when an alarm may begin again, without taking the tokens that are kept for other begins */
+	recurrenceMs(hasQuota: boolean): number {
+		return Math.min(this.freeMs(END), hasQuota ? this.quotaOf(BEGIN).freeMs(QUOTA) : Infinity);
+	}
+
+	/** Also takes the posts of other boards, for which this board may have no token yet. */
+	spend(subject: string, rank: number, tokens: number, nowMs: number, hasQuota = false): void {
+		const { common } = this;
+		const isBorrowed = nowMs < this.freeMs(rank) && nowMs >= this.freeMs(rank, hasQuota);
+		if (hasQuota) this.quotaOf(rank).spend(nowMs, 1, QUOTA);
+		if (nowMs >= this.freeMs(END)) this.reserveUsers = [];
+		if (isBorrowed) return common.spend(nowMs);
+		if (nowMs >= this.freeMs(BEGIN) || nowMs < this.freeMs(rank)) return common.spend(nowMs, tokens, BURST + tokens);
+		this.reserve.spend(nowMs, tokens);
 		this.reserveUsers = [...this.reserveUsers.slice(1 - RESERVE), checksumOf(subject)];
+	}
+
+	private quotaOf(rank: number): TokenBucket {
+		return this.quotas[Math.max(0, rank - BEGIN)];
 	}
 }

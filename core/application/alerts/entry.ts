@@ -1,45 +1,35 @@
 /**
- * What the owner has been told about one problem. Only the methods here change that.
+ * One problem: its status on the site, and the state of the posts about its present occurrence.
  *
- *             begun           reminded              reminded
+ *             begin          reminder              reminder
  *   UNSENT ────────▶ SENT ────────────▶ REMINDED ◀──────────▶ REMINDED_AGAIN
- *    ▲  │             ▲ └─────────────────┴───────┬───────────────┘
- *    │  │ doubt       │ begun                     │ seen
- *    │  ▼             │         doubt             ▼
- *    UNCERTAIN ────────┘ ◀── from each state ──  SEEN
- *   ended
+ *    ▲                ▲ └─────────────────┴───────┬───────────────┘
+ *    │ end            │ begin                     │ acknowledge
+ *    │                │         close             ▼
+ *    UNCERTAIN ───────┘ ◀── from each state ──  SEEN
  *
- * In the state UNCERTAIN nobody knows what has arrived last. So the begin is due if the problem stands, and otherwise the
- * end. A board records that state before it posts an end, so SENT never hides a problem that has returned after its sender
- * has died.
+ * In the state UNCERTAIN, the owner's last message may be a begin or an end. So the begin is due if the problem is active,
+ * and otherwise the end. The store has that state before an end is posted, so SENT never hides a problem that has returned
+ * after its sender has died.
  */
 import type { Problem } from "../../wire/problems";
-import { doubled } from "../chore";
 
 // Each state is its mark in the store (shards.ts). Below cluster level 6 there are only the first three.
 export const UNSENT = "";
 export const UNCERTAIN = "?";
-const SENT = "+";
+export const SENT = "+";
 /** Two marks take turns, so that the other boards notice each reminder. */
 const REMINDED = "*";
 const REMINDED_AGAIN = "#";
 export const SEEN = "=";
-export type State =
-	| typeof UNSENT
-	| typeof UNCERTAIN
-	| typeof SENT
-	| typeof REMINDED
-	| typeof REMINDED_AGAIN
-	| typeof SEEN;
+export type State = "" | "?" | "+" | "*" | "#" | "=";
 
-/** A problem is hidden if this board would not see it, because its board is silent for example. */
-export type Status = "active" | "cleared" | "unknown";
+/** An alarm is `absent` if this board has cleared it, but has no majority to confirm that. */
+export type Status = "active" | "cleared" | "absent" | "unknown";
 export type Kind = "begin" | "reminder" | "end";
 
-/** A problem is over when it has been gone for so long. A restart or an election hides it for less. */
+/** An occurrence is over when its problem has been gone for so long. A restart or an election hides it for less. */
 export const END_MS = 30_000;
-export const RETRY_MS_MIN = 5000;
-export const RETRY_MS_MAX = 300_000;
 const DAY_MS = 86_400_000;
 
 export function isSent(state: State): boolean {
@@ -60,11 +50,14 @@ export class Entry {
 	declare shard?: number;
 	/** When the owner has heard of it last. */
 	declare sentMs?: number;
-	/** The backoff after a post that has failed, and its end. */
-	declare backoffMs?: number;
-	declare retryMs?: number;
-	/** How many of the posts that have failed in a row may have arrived. */
-	declare unanswered?: number;
+	/** The post that waits for a retry. */
+	declare failed?: Kind;
+	/** Marks an alarm that has left the list before the owner has heard of it. */
+	declare isMissed?: true;
+	/** Marks an occurrence that the owner has seen on the page before its begin was delivered. */
+	declare isSeenEarly?: true;
+	/** Marks a begin that this board has posted without a majority, of which the other boards know nothing. */
+	declare isSentAlone?: true;
 
 	constructor(id: string) {
 		const first = id.indexOf(" ");
@@ -83,6 +76,10 @@ export class Entry {
 		return this.id.slice(this.id.indexOf(" ") + 1);
 	}
 
+	get isAlarm(): boolean {
+		return this.problem.code === "ALARM";
+	}
+
 	/** The post that comes next, sooner or later. */
 	get next(): Kind | undefined {
 		const { status, state } = this;
@@ -92,57 +89,55 @@ export class Entry {
 
 	/** @param remindMs from the begin to the first reminder; Infinity for no reminders */
 	readyMs(kind: Kind, remindMs: number): number {
+		if (kind === "end" && this.state === UNCERTAIN && isSent(this.recorded)) return Infinity;
 		if (kind !== "reminder") return this.statusMs + (kind === "end" ? END_MS : 0);
-		return Math.max(
-			this.statusMs,
-			(this.sentMs ?? 0) + (this.state === SENT || remindMs === Infinity ? remindMs : DAY_MS),
-		);
+		const pauseMs = this.state === SENT || remindMs === Infinity ? remindMs : DAY_MS;
+		return Math.max(this.statusMs, (this.sentMs ?? 0) + pauseMs);
 	}
 
 	see(status: Status, nowMs: number): void {
 		if (status === this.status) return;
-		// Its sender may have died before it recorded the post. And an alarm that came and went in an outage deserves one.
-		if (this.status === "active" && this.state === UNSENT && this.problem.code === "ALARM") this.doubt();
-		if (isSent(this.state)) this.forgive();
+		if (this.status === "active" && this.isAlarm && !isSent(this.state)) {
+			this.isMissed = true;
+			this.close();
+		}
+		delete this.isSeenEarly;
 		this.status = status;
 		this.statusMs = nowMs;
 	}
 
-	doubt(): void {
+	/** Ends the occurrence, with its reminders and its "Seen". */
+	close(): void {
 		this.state = UNCERTAIN;
 	}
 
+	acknowledge(): void {
+		if (isSent(this.state)) this.state = SEEN;
+		else this.isSeenEarly = true;
+	}
+
 	delivered(kind: Kind, nowMs: number): void {
-		if (kind === "end") this.state = UNSENT;
-		else if (!isSent(this.state)) this.state = SENT;
-		else if (kind === "reminder" && this.state !== SEEN)
-			this.state = this.state === REMINDED ? REMINDED_AGAIN : REMINDED;
+		const { state } = this;
+		const reminded = state === REMINDED ? REMINDED_AGAIN : REMINDED;
+		if (kind === "end" || !isSent(state)) this.enter(kind === "end" ? UNSENT : SENT);
+		else this.enter(kind === "reminder" && state !== SEEN ? reminded : state);
 		this.sentMs = nowMs;
-		this.forgive();
-	}
-
-	failed(kind: Kind, mayHaveArrived: boolean, nowMs: number): void {
-		if (kind === "end" || (mayHaveArrived && this.state === UNSENT)) this.doubt();
-		this.backoffMs = doubled(this.backoffMs ?? 0, RETRY_MS_MIN, RETRY_MS_MAX);
-		this.retryMs = nowMs + this.backoffMs;
-		if (mayHaveArrived) this.unanswered = (this.unanswered ?? 0) + 1;
-	}
-
-	seen(): void {
-		this.state = SEEN;
 	}
 
 	/** Its line has changed, which counts more than what this board knows. @param isPost true if a post has changed it */
 	adopt(recorded: State, shard: number, isPost: boolean, nowMs: number): void {
 		if (isPost || !this.sentMs) this.sentMs = nowMs;
-		if (isPost) this.forgive();
-		this.state = this.recorded = recorded;
+		this.recorded = recorded;
 		this.shard = shard;
+		if (recorded === UNCERTAIN || (recorded === UNSENT && this.isSentAlone)) this.close();
+		else this.enter(recorded);
+		delete this.isSentAlone;
 	}
 
-	/** Ends the backoff. */
-	forgive(): void {
-		if (this.backoffMs) this.backoffMs = this.retryMs = 0;
-		if (this.unanswered) this.unanswered = 0;
+	private enter(state: State): void {
+		this.state = this.isSeenEarly && isSent(state) ? SEEN : state;
+		delete this.failed;
+		delete this.isMissed;
+		delete this.isSentAlone;
 	}
 }

@@ -59,6 +59,11 @@ export function outcomeText(outcome: number): string {
 	return WORDS[outcome - NO_URL] ?? `the server answers with status ${outcome}`;
 }
 
+/** @returns true for the text of an outcome from NO_STATUS on, which another board would probably get too */
+export function blamesServer(text: string): boolean {
+	return text.includes(" answer");
+}
+
 /** @returns the text in one line */
 export function flat(text: string): string {
 	// biome-ignore lint/suspicious/noControlCharactersInRegex: it looks for them

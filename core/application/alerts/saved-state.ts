@@ -3,9 +3,9 @@
  * recorded. A board may not know the date, so these times are on a clock that adds up its boots. Two settings hold them.
  */
 import type { Host } from "../host";
-import type { SavedBudget } from "./budget";
+import { NEWS, type SavedBudget } from "./budget";
 import { type Entry, UNSENT } from "./entry";
-import type { Ledger } from "./ledger";
+import type { Ledger, Unanswered } from "./ledger";
 
 const CLOCK = "alertsClock";
 const MEMO = "alertsMemo";
@@ -14,14 +14,12 @@ const CLOCK_MS = 60_000;
 const ENTRIES_MAX = 12;
 const EMPTY = "[[0,0,[],1],[]]";
 
-/** The time is 0 for a post that the store does not know. `underWay` is the subject of a post that has no outcome yet. */
-type Saved = [budget: SavedBudget, entries: [id: string, sentMs: number][], underWay?: string, cost?: number];
+/** The time is 0 for a post that the store does not know. */
+type Saved = [budget: SavedBudget, entries: [id: string, sentMs: number][], ...Partial<Unanswered>];
 
 export class SavedAlertState {
-	/** Add it to a time of the runtime. */
+	/** The time of this boot on the saved clock. */
 	readonly bootMs: number;
-	/** What the current post takes from the budget if the board restarts before its outcome. */
-	costIfCut = 0;
 	private readonly settings: Host["memos"];
 	private readonly ledger: Ledger;
 	private clockMs: number;
@@ -33,11 +31,11 @@ export class SavedAlertState {
 		this.ledger = ledger;
 		this.bootMs = this.clockMs = Number(settings?.read(CLOCK)) || 0;
 		try {
-			const [budget, entries, underWay, cost = 1]: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
+			const [budget, entries, unanswered, tokens = 1, rank]: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
 			if (this.bootMs > 0) ledger.budget.saved = budget;
 			// The radio's current may be what restarts the board, so this can repeat without end.
-			if (underWay) ledger.budget.spend(underWay, true, cost, this.bootMs);
-			for (const [id, sentMs] of entries) if (sentMs === 0) ledger.entryOf(id).doubt();
+			if (unanswered) ledger.budget.spend(unanswered, rank ?? NEWS, tokens, this.bootMs, rank !== undefined);
+			for (const [id, sentMs] of entries) if (sentMs === 0) ledger.entryOf(id).close();
 			this.times = entries.filter(([, sentMs]) => sentMs > 0);
 		} catch {
 			// Without the saved state, the board only posts a little more.
@@ -54,15 +52,13 @@ export class SavedAlertState {
 
 	/** Call it when a post begins or ends, and when a shard has changed or an entry has gone. */
 	save(nowMs: number): void {
-		const { budget, current, entries } = this.ledger;
-		const isOpen = (one: Entry) =>
-			one.recorded === UNSENT && (one.state !== UNSENT || one === current || one.backoffMs);
+		const { budget, current, entries, unanswered = [] } = this.ledger;
+		const isOpen = (one: Entry) => one.recorded === UNSENT && (one.state !== UNSENT || one === current || one.failed);
 		const open = entries.filter(isOpen).slice(0, ENTRIES_MAX);
 		const sent = entries.filter((one) => one.recorded !== UNSENT).slice(0, ENTRIES_MAX);
 		const times = this.times.length > 0 ? this.times : sent.map(({ id, sentMs }) => [id, sentMs]);
 		const lines = [...open.map(({ id }) => [id, 0]), ...times].slice(0, ENTRIES_MAX);
-		const underWay = current && this.costIfCut > 0 ? [current.subject, this.costIfCut] : [];
-		const text = JSON.stringify([budget.saved, lines, ...underWay]);
+		const text = JSON.stringify([budget.saved, lines, ...unanswered]);
 		if (text === (this.settings?.read(MEMO) || EMPTY)) return;
 		this.saveClock(nowMs);
 		this.settings?.write(MEMO, text);

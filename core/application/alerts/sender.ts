@@ -3,21 +3,23 @@
  * post for a while to every living member with a lower id. The board that posts it notes that in the store (shards.ts).
  */
 import { bytesOf } from "../../client/recipes/names";
-import { PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
+import { OPERATIONS_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
 import { DONE } from "../../reasons";
-import { type Finding, type Problem, THE_SITE } from "../../wire/problems";
+import type { Finding, Problem } from "../../wire/problems";
 import { doubled } from "../chore";
 import { Cluster } from "../cluster";
 import { textOf } from "../data";
 import { clusterKeysOf, levelOf, memberIdsOf } from "../member/roster";
 import { SavedKeys } from "../member/saved-keys";
 import { ProblemList, type Reminders } from "../problems/list";
+import { bootDelayMsOf, OWN_ALARM } from "../problems/reporting";
 import { Writer } from "../problems/writer";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { NO_STATE, type View } from "../view";
-import { type Entry, isSent, type Kind, RETRY_MS_MAX, RETRY_MS_MIN, SEEN, type Status, UNSENT } from "./entry";
+import { FAILING_MS, RETRY_MS_MAX, RETRY_MS_MIN } from "./backoff";
+import { END_MS, type Entry, isSent, type Kind, SEEN, type Status, UNSENT } from "./entry";
 import { Ledger } from "./ledger";
-import { isDelivered, NO_STATUS, outcomeText, type Post, type Poster, UNDER_WAY } from "./post";
+import { blamesServer, isDelivered, NO_STATUS, outcomeText, type Post, type Poster, UNDER_WAY } from "./post";
 import { TRIAL, URLS } from "./records";
 import { SavedAlertState } from "./saved-state";
 import { Shards } from "./shards";
@@ -36,10 +38,6 @@ const POLL_MS = 250;
 const ALIVE_MS = 300_000;
 /** A poster has its own time limits. This one is for a poster that hangs. */
 const POST_MS_MAX = 60_000;
-/** A post is a problem when its backoff has grown to this, after three failures. */
-const FAILING_MS = 4 * RETRY_MS_MIN;
-/** The alarm of a board that cannot post. It is not posted itself. */
-const OWN_ALARM = "balsa/alerts";
 const UNREADABLE = "a URL is sealed with another cluster key; set it again with `balsa alerts`";
 
 interface Trial {
@@ -123,9 +121,13 @@ class Sender implements Activity, Reminders {
 		return this.ledger.entries.every(({ recorded, state }) => state !== SEEN || recorded === SEEN);
 	}
 
+	get hasUrl(): boolean {
+		return !this.isOver && this.problemsUrl.revision > 0;
+	}
+
 	end(seenMs: number): void {
-		for (const entry of this.areOn ? this.ledger.entries : [])
-			if (entry.next === "reminder" && entry.statusMs <= this.savedState.bootMs + seenMs) entry.seen();
+		for (const entry of this.ledger.remindMs < Infinity ? this.ledger.entries : [])
+			if (entry.status === "active" && entry.statusMs <= this.savedState.bootMs + seenMs) entry.acknowledge();
 	}
 
 	close(): void {
@@ -134,10 +136,12 @@ class Sender implements Activity, Reminders {
 	}
 
 	problem(): Finding | undefined {
-		const { entries } = this.ledger;
+		const { backoff, entries } = this.ledger;
 		let text = this.lacksKey ? UNREADABLE : "";
-		for (let at = 0; at < entries.length && text === ""; at++)
-			if ((entries[at].backoffMs ?? 0) >= FAILING_MS && entries[at].next) text = outcomeText(this.lastFailure);
+		// A warning such as NO_WIFI must not open the contacts merely because this board cannot post it.
+		for (let at = 0; backoff.isFailing && at < entries.length && text === ""; at++)
+			if (entries[at].failed && entries[at].next && (!entries[at].problem.isWarning || this.lastFailure >= NO_STATUS))
+				text = outcomeText(this.lastFailure);
 		return text === "" ? undefined : { code: "ALARM", name: OWN_ALARM, text };
 	}
 
@@ -156,6 +160,7 @@ class Sender implements Activity, Reminders {
 		const { savedState, runtime, shards, writer } = this;
 		const view = runtime.view(this.trialKey);
 		const hasCopy = view.revision !== NO_STATE;
+		this.followLevel();
 		if (this.poll(nowMs) || (hasCopy && shards.read(view, runtime.host, nowMs))) {
 			savedState.save(nowMs);
 			this.seen = null;
@@ -167,6 +172,8 @@ class Sender implements Activity, Reminders {
 			return true;
 		}
 		savedState.tick(nowMs);
+		// The boards close one after the other, so that their writes do not conflict.
+		this.ledger.closeEnded(END_MS + this.waitMs / 10, nowMs);
 		this.followCost(nowMs);
 		this.followUrls(nowMs);
 		if (hasCopy || this.lacksMajority) this.lacksKey = this.problemsUrl.isUnreadable || this.aliveUrl.isUnreadable;
@@ -195,7 +202,7 @@ class Sender implements Activity, Reminders {
 			problemsUrl.read(saved);
 			aliveUrl.read(saved);
 			// What has failed may work with the new URLs.
-			for (const entry of this.ledger.entries) entry.forgive();
+			this.ledger.retryAll();
 			this.aliveMs = 0;
 		}
 		saved.save(nowMs);
@@ -214,37 +221,52 @@ class Sender implements Activity, Reminders {
 	}
 
 	private followList(nowMs: number): void {
-		const { host } = this.runtime;
+		const { ledger } = this;
 		const { problems } = this.list;
+		const { length } = ledger.entries;
+		this.followBoards(
+			(problems ?? []).filter(({ code, name }) => code !== "ALARM" || name === OWN_ALARM),
+			nowMs,
+		);
 		const list = (problems ?? []).filter(({ name }) => name !== OWN_ALARM);
-		const boardsWith = (wanted: string) => others.filter(({ code }) => code === wanted).map(({ board }) => board);
-		const others = list.filter(({ code }) => code !== "ALARM");
-		const [silent, leftOut] = [boardsWith("NO_ANSWER"), boardsWith("PROGRAM_LEFT_OUT")];
-		const troubled = new Set(list.map(({ board }) => board));
-		this.lacksMajority = boardsWith("NO_MAJORITY").length > 0;
-		const cannotPost = (id: number) =>
-			silent.includes(id) || problems?.some(({ board, text }) => board === id && text === UNREADABLE);
-		const before = memberIdsOf(host).filter((id) => id < host.id && !cannotPost(id));
-		this.waitMs = this.lacksMajority ? 0 : before.length * TURN_MS;
-		const isLed = problems !== undefined && !this.lacksMajority;
-		const statusOf = ({ problem: { board, code }, status, state }: Entry): Status => {
-			// The board that has raised an untold alarm may be dead.
-			if (!isLed) return code === "ALARM" && board !== host.id && state === UNSENT ? status : "unknown";
-			if (code === "PROGRAM_CRASHED" && leftOut.includes(board)) return "unknown";
-			if (board === host.id || board === THE_SITE) return "cleared";
-			// A board that has other problems may be silent, or its report may be cut off. It knows best what has ended.
-			return levelOf(host) >= PROBLEMS_LEVEL && !troubled.has(board) ? "cleared" : "unknown";
-		};
-		const { length } = this.ledger.entries;
-		this.seen = this.ledger.see(list, statusOf, nowMs) ? problems : null;
-		if (this.ledger.entries.length < length) this.savedState.save(nowMs);
+		this.seen = ledger.see(list, (entry) => this.statusOf(entry), nowMs) ? problems : null;
+		if (ledger.entries.length < length) this.savedState.save(nowMs);
+	}
+
+	/** Finds out from Balsa's own problems with which boards this one takes turns. */
+	private followBoards(faults: readonly Problem[], nowMs: number): void {
+		const { host } = this.runtime;
+		const boardsWith = (matches: (fault: Problem) => boolean) => faults.filter(matches).map(({ board }) => board);
+		const lacksMajority = faults.some(({ code }) => code === "NO_MAJORITY");
+		if (lacksMajority && !this.lacksMajority) this.ledger.closeUnconfirmed(host.id, nowMs);
+		this.lacksMajority = lacksMajority;
+		const unable = boardsWith(({ code, text }) => code === "NO_ANSWER" || text === UNREADABLE);
+		const before = memberIdsOf(host).filter((id) => id < host.id && !unable.includes(id));
+		this.waitMs = lacksMajority ? 0 : before.length * TURN_MS;
+		const failing = boardsWith((one) => one.name === OWN_ALARM && !one.isLastKnown && blamesServer(one.text));
+		this.ledger.backoff.takeTurns(failing, host.id, nowMs);
+	}
+
+	/** @returns the status of a problem that is not listed. An alarm that can get no end stays active until it is posted */
+	private statusOf(entry: Entry): Status {
+		const { isAlarm, problem } = entry;
+		if (this.list.statusOf(problem) !== "unknown") return "cleared";
+		const isOwn = problem.board === this.runtime.host.id;
+		const isUnheard = isAlarm && entry.next === "begin";
+		if (this.ledger.hasPriorities ? isUnheard || entry.isMissed : isUnheard && !isOwn && this.lacksMajority)
+			return "active";
+		return isAlarm && isOwn && this.lacksMajority ? "absent" : "unknown";
 	}
 
 	/** @returns when this board sends a post that the boards before it have not sent */
-	turnMs({ problem, status }: Entry, readyMs: number): number {
+	turnMs({ problem, status, statusMs }: Entry, dueMs: number): number {
+		const isOwn = problem.board === this.runtime.host.id;
+		// Another board may have booted just before its problem was listed.
+		const bootMs = isOwn ? this.savedState.bootMs : statusMs;
+		const readyMs = this.ledger.hasPriorities ? Math.max(dueMs, bootMs + bootDelayMsOf(problem.code)) : dueMs;
 		// Below that level, no other board knows the problems of this one.
 		if (this.level < PROBLEMS_LEVEL) return readyMs;
-		const isOnlyHere = problem.board === this.runtime.host.id && status === "active" && !this.list.isShared(problem);
+		const isOnlyHere = isOwn && status === "active" && !this.list.isShared(problem);
 		if (isOnlyHere) return readyMs + Math.min(this.waitMs, SHARING_MS);
 		return Math.max(readyMs, this.ledger.othersMs) + this.waitMs;
 	}
@@ -252,15 +274,14 @@ class Sender implements Activity, Reminders {
 	/** @returns true if it has begun a post */
 	private beginNext(nowMs: number): boolean {
 		const { ledger, trial } = this;
-		this.followLevel();
 		// Without a URL, an end counts as delivered. That would take it from the boards that can open the URL.
 		const entry = this.problemsUrl.isUnreadable ? undefined : ledger.due(nowMs, this);
 		if (trial && !trial.answer && nowMs >= trial.sinceMs + this.waitMs) this.postTrial(trial);
-		// The store must have the doubt before the end is posted.
-		else if (entry?.next === "end" && isSent(entry.recorded)) entry.doubt();
+		// The store must know that the occurrence is over before its end is posted.
+		else if (entry?.next === "end" && isSent(entry.recorded)) entry.close();
 		else if (entry?.next) this.postProblem(entry, entry.next);
 		// Each board sends its own, because an agreement on the sender would need a write for each.
-		else if (this.seen?.length === 0 && nowMs >= this.aliveMs && this.isCalm(nowMs)) this.postAlive();
+		else if (nowMs >= this.aliveMs && this.list.isWell && this.isCalm(nowMs)) this.postAlive();
 		return this.onOutcome !== undefined;
 	}
 
@@ -272,6 +293,7 @@ class Sender implements Activity, Reminders {
 		const { host } = this.runtime;
 		if (levelOf(host) === this.level) return;
 		this.level = levelOf(host);
+		this.ledger.hasPriorities = this.level >= OPERATIONS_LEVEL;
 		if (this.level >= SITE_LEVEL) this.ledger.remindMs = this.remindMs;
 		else if (this.remindMs < Infinity) host.print(`reminders need cluster level ${SITE_LEVEL}; see \`balsa status\``);
 	}
@@ -285,13 +307,14 @@ class Sender implements Activity, Reminders {
 
 	private postProblem(entry: Entry, kind: Kind): void {
 		const { ledger, runtime } = this;
-		ledger.current = entry;
-		// Retries are left out, because they would wear the flash during a long outage.
-		this.savedState.costIfCut = entry.backoffMs ? 0 : this.members;
+		ledger.begin(entry, kind, this.members);
 		this.savedState.save(this.nowMs);
-		const post = this.wording.post(kind, entry.problem, ledger.copyOf(entry));
+		const isUnwatched = this.list.statusOf(entry.problem) === "unwatched";
+		const problem = this.seen?.includes(entry.problem) ? entry.problem : { ...entry.problem, isLastKnown: true };
+		const post = this.wording.post(kind, problem, ledger.copyOf(entry), isUnwatched);
 		this.post(this.problemsUrl, post, (outcome, nowMs) => {
-			ledger.settle(entry, kind, outcome, this.members, nowMs);
+			ledger.settle(entry, kind, outcome, nowMs);
+			if (this.lacksMajority && isSent(entry.state)) entry.isSentAlone = true;
 			if (isDelivered(outcome)) return;
 			this.lastFailure = outcome;
 			// Many posts that fail must not come in a burst.

@@ -82,7 +82,7 @@ export class Shards {
 			if (recorded !== UNSENT) surplus--;
 			if (state === recorded) continue;
 			if (recorded !== UNSENT) return this.offer(writer, shard);
-			// A doubt waits, because the line of a board that has posted may be on its way.
+			// An uncertain line waits, because the line of a board that has posted may be on its way.
 			if (isSent(state)) added = entries[at];
 			else if (status !== "active" && nowMs >= statusMs + END_MS / 2) added ??= entries[at];
 		}

@@ -9,8 +9,13 @@
  *   T     1      c.tnq5a9                  sump                   a takeover
  *   C     3      d.tnq600                  sump/mode  off         a change from the page
  *
+ * From level 7 on, a problem that several boards have from one cause has a single line, with board 0.
+ *
  * A stamp has a serial number and the seconds since 1970, or 0 for an unknown time, both in base 36.
  */
+
+import { PROBLEM_CODES } from "../../wire/problems";
+import { OWN_ALARM } from "../problems/reporting";
 
 export const EVENTS = "balsa/alerts/events/";
 export const SHEETS = 4;
@@ -35,8 +40,18 @@ export interface Line extends Cause {
 	readonly text: string;
 }
 
+/** @returns true for an alarm of the program */
+export function isAlarm({ kind, name }: Cause): boolean {
+	return PROBLEM_CODES[+kind] === "ALARM" && name !== OWN_ALARM;
+}
+
+/** @returns true if the two differ at most in their boards */
+export function isSameSubject(one: Cause, other: Cause): boolean {
+	return one.kind === other.kind && one.name === other.name;
+}
+
 export function isSameCause(one: Cause, other: Cause): boolean {
-	return one.kind === other.kind && one.board === other.board && one.name === other.name;
+	return one.board === other.board && isSameSubject(one, other);
 }
 
 /** A plain loop becomes compact code, and a callback does not. @param skips how many of the repeats to pass over */

@@ -4,9 +4,10 @@
  */
 import { decodeReport, encodeReport } from "../../text/problem-report";
 import { PROBLEM_CODES, type Problem, THE_SITE } from "../../wire/problems";
-import { type Cause, isSameCause, type Line, repeatIn, STANDING, serialOf } from "./lines";
+import { bootDelayMsOf, OWN_ALARM } from "../problems/reporting";
+import { type Cause, isAlarm, isSameCause, isSameSubject, type Line, repeatIn, STANDING, serialOf } from "./lines";
 
-/** Of problems, and likewise of other events. */
+/** Of alarms, of other problems, and of other events. */
 const NOTICES_MAX = 12;
 /** Of a name and a text together, in the form of a report. The longest name fits. */
 const WORDS_BYTES_MAX = 72;
@@ -16,6 +17,9 @@ const END_MS = 40_000;
 const SHARED_MS = 6000;
 /** Their texts say nothing that their codes do not. */
 const WITHOUT_TEXT = Object.freeze(["NO_ANSWER", "NO_MAJORITY", "JOB_WITHOUT_MAJORITY"]);
+
+/** Each of these is a fault of one board, even if another board has it too. */
+const INDIVIDUAL = Object.freeze(["NO_ANSWER", "FLASH_WORN", "NODE_FAULT", "LOAD_EXCEEDS", "STALE_LOAD"]);
 
 function kindOf(code: string): string {
 	return String(PROBLEM_CODES.indexOf(code as never));
@@ -39,9 +43,9 @@ export class Notice implements Cause {
 	goneMs = Infinity;
 	/** True once the list has the problem's begin. */
 	isListed = false;
-	/** Of the last write, whose outcome may be unknown. */
+	/** Of its line, or of the last write, whose outcome may be unknown. */
 	serial = 0;
-	/** Until when it is held back, for lack of room or because it repeats too often. */
+	/** Until when it is held back: after a boot, for lack of room, or because it repeats too often. */
 	heldMs = 0;
 
 	constructor({ board, kind, name, text }: Cause & { text: string }, isShared: boolean, beganMs: number) {
@@ -72,6 +76,8 @@ export class Notice implements Cause {
 export class Notices {
 	/** The oldest first. */
 	all: Notice[] = [];
+	/** True from level 7 on. */
+	hasPriorities = false;
 	private readonly id: number;
 
 	constructor(id: number) {
@@ -84,7 +90,7 @@ export class Notices {
 		const alike = this.all.filter(({ isProblem }) => !isProblem);
 		if (alike.length <= NOTICES_MAX) return;
 		const repeated = alike.find((one) => alike.some((other) => other !== one && isSameCause(one, other)));
-		this.all.splice(this.all.indexOf(repeated ?? alike[0]), 1);
+		this.forget(repeated ?? alike[0]);
 	}
 
 	/** Forgets what the list has in full, and takes up the problems that stand in it. */
@@ -95,28 +101,65 @@ export class Notices {
 		this.all = this.all.filter((notice) => {
 			if (!notice.isProblem)
 				return !lines.some((one) => isSameCause(one, notice) && serialOf(one.begin) === notice.serial);
-			return !notice.isListed || repeatIn(standing, notice, 0);
+			if (!notice.isListed) return !standing.some((line) => this.isPartOf(notice, line));
+			if (repeatIn(standing, notice, 0)) return true;
+			// If its line has given way, the notice keeps the problem from being listed again.
+			return this.hasPriorities && lines.length > 0 && !lines.some(({ begin }) => serialOf(begin) === notice.serial);
 		});
-		for (const line of standing) (this.find(line) ?? this.begin(line, isShared(line), nowMs)).isListed = true;
+		for (const line of standing) {
+			const notice = this.find(line) ?? this.begin(line, isShared(line), nowMs);
+			notice.isListed = true;
+			notice.serial = serialOf(line.begin);
+		}
+	}
+
+	/** @returns true if the two may come from one cause that several boards share, such as an outage of the router */
+	haveOneCause(one: Cause, other: Cause): boolean {
+		if (!this.hasPriorities || !isSameSubject(one, other)) return false;
+		return !isAlarm(one) && !INDIVIDUAL.includes(PROBLEM_CODES[+one.kind]);
+	}
+
+	private isPartOf(part: Cause, whole: Cause): boolean {
+		return whole.board === THE_SITE && this.haveOneCause(part, whole);
 	}
 
 	readProblems(problems: readonly Problem[], nowMs: number): void {
-		const standing: (Notice | undefined)[] = [];
-		let room = NOTICES_MAX - this.all.filter(({ isListed, isProblem }) => isProblem && !isListed).length;
+		const wholes = this.all.filter((one) => one.board === THE_SITE && !isAlarm(one));
+		const active: (Notice | undefined)[] = [];
 		for (const { board, code, name, text } of problems) {
 			const isShared = code === "NO_ANSWER" || board === THE_SITE;
-			if (!isShared && board !== this.id) continue;
+			if (!isShared && board !== this.id && (wholes.length === 0 || (code === "ALARM" && name !== OWN_ALARM))) continue;
 			const kind = kindOf(code);
 			const cause = this.find({ kind, board, name }) ?? {
 				kind,
 				board,
 				...fitted(name, WITHOUT_TEXT.includes(code) ? "" : text),
 			};
-			standing.push(this.find(cause) ?? (room-- > 0 ? this.begin(cause, isShared, nowMs) : undefined));
+			const whole = wholes.find((one) => this.isPartOf(cause, one));
+			const isNew = !whole && (isShared || board === this.id);
+			active.push(
+				whole,
+				this.find(cause) ?? (isNew && this.hasRoomFor(cause) ? this.begin(cause, isShared, nowMs) : undefined),
+			);
 		}
-		for (const one of this.all) one.goneMs = standing.includes(one) ? Infinity : Math.min(one.goneMs, nowMs);
-		// Another board may have listed both the begin and the end meanwhile.
-		this.all = this.all.filter(({ goneMs, isListed, isShared }) => isListed || !isShared || goneMs === Infinity);
+		for (const one of this.all) one.goneMs = active.includes(one) ? Infinity : Math.min(one.goneMs, nowMs);
+		// Another board may have listed both the begin and the end of a shared problem meanwhile.
+		this.all = this.all.filter(
+			(one) => one.isListed || one.goneMs >= (one.isShared ? Infinity : this.bootDelayMsOf(one)),
+		);
+	}
+
+	forget(notice: Notice): void {
+		this.all.splice(this.all.indexOf(notice), 1);
+	}
+
+	private hasRoomFor(cause: Cause): boolean {
+		const alike = this.all.filter((one) => one.isProblem && !one.isListed && isAlarm(one) === isAlarm(cause));
+		return alike.length < NOTICES_MAX;
+	}
+
+	private bootDelayMsOf({ kind }: Cause): number {
+		return this.hasPriorities ? bootDelayMsOf(PROBLEM_CODES[+kind]) : 0;
 	}
 
 	private find(cause: Cause): Notice | undefined {
@@ -125,6 +168,7 @@ export class Notices {
 
 	private begin(cause: Cause & { text: string }, isShared: boolean, nowMs: number): Notice {
 		const notice = new Notice(cause, isShared, nowMs);
+		notice.heldMs = this.bootDelayMsOf(cause);
 		this.all.push(notice);
 		return notice;
 	}

@@ -6,22 +6,34 @@ import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
 import { bytesOf, keyOf } from "../../client/recipes/names";
 import { TRANSACTION } from "../../command";
+import { OPERATIONS_LEVEL } from "../../level";
 import { TARGET_MOD_REVISION } from "../../program";
 import { DONE } from "../../reasons";
-import type { Problem } from "../../wire/problems";
+import { type Problem, THE_SITE } from "../../wire/problems";
 import { Chore } from "../chore";
 import { Cluster } from "../cluster";
 import { textOf } from "../data";
-import { memberIdsOf } from "../member/roster";
+import { levelOf, memberIdsOf } from "../member/roster";
 import { type EventList, ProblemList } from "../problems/list";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import type { Keeper } from "../time/keeper";
 import { TokenBucket } from "../token-bucket";
 import { Draft } from "../transaction";
 import { NO_STATE, type View } from "../view";
-import { CHANGE, EVENTS, isSameCause, linesIn, RESTART, SHEET_BYTES, SHEETS, STANDING, stampOf } from "./lines";
+import {
+	CHANGE,
+	EVENTS,
+	isAlarm,
+	isSameCause,
+	linesIn,
+	RESTART,
+	SHEET_BYTES,
+	SHEETS,
+	STANDING,
+	stampOf,
+} from "./lines";
 import { type Notice, Notices } from "./notices";
-import { bytesOfLines, type Edit, lastSerialOf, linesOf, REPEATS, withEnd, withLine } from "./room";
+import { bytesOfLines, type Edit, lastSerialOf, linesOf, REPEATS, withChange, withLine } from "./room";
 import { Takeovers } from "./takeovers";
 
 /** A board writes so often at once, and then once in each pause. A cause that keeps repeating gets half of the burst. */
@@ -43,6 +55,10 @@ class EventWriter extends Chore implements Activity, EventList {
 	private readonly list = ProblemList.follow(this.runtime);
 	private readonly takeovers = new Takeovers();
 	private readonly writes = new TokenBucket(PAUSE_MS);
+	/** From level 7 on, nothing else can use up the writes for the program's alarms. */
+	private readonly alarmWrites = new TokenBucket(PAUSE_MS);
+	/** The bucket that pays for the write under way. */
+	private payer = this.writes;
 	private readonly prefix = bytesOf(EVENTS);
 	/** What the notices have read: a revision of the store, and a list of problems. */
 	private revision = NO_STATE;
@@ -114,6 +130,7 @@ class EventWriter extends Chore implements Activity, EventList {
 	/** Reads the sheets or else the problems. @returns false if neither has changed */
 	private readNext(view: View | undefined, nowMs: number): boolean {
 		const { revision } = this;
+		this.notices.hasPriorities ||= levelOf(this.runtime.host) >= OPERATIONS_LEVEL;
 		if (view) this.revision = view.revision;
 		if (view && view.revision !== revision && !view.isUnchanged?.(this.prefix, revision)) this.readSheets(view, nowMs);
 		else if (this.list.problems !== this.problems) this.readProblems(nowMs);
@@ -133,7 +150,7 @@ class EventWriter extends Chore implements Activity, EventList {
 		this.steadyMs = isSteady ? Math.min(this.steadyMs, nowMs) : Infinity;
 		this.term = side.term;
 		this.lookedMs = nowMs;
-		const freeMs = Math.max(this.steadyMs + this.waitMs, this.writes.freeMs(BURST), this.dueMs);
+		const freeMs = Math.max(this.steadyMs + this.waitMs, this.dueMs);
 		if (view?.reach(this.answered) && !this.isUnderWay && nowMs >= freeMs) this.writeNext(view, nowMs);
 	}
 
@@ -166,13 +183,19 @@ class EventWriter extends Chore implements Activity, EventList {
 
 	private writeNext(view: View, nowMs: number): void {
 		const { missing, steadyMs, waitMs } = this;
-		const { all } = this.notices;
-		if (missing >= 0 && nowMs >= this.createMs) return this.write(view, { sheet: missing, lines: [] }, nowMs);
-		for (let at = 0; at < all.length; at++)
-			if (nowMs >= all[at].dueMs(steadyMs) + (all[at].isShared ? waitMs : 0)) return this.record(all[at], view, nowMs);
+		const { all, hasPriorities } = this.notices;
+		this.payer = this.writes;
+		if (missing >= 0 && nowMs >= Math.max(this.createMs, this.payer.freeMs(BURST)))
+			return this.write(view, { sheet: missing, lines: [] }, nowMs);
+		for (let at = 0; at < all.length; at++) {
+			if (nowMs < all[at].dueMs(steadyMs) + (all[at].isShared ? waitMs : 0)) continue;
+			this.payer = hasPriorities && isAlarm(all[at]) ? this.alarmWrites : this.writes;
+			if (nowMs >= this.payer.freeMs(BURST)) return this.record(all[at], view, nowMs);
+		}
 	}
 
 	private record(notice: Notice, view: View, nowMs: number): void {
+		const { notices } = this;
 		// A field tells the keeper, so that a program without `timeOfDay` does not get its code.
 		const utcMs = (this.runtime.activities as Keeper[]).find((one) => one.utcMs)?.utcMs();
 		if (utcMs === 0 && nowMs < this.steadyMs + CLOCK_MS) return;
@@ -182,10 +205,15 @@ class EventWriter extends Chore implements Activity, EventList {
 		const standing = repeats.find(({ end }) => end === STANDING);
 		const serial = 1 + lines.reduce((last, line) => Math.max(last, lastSerialOf(line)), 0);
 		const stamp = stampOf(serial, utcMs ? utcMs - (nowMs - notice.eventMs(this.steadyMs)) : 0);
-		if (standing) return this.write(view, withEnd(sheets, standing, stamp), nowMs);
-		const freeMs = repeats.length < REPEATS ? 0 : this.writes.freeMs(BURST / 2);
-		const edit =
-			nowMs >= freeMs && withLine(sheets, { ...notice, begin: stamp, end: notice.isProblem ? STANDING : "" });
+		if (standing) return this.write(view, withChange(sheets, standing, { end: stamp }), nowMs);
+		if (notice.isListed) return notices.forget(notice);
+		const twin = lines.find(
+			(line) => line.end === STANDING && line.text === notice.text && notices.haveOneCause(line, notice),
+		);
+		if (twin) return this.write(view, withChange(sheets, twin, { board: THE_SITE }), nowMs);
+		const freeMs = repeats.length < REPEATS ? 0 : this.payer.freeMs(BURST / 2);
+		const line = { ...notice, begin: stamp, end: notice.isProblem ? STANDING : "" };
+		const edit = nowMs >= freeMs && withLine(sheets, line, notices.hasPriorities);
 		if (edit) {
 			notice.serial = serial;
 			this.write(view, edit, nowMs);
@@ -212,7 +240,7 @@ class EventWriter extends Chore implements Activity, EventList {
 	protected ended(reason: number, call: Call | null): void {
 		const { nowMs } = this.runtime;
 		this.program = undefined;
-		if (call !== null) this.writes.spend(nowMs);
+		if (call !== null) this.payer.spend(nowMs);
 		if (call !== null && reason === DONE) this.answered = call.revision;
 		if (this.refusal === DONE) return;
 		// A refusal is no problem of the work, and the sheets that exist are used meanwhile.

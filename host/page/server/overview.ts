@@ -1,5 +1,6 @@
 /** Answers the overview page. It asks the cluster only while a page asks. */
 
+import { EVENTS } from "../../../core/application/events/lines";
 import { checkCommand, recordedJob } from "../../../core/application/page/entity";
 import { EXCLUDING, isHidden, leaseIdBound, waiterRange } from "../../../core/client/keys";
 import { DONE, FORBIDDEN } from "../../../core/reasons";
@@ -158,7 +159,7 @@ export class Overview {
 					value: valueAmong(known, entity),
 					front: frontOf(entity, jobs),
 				})),
-				events: eventLinesAmong(pairs),
+				events: eventLinesAmong([...known.values()]),
 				readMs: Date.now(),
 			};
 			const note = more ? `These are the first ${KEYS_MAX} keys, and their jobs. Choose others with --prefix.` : "";
@@ -176,7 +177,7 @@ export class Overview {
 		return answer;
 	}
 
-	/** @returns by key: the first keys, and those of the entities and of their jobs that lie behind them */
+	/** @returns by key: the first keys, and those of the events, the entities and their jobs that lie behind them */
 	async #withDeclared({ more, pairs, revision }: RangeAnswer): Promise<Map<string, Pair>> {
 		if (more && this.#behind.revision !== revision) {
 			const ranges = this.#entities.flatMap((entity): Range[] => [
@@ -185,6 +186,7 @@ export class Overview {
 					job ? [waiterRange(job, EXCLUDING, leaseIdBound(revision))] : [],
 				),
 			]);
+			if (EVENTS.startsWith(this.#prefix)) ranges.push(withPrefix(EVENTS));
 			const start = nextKey(pairs[pairs.length - 1].key);
 			const found = await scan(ranges, start, (from, to) => this.#read(this.#client.rangePage(from, to)));
 			this.#behind = { revision, pairs: found };

@@ -4,13 +4,17 @@ import { EVENTS, type Line, SHEET_BYTES, STANDING, stampOf } from "../../../core
 import { bytesOfLines, linesOf, withLine } from "../../../core/application/events/room";
 import { eventsIn, withPowerCuts } from "../../../host/entities/events";
 import type { Board } from "../../../host/testing/board";
-import { AT_LEVEL_6, MINUTE_MS, start } from "../testing/alert-site";
+import { Random } from "../../../sim/random";
+import { AT_LEVEL_6, AT_LEVEL_7, MINUTE_MS, start } from "../testing/alert-site";
 import type { Kit } from "../testing/problem-site";
 
 const BOOTS = [1, 2, 3].map((id) => `Board ${id} started when its power came on`);
 
-async function site({ more = (_: Kit): unknown => 0, ofSite = false, isKept = (): boolean => true } = {}) {
-	const started = await start(AT_LEVEL_6, {
+async function site(
+	{ more = (_: Kit): unknown => 0, ofSite = false, isKept = (): boolean => true } = {},
+	level = AT_LEVEL_6,
+) {
+	const started = await start(level, {
 		mute: [1, 2, 3],
 		ofSite,
 		entities: { speed: { type: "number", min: 0, max: 9 } },
@@ -161,6 +165,58 @@ describe("the list of events", function () {
 		while (add(`more ${serial}`, "", STANDING));
 		assert.ok(add("last", ""));
 		assert.equal(names("standing").length, 1);
+	});
+
+	it("has a flood although smaller alarms fill the list, and lists none of those twice", async () => {
+		const { alarm, boards, words } = await site({}, AT_LEVEL_7);
+		for (const id of [1, 2, 3]) for (const name of "abcd") alarm(id, name, "needs service ".repeat(4));
+		await boards.advance(30_000);
+		alarm(3, "pit", "the water does not fall");
+		await boards.advance(5000);
+		const listed = await words();
+		assert.deepEqual(
+			[..."abcdp"].filter((name) => !listed.some((line) => line.startsWith(name))),
+			[],
+		);
+		await boards.advance(1.5 * MINUTE_MS);
+		assert.deepEqual(await words(), listed);
+		for (const id of [1, 2, 3]) for (const name of "abcd") alarm(id, name);
+		await boards.advance(MINUTE_MS);
+		assert.deepEqual(
+			(await words()).filter((line) => !line.startsWith("Over")),
+			listed,
+		);
+	});
+
+	it("has one event for each outage of the router, and keeps the flood before them", async () => {
+		const more = ({ cluster }: Kit) => cluster.lead("fan", { allowManyHoldersAfterMs: 4000 });
+		const { alarm, boards, events } = await site({ more }, AT_LEVEL_7);
+		alarm(3, "pit", "full");
+		for (let outage = 0; outage < 3; outage++) {
+			boards.setWifi(false);
+			await boards.advance(40_000);
+			alarm(3, "pit");
+			boards.setWifi(true);
+			await boards.advance(80_000);
+		}
+		const all = await events();
+		const boardsOf = (wanted: string) => all.filter(({ code }) => code === wanted).map(({ board }) => board);
+		assert.deepEqual([boardsOf("ALARM"), boardsOf("NO_MAJORITY")], [[3, 3], Array(6).fill(0)]);
+	});
+
+	it("takes any line at level 7, and always keeps the newest four alarms", () => {
+		const sheets: (readonly Line[])[] = [[], [], [], []];
+		const random = new Random(1);
+		const alarms: Line[] = [];
+		for (let serial = 50_000; serial < 52_000; serial++) {
+			const begin = stampOf(serial, 1.8e12);
+			const [kind, end] = [random.below(4) ? "11" : "1", random.below(4) ? begin : STANDING];
+			const line = { kind, board: 1, name: `${serial}`, text: "x".repeat(Math.min(64, random.below(99))), begin, end };
+			const { lines, sheet } = withLine(sheets, line, true) ?? assert.fail();
+			sheets[sheet] = lines;
+			if (kind === "1") alarms.push(line);
+			assert.ok([line, ...alarms.slice(-4)].every((one) => linesOf(sheets).includes(one)));
+		}
 	});
 
 	it("tells of each power cut of the site in one line", () => {

@@ -118,6 +118,14 @@ describe("the keys of the overview", () => {
 		assert.deepEqual(new Set((await overview.keys()).entities.map(({ value }) => value)), new Set(["off"]));
 	});
 
+	it("include the events, also behind the first 200 keys", async () => {
+		for (let at = 0; at < 205; at++) await put(`aisle/${at}`, "");
+		const line = "1\t0\t1.0\t2.0\tpit\tfull\n";
+		await put("balsa/alerts/events/0", line);
+		assert.equal((await overviewOf([], {}).keys()).events, line);
+		for (let at = 0; at < 205; at++) await client.delete(`aisle/${at}`);
+	});
+
 	it("take a few requests with 200 entities, most of them behind the first 200 keys", async () => {
 		const keys = Array.from({ length: 200 }, (_, at) => `site/${100 + at}`);
 		for (const key of [...keys, ...keys.map((key) => `b${key}`).slice(0, 150), ...keys.map((key) => `${key}x`)])

@@ -1,0 +1,192 @@
+/** The owner hears of each occurrence of an alarm, whatever else has been posted or has failed. */
+import assert from "node:assert/strict";
+import { NO_CONNECTION, NO_STATUS } from "../../../core/application/alerts/post";
+import { AT_LEVEL_6, AT_LEVEL_7, MINUTE_MS, start } from "./alert-site";
+import type { Kit } from "./problem-site";
+
+type Site = Awaited<ReturnType<typeof start>>;
+
+const WITH_REMINDERS = { alerts: { remindMinutes: 2 }, entities: {} };
+
+/** Leaves the boards as after so many posts about other things. */
+async function spendTokens({ boards }: Site, tokens: number): Promise<void> {
+	for (const board of boards.all) {
+		board.cutPower();
+		board.chip.nvs.set("alertsClock", "1");
+		board.chip.nvs.set("alertsMemo", JSON.stringify([[tokens * 10 * MINUTE_MS, 0, [], 1], []]));
+		board.powerOn();
+	}
+	await boards.advance(20_000);
+}
+
+async function tapSeen({ ask, boards, page }: Site): Promise<void> {
+	await boards.advance(8000);
+	assert.equal((await ask(boards.all[0], "POST /seen", { seen: (await page(boards.all[0])).uptimeMs })).status, 200);
+}
+
+describe("an occurrence of an alarm", () => {
+	it('ends its "Seen", although the limit holds its end back', async () => {
+		const site = await start(AT_LEVEL_6, { ...WITH_REMINDERS, ofSite: true });
+		const { alarm, boards, messages, posted } = site;
+		await spendTokens(site, 20);
+		alarm(2, "pit", "full");
+		await posted("pit: full");
+		await tapSeen(site);
+		alarm(2, "pit");
+		await boards.advance(1.5 * MINUTE_MS);
+		alarm(2, "pit", "again");
+		await posted("pit: again");
+		assert.deepEqual(messages(), ["pit: full", "pit: again"]);
+	});
+
+	it('keeps a "Seen" that comes before its post', async () => {
+		const site = await start({ ...AT_LEVEL_6, boards: 1 }, WITH_REMINDERS);
+		site.server.answer = () => 500;
+		site.alarm(1, "pit", "full");
+		await tapSeen(site);
+		site.server.answer = () => 200;
+		await site.boards.advance(4 * MINUTE_MS);
+		assert.deepEqual(site.messages(), ["pit: full (board 1)"]);
+	});
+
+	it("gets its begin, reminder and end ten times, although the limit is used up", async () => {
+		const site = await start({ ...AT_LEVEL_7, boards: 1 }, WITH_REMINDERS);
+		const { alarm, boards, messages, posted } = site;
+		await spendTokens(site, 33);
+		for (let flood = 1; flood <= 10; flood++) {
+			alarm(1, "pit", `flood ${flood}`);
+			await posted(`Still: pit: flood ${flood} (board 1)`, 2.5 * MINUTE_MS);
+			alarm(1, "pit");
+			await boards.advance(45_000);
+			assert.equal(messages().length, 3 * flood);
+		}
+	});
+
+	it("uses up its quota if it flaps, also through restarts, and another alarm is still news", async () => {
+		const { alarm, boards, messages, posted } = await start({ ...AT_LEVEL_7, boards: 1 });
+		for (let flap = 1; flap <= 60; flap++) {
+			alarm(1, "door", flap % 2 === 1 ? "open" : undefined);
+			await boards.advance(flap % 2 === 1 ? 10_000 : 50_000);
+			if (flap % 20 === 0) boards.all[0].powerOn();
+		}
+		assert.equal(messages().length, 2 * 12 + 1);
+		alarm(1, "fire", "hot");
+		await posted("fire: hot (board 1)");
+	});
+
+	it("is repeated in time by the last living board, which also posts the next one", async () => {
+		const site = await start(AT_LEVEL_7, WITH_REMINDERS);
+		const { alarm, boards, posted } = site;
+		await spendTokens(site, 33);
+		for (const board of boards.all.slice(0, 2)) board.cutPower();
+		for (const text of ["hot", "hot again"]) {
+			await boards.advance(MINUTE_MS);
+			alarm(3, "barn", text);
+			await posted(`Still: barn: ${text} (board 3)`, 2.5 * MINUTE_MS);
+			alarm(3, "barn");
+		}
+	});
+
+	it("is posted late if it came and went while its board had neither the internet nor a majority", async () => {
+		const { alarm, boards, posted } = await start(AT_LEVEL_7);
+		boards.setInternet(false);
+		for (const board of boards.all.slice(0, 2)) board.cutPower();
+		for (const text of ["full", undefined]) {
+			alarm(3, "pit", text);
+			await boards.advance(MINUTE_MS);
+		}
+		boards.setInternet(true);
+		await posted("pit: full (board 3, last known)", 6 * MINUTE_MS);
+	});
+
+	for (const laterMs of [2000, 25_000])
+		it(`is posted by a board that raises it again ${laterMs} ms after it was cut off, and ended later`, async () => {
+			const { alarm, boards, posted, site, taken } = await start(AT_LEVEL_6);
+			const lone = boards.all[site.leader.id === 3 ? 1 : 2];
+			const lastWord = () => taken.filter(({ name }) => name === "pit").at(-1)?.message;
+			alarm(lone.id, "pit", "full");
+			await boards.advance(20_000);
+			alarm(lone.id, "pit");
+			await boards.advance(25_000);
+			boards.split(lone);
+			await boards.advance(laterMs);
+			alarm(lone.id, "pit", "again");
+			await posted(`Over: pit (board ${lone.id})`);
+			await boards.advance(MINUTE_MS);
+			assert.equal(lastWord(), `pit: again (board ${lone.id})`);
+			alarm(lone.id, "pit");
+			await boards.advance(2000);
+			boards.heal();
+			await boards.until(() => lastWord() === `Over: pit (board ${lone.id})`, 3 * MINUTE_MS);
+		});
+});
+
+describe("Balsa's own problems at level 7", () => {
+	it("have a post for each further dead board, although the limit is used up", async () => {
+		const site = await start({ ...AT_LEVEL_7, boards: 5 });
+		await spendTokens(site, 33);
+		for (const board of site.boards.all.slice(3)) {
+			board.cutPower();
+			await site.posted(`NO_ANSWER: the leader does not hear the board (board ${board.id})`);
+		}
+	});
+
+	it("have no post or event for a job that runs alone during a boot, but both if it goes on", async () => {
+		function more({ cluster, keepEvents }: Kit): void {
+			keepEvents(cluster);
+			cluster.lead("fan", { allowManyHoldersAfterMs: 4000 });
+		}
+		const { boards, page, taken } = await start(AT_LEVEL_7, { entities: {}, more });
+		const told = [];
+		for (const aloneMs of [10_000, 40_000]) {
+			boards.split(boards.all[0]);
+			boards.all[0].powerOn();
+			await boards.advance(aloneMs);
+			boards.heal();
+			await boards.advance(MINUTE_MS);
+			const { events = "" } = await page(boards.all[0]);
+			told.push(
+				taken.some(({ code }) => code === "JOB_WITHOUT_MAJORITY"),
+				/^3\t/m.test(events),
+			);
+		}
+		assert.deepEqual(told, [false, false, true, true]);
+	});
+});
+
+describe("posts that fail", () => {
+	it("are retried by the boards in turn, and all arrive once within five minutes of the server's return", async () => {
+		const { alarm, boards, messages, server, tries } = await start();
+		server.answer = () => 504;
+		for (const id of [1, 2, 3]) alarm(id, `room ${id}`, "cold");
+		await boards.advance(10 * MINUTE_MS);
+		tries.length = 0;
+		await boards.advance(15 * MINUTE_MS);
+		const senders = tries.map(({ from }) => from);
+		server.answer = () => 200;
+		await boards.advance(5.5 * MINUTE_MS);
+		assert.deepEqual([messages().length, new Set(messages()).size, senders.sort()], [3, 3, [1, 2, 3]]);
+	});
+
+	it("are retried by each board that has no connection, because only one may get it back", async () => {
+		const { alarm, boards, server, tries } = await start({ boards: 2 });
+		server.answer = () => NO_CONNECTION;
+		for (const name of ["a", "b", "c"]) alarm(1, name, "cold");
+		await boards.advance(7 * MINUTE_MS);
+		tries.length = 0;
+		await boards.advance(5 * MINUTE_MS);
+		assert.deepEqual(tries.map(({ from }) => from).sort(), [1, 2]);
+	});
+
+	it("do not flood a server that never answers while an alarm flaps", async () => {
+		const { alarm, boards, messages, posted, server } = await start({ ...AT_LEVEL_7, boards: 1 });
+		server.answer = () => NO_STATUS;
+		for (let flap = 1; flap <= 80; flap++) {
+			alarm(1, "door", flap % 2 === 1 ? "open" : undefined);
+			await boards.advance(flap % 2 === 1 ? 10_000 : 50_000);
+		}
+		assert.ok(messages().length <= 32, `${messages().length}`);
+		alarm(1, "fire", "hot");
+		await posted("fire: hot (board 1)", 6 * MINUTE_MS);
+	});
+});
