@@ -51,6 +51,8 @@ export class Air {
 	second: Router | null = null;
 	/** The MAC addresses of the chips that reach each other chip, but not the access point. */
 	readonly outOfRange = new Set<string>();
+	/** By MAC address: the access point of a chip that does not use the router's own. */
+	readonly accessPoints = new Map<string, Router>();
 	timing = SIMPLE;
 	readonly random: Random;
 	readonly devices: Device[] = [];
@@ -67,6 +69,11 @@ export class Air {
 		if (ssid !== this.ssid || channel !== this.channel) this.routerBoots++;
 		this.ssid = ssid;
 		this.channel = channel;
+	}
+
+	/** Makes a mesh. From its next join on, this chip uses a second access point, which fails with the router. */
+	addAccessPoint(mac: string, channel: number): void {
+		this.accessPoints.set(mac, Object.assign(Object.create(this), { channel, bssid: "f09fc20000a2" }));
 	}
 
 	/** Takes a channel for a time, as soon as it is free. @returns when that time ends */

@@ -84,7 +84,7 @@ export class Association {
 
 	private lookFor(ssid: string): Router {
 		const { air } = this;
-		return (this.router = air.second?.ssid === ssid ? air.second : air);
+		return (this.router = air.second?.ssid === ssid ? air.second : (air.accessPoints.get(this.mac) ?? air));
 	}
 
 	private sees(ssid: string, channel = this.router.channel): boolean {
