@@ -2,6 +2,7 @@
 import { basename } from "node:path";
 import { compileFunction } from "node:vm";
 import { buildSync } from "esbuild";
+import { FOR_NODE, withConstants } from "../../build/for-node.mjs";
 import { ROOT } from "../../paths";
 
 /** By the last part of their names. */
@@ -25,17 +26,17 @@ const loaders = new Map<FirmwareName, Load>();
 export function compileFirmware(entry: string, others: readonly string[] = [], root = ROOT): Load {
 	const exports = [entry, ...others].map((path) => `export * from "./${path}";`);
 	const [bundle] = buildSync({
+		...FOR_NODE,
 		stdin: { contents: `export { default } from "./${entry}"; ${exports.join("")}`, resolveDir: root },
 		absWorkingDir: root,
 		nodePaths: [root],
-		bundle: true,
 		write: false,
 		format: "cjs",
-		// It puts the values of constants in their place, which V8 cannot do with the variables of a bundle.
-		minifySyntax: true,
 		external: ["*/natives", "./crypto", "*/update", "embedded:*", "mc/config", "pins/digital", "timer"],
 	}).outputFiles;
-	const load = compileFunction(bundle.text, ["module", "require", "globalThis"], { filename: "esp32-firmware.js" });
+	const load = compileFunction(withConstants(bundle.text), ["module", "require", "globalThis"], {
+		filename: "esp32-firmware.js",
+	});
 	return (modules, globals) => {
 		const module = { exports: {} };
 		load(module, (name: string) => modules[basename(name)], globals);
