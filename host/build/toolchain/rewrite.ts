@@ -111,12 +111,13 @@ export async function inlineConstants(code: string, map: string): Promise<{ code
 /** @returns the value of an expression over numbers and known constants; undefined for any other */
 function evaluate(expression: Expression, code: string, known: ReadonlyMap<string, number>): number | undefined {
 	let isArithmetic = true;
+	const used = new Map<string, number | undefined>();
 	traverseFast(expression, (node) => {
-		if (isIdentifier(node)) isArithmetic &&= known.has(node.name);
+		if (isIdentifier(node)) used.set(node.name, known.get(node.name));
 		else isArithmetic &&= ["NumericLiteral", "UnaryExpression", "BinaryExpression"].includes(node.type);
 	});
-	if (!isArithmetic) return undefined;
+	if (!isArithmetic || [...used.values()].includes(undefined)) return undefined;
 	const text = code.slice(expression.start as number, expression.end as number);
-	const value: unknown = new Function(...known.keys(), `return (${text});`)(...known.values());
+	const value: unknown = new Function(...used.keys(), `return (${text});`)(...used.values());
 	return typeof value === "number" && Number.isFinite(value) ? value : undefined;
 }
