@@ -161,13 +161,14 @@ export class Runtime {
 		const { activities, calls, side } = this;
 		const lookMs = calls.nowMs - (calls.nowMs % LOOK_MS) + LOOK_MS;
 		calls.tick(this.nowMs);
-		side.beginTurn(calls, this.nowMs);
+		side.beginTurn(calls, calls.nowMs);
 		if (calls.nowMs >= lookMs) this.host.lookForProblems?.();
 		let dueMs = Infinity;
 		for (let at = 0; at < activities.length; at++) {
+			const activity = activities[at];
 			// Each reads the clock again, because a callback before it may have taken long.
-			dueMs = Math.min(dueMs, activities[at].turn(this.nowMs));
-			if (activities[at].isOver) activities.splice(at--, 1);
+			dueMs = Math.min(dueMs, activity.turn(this.nowMs));
+			if (activity.isOver) activities.splice(at--, 1);
 		}
 		calls.turn(side);
 		return Math.max(0, Math.min(Math.min(dueMs, calls.dueMs) - this.nowMs, IDLE_MS_MAX));

@@ -67,8 +67,8 @@ export const NOT_FOR_NODE = -1;
 const ADDED_BYTES = HEAD_BYTES - BODY_OFFSET + SEAL_TAG_BYTES;
 /** Offset of the last byte of the sequence number. */
 const LAST_DIGIT = HEAD_BYTES - 1;
-/** The sum of both halves of the replay window when no frame in it is missing. */
-const NONE_MISSING = 2 * 0xffffffff;
+/** The bits of a half of the replay window in which no frame is missing. */
+const NONE_MISSING = -1;
 /**
  * When the first byte of the sequence number reaches this value, half of the numbers are used, and a new session is
  * due.
@@ -323,7 +323,7 @@ export class SealedNetwork implements Network {
 		if (!cipher.open(table, key, buffer, ASSOCIATED_BYTES, NONCE_AT, HEAD_BYTES, text, BODY_OFFSET))
 			return this.drop(DROP_TAG);
 		// Usually the frame is the next one and none is missing, so the bits of the replay window stay as they are.
-		if (step === 1 && sessions.earlier[row] + sessions.recent[row] === NONE_MISSING) highest[row] = sequence;
+		if (step === 1 && (sessions.earlier[row] & sessions.recent[row]) === NONE_MISSING) highest[row] = sequence;
 		else {
 			sessions.note(row, sequence);
 			sessions.flags[row] |= IS_CONFIRMED;

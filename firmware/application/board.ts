@@ -107,8 +107,7 @@ export class ApplicationBoard extends Board implements Host {
 	}
 
 	override get address(): string {
-		const { radio } = this.options;
-		return radio === undefined ? super.address : (radio.address ?? "");
+		return this.station?.joinedAddress ?? this.options.radio?.address ?? "";
 	}
 
 	protected override startRadio(): void {
@@ -127,7 +126,7 @@ export class ApplicationBoard extends Board implements Host {
 	}
 
 	protected override turn(): void {
-		super.turn();
+		this.turnNode();
 		Timer.schedule(this.timer, this.runtime.turn(), REPEAT_MS);
 	}
 

@@ -69,6 +69,13 @@ function freeLine(): string {
 	return `${freeBytes(0)} bytes (${freeBytes(1)} at least), largest block ${freeBytes(2)}, stack ${freeBytes(3)} at least`;
 }
 
+function lightOf(member: Member | null): number {
+	if (member === null) return LIGHT_NO_NODE;
+	const { leader, self } = member.raft;
+	if (leader === NOBODY) return LIGHT_NO_LEADER;
+	return leader === self ? LIGHT_LEADER : LIGHT_FOLLOWER;
+}
+
 function devicePorts(network: Network, flash: Flash, trace: Trace): NodePorts {
 	return {
 		network,
@@ -138,7 +145,7 @@ export class Board implements Actions {
 	start(): void {
 		this.log(`balsa on ${this.mac}, started by ${this.crashes.reason}; try help`);
 		try {
-			this.panel = new Panel(config);
+			if (config["ledPin"] !== undefined || config["buttonPin"] !== undefined) this.panel = new Panel();
 		} catch (error) {
 			this.log(`no LED and no button: ${messageOf(error)}`);
 		}
@@ -265,8 +272,13 @@ export class Board implements Actions {
 		this.log(`node ${this.state}${found}`);
 	}
 
-	/** Runs one turn of the replica, when datagrams wait or when the time has come that it asked for. */
+	/** Runs when datagrams wait, or when the time has come that the last turn asked for. */
 	protected turn(): void {
+		this.turnNode();
+	}
+
+	/** For a subclass, because a method with `super` does not become compact code. */
+	protected turnNode(): void {
 		if (this.node === null || this.turnTimer === null) return;
 		const waitMs = Math.min(TURN_MS_MAX, Math.ceil(this.node.turn()));
 		// A node that has forgotten a promise stops, and returns in its next incarnation, without a restart.
@@ -277,25 +289,25 @@ export class Board implements Actions {
 
 	/** Does all that the board does besides the node's turns. In steady state it allocates nothing. */
 	private step(): void {
+		const { panel } = this;
 		const nowMs = milliseconds();
 		this.serial.step(nowMs);
-		if (this.panel?.wasHeld(nowMs) && this.settings.isKnown) {
+		if (panel?.wasHeld(nowMs) && this.settings.isKnown) {
 			this.log("the button was held: the board forgets its network, and keeps its journal");
 			this.setNetwork("", "");
 			this.setFixedAddress("");
 			this.restart();
 		}
-		const { address, leader } = this;
+		const { address } = this;
 		if (address !== this.lastAddress) this.onAddress(address);
-		this.spare?.step(nowMs);
+		this.network?.step(nowMs);
 		const member = this.node?.member ?? null;
-		if (member === null) return this.panel?.show(LIGHT_NO_NODE, nowMs);
+		panel?.show(lightOf(member), nowMs);
+		if (member === null) return;
 		// The SDK's engine would copy a literal "" each time.
 		if (address) this.discovery.step(member, nowMs);
 		if (address && nowMs >= this.listenMs) this.rejoinIfAlone(member, nowMs);
 		if (this.station?.other) stayTogether(this, member, this.spare, nowMs);
-		if (leader === 0) this.panel?.show(LIGHT_NO_LEADER, nowMs);
-		else this.panel?.show(leader === member.journal.id ? LIGHT_LEADER : LIGHT_FOLLOWER, nowMs);
 	}
 
 	private rejoinIfAlone(member: Member, nowMs: number): void {

@@ -1,4 +1,5 @@
 /** A board's LED and button. Boards have them at different pins, so the build names them: `ledPin=2 buttonPin=0`. */
+import config from "mc/config";
 import Digital from "pins/digital";
 
 // What the LED shows: one bit for each of the 16 steps of two seconds.
@@ -23,23 +24,25 @@ function openPin(value: unknown, mode: number): Digital | null {
 
 export class Panel {
 	private readonly led: Digital | null;
-	/** The level at which the LED is dark. */
-	private readonly dark: number;
+	/** 1 while the LED is on, 0 while it is off, and -1 at first. */
+	private lit = -1;
 	/** It connects its pin to the ground. */
 	private readonly button: Digital | null;
 	/** When the button will have been held long enough. A pin that is low from the start never counts. */
 	private heldMs = Infinity;
 
-	/** @param config the values of the build @throws Error if a pin does not exist */
-	constructor(config: Readonly<Record<string, unknown>>) {
+	/** @throws Error if a pin does not exist */
+	constructor() {
 		this.led = openPin(config["ledPin"], Digital.Output);
-		this.dark = config["ledActiveLow"] === "1" ? 1 : 0;
 		this.button = openPin(config["buttonPin"], Digital.InputPullUp);
 	}
 
 	/** @param light one of the patterns above */
 	show(light: number, nowMs: number): void {
-		this.led?.write(((light >> (Math.floor(nowMs / STEP_MS) % STEPS)) & 1) ^ this.dark);
+		const lit = (light >> (Math.floor(nowMs / STEP_MS) % STEPS)) & 1;
+		if (lit === this.lit) return;
+		this.lit = lit;
+		this.led?.write(config["ledActiveLow"] === "1" ? 1 - lit : lit);
 	}
 
 	/** Looks at the button. @returns true once for each press of ten seconds */

@@ -14,7 +14,7 @@ import type { Member } from "../../core/replica/member";
 import type { Replica } from "../../core/replica/replica";
 import { NOT_FOR_NODE } from "../../core/secure/network";
 import { BODY_OFFSET, CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../core/wire/frame";
-import { espNowOpen, espNowReceive, milliseconds, radioChannel } from "../../platform/moddable/natives";
+import { datagramSend, espNowOpen, espNowReceive, milliseconds, radioChannel } from "../../platform/moddable/natives";
 import { DeviceNetwork } from "../../platform/moddable/network";
 import { ANSWER, OFFER, PROBE, ROUND_MS, SparePeers, TAKEN } from "./spare-peers";
 import { MAC_BYTES, SpareQueue } from "./spare-queue";
@@ -79,8 +79,7 @@ export class SparePath extends DeviceNetwork {
 		this.isOpen = espNowOpen(onReadable);
 	}
 
-	/** Call it many times a second. */
-	step(nowMs: number): void {
+	override step(nowMs: number): void {
 		this.queue.flush();
 		const { node } = this.owner;
 		if (nowMs < this.roundMs || !this.isOpen || !node?.member || node.status.sealed === null) return;
@@ -90,7 +89,7 @@ export class SparePath extends DeviceNetwork {
 
 	override send(address: number, port: number, buffer: Uint8Array, length: number): void {
 		const isCopy = this.sendFrame(address, port, buffer, length);
-		if (this.passesThrottle(isCopy ? BUCKET_MS : TOKEN_MS)) super.send(address, port, buffer, length);
+		if (this.passesThrottle(isCopy ? BUCKET_MS : TOKEN_MS)) datagramSend(address, port, buffer, length);
 	}
 
 	/** Sends by ESP-NOW to a member that is silent on UDP. @returns true if it did, and the path is known to reach the member */
@@ -116,7 +115,7 @@ export class SparePath extends DeviceNetwork {
 	}
 
 	override receive(buffer: Uint8Array): number {
-		const length = super.receive(buffer);
+		const length = this.receiveUdp(buffer);
 		this.wasUdp = length > 0;
 		if (length === 0) return this.receiveFrame(buffer);
 		const nowMs = milliseconds();

@@ -40,7 +40,13 @@
 /* milliseconds(): time since boot. The 64-bit counter of microseconds is corrected after light sleep and never wraps. */
 void xs_balsa_milliseconds(xsMachine *the)
 {
-	xsmcSetNumber(xsResult, (double)(esp_timer_get_time() / 1000));
+	int64_t now = esp_timer_get_time() / 1000;
+
+	/* No ESP32 computes with doubles in hardware. */
+	if (now <= INT32_MAX)
+		xsmcSetInteger(xsResult, (int32_t)now);
+	else
+		xsmcSetNumber(xsResult, (double)now);
 }
 
 /* random32(): truly random while the radio is on, and sdkconfig.defaults keeps it on from the start of Wi-Fi. */

@@ -21,7 +21,15 @@ export class DeviceNetwork implements Network {
 		datagramOpen(port, onReadable);
 	}
 
+	/** The board calls it many times a second, for the timers of a subclass. */
+	step(_nowMs: number): void {}
+
 	receive(buffer: Uint8Array): number {
+		return this.receiveUdp(buffer);
+	}
+
+	/** For a subclass, because a method with `super` does not become compact code. */
+	protected receiveUdp(buffer: Uint8Array): number {
 		const length = datagramReceive(buffer);
 		if (length > 0) {
 			this.sourceAddress = datagramAddress();

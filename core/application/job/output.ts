@@ -134,8 +134,13 @@ export class RestingOutput extends JobOutput {
 	}
 
 	override drive(driver: OutputDriver, untilMs: number): boolean {
+		return this.driveIfRested(driver, untilMs);
+	}
+
+	/** For a subclass, because a method with `super` does not become compact code. */
+	protected driveIfRested(driver: OutputDriver, untilMs: number): boolean {
 		const wasOn = this.isOn;
-		if (this.outputs.runtime.nowMs >= this.restedMs) this.endMs = 0;
+		if (this.endMs !== 0 && this.outputs.runtime.nowMs >= this.restedMs) this.endMs = 0;
 		this.isOn = this.isWanted && this.endMs === 0 && (wasOn || this.mayStart);
 		const isInTime = driver.drive(this.pin, this.isOn ? untilMs : 0);
 		if (wasOn && !this.isOn) this.rest();

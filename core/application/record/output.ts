@@ -70,7 +70,7 @@ export class RecordedOutput extends RestingOutput {
 	}
 
 	override drive(driver: OutputDriver, untilMs: number): boolean {
-		const isInTime = super.drive(driver, untilMs);
+		const isInTime = this.driveIfRested(driver, untilMs);
 		const { aim } = this;
 		this.count(this.isOn && isInTime ? untilMs : 0);
 		if (aim !== this.lastAim) this.outputs.runtime.host.wake();

@@ -47,7 +47,7 @@ export class Serial {
 	/** Handles the bytes that have come. Without any, it allocates nothing. */
 	step(nowMs: number): void {
 		const { improv, lines, typed } = this;
-		for (let reads = 0; this.release(nowMs); ) {
+		for (let reads = 0; this.held === null || this.release(this.held, nowMs); ) {
 			if (this.at === this.count) {
 				this.at = 0;
 				this.count = reads++ < READS_PER_STEP ? consoleRead(typed) : 0;
@@ -62,9 +62,7 @@ export class Serial {
 	}
 
 	/** Executes the line that is held, if it may. @returns false if it must wait */
-	private release(nowMs: number): boolean {
-		const { held } = this;
-		if (held === null) return true;
+	private release(held: string, nowMs: number): boolean {
 		if (this.task.isBusy && (nowMs - this.heldMs < PATIENCE_MS || !/^\s*(show|help)\s*$/.test(held))) return false;
 		this.held = null;
 		this.execute(held);

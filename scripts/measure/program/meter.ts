@@ -39,7 +39,8 @@ export class Meter {
 		const { alarms } = chip;
 		let alarm = alarms[0];
 		for (let at = 1; at < alarms.length; at++) if (alarms[at].dueMs < alarm.dueMs) alarm = alarms[at];
-		chip.nowMs = Math.max(chip.nowMs, alarm.dueMs);
+		// A chip's clock gives an integer of XS, and `Math.max` a double.
+		chip.nowMs = Math.max(chip.nowMs, alarm.dueMs) | 0;
 		if (alarm.repeatMs === 0) Timer.clear(alarm);
 		alarm.dueMs = chip.nowMs + alarm.repeatMs;
 		this.turnStart = microseconds();
