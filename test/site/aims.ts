@@ -1,9 +1,9 @@
 /** Sites that aim many faults at one feature, for `pumps` and `machines`. */
 import { HIGHEST_LEVEL } from "../../core/level";
-import { RELEASES } from "../release/released";
+import { LAST_RELEASE, releaseOf } from "../release/released";
 import { Dice, drawChargers, drawPlan, type FaultName, type Plan } from "./plan";
 
-const [BEFORE_FAIR_SHARES] = RELEASES.filter(({ version }) => version === "0.4.0");
+const BEFORE_FAIR_SHARES = releaseOf("0.4.0");
 const HARD_FAULTS: readonly FaultName[] = ["hang", "blackout", "takeover", "ordinary", "ordinary", "ordinary"];
 
 /** @param draw says how the site differs from three boards with only a pump */
@@ -56,6 +56,7 @@ export const AIMS = {
 			meter: undefined,
 			fixed: ids,
 		};
-		return { level: 4, old: { commit: BEFORE_FAIR_SHARES.commit, ids }, chargers, faults: ["hang", "ordinary"] };
+		const { commit, level } = dice.pick(BEFORE_FAIR_SHARES, LAST_RELEASE);
+		return { level, old: { commit, ids }, chargers, faults: ["hang", "ordinary"] };
 	}),
 };

@@ -22,7 +22,10 @@ const options = npmCommand(
 	.option("--emulated", "measure on five emulated boards")
 	.option("--deaths", "count how often the job stops when another board dies")
 	.option("--hours <count>", "count the job's stops in so many hours with 5 % loss and erases of 400 ms", Number)
-	.option("--safety", "check that there never are two holders, under faults and beside members of 0.3.0 and 0.4.0")
+	.option(
+		"--safety",
+		"check that there never are two holders, under faults and beside members of 0.3.0, 0.4.0 and the last release",
+	)
 	.parse()
 	.opts<{
 		seeds: number;

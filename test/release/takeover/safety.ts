@@ -1,17 +1,17 @@
 /**
- * Never two holders. One seed has a job for each lease. Its boards begin with release 0.4.0, or in every third seed with
- * 0.3.0 and below level 4. They suffer faults twice: while only some are updated, and after all are updated and the level
+ * Never two holders. One seed has a job for each lease. Its boards begin with 0.3.0, 0.4.0 or the last release,
+ * by turns. They suffer faults twice: while only some are updated, and after all are updated and the level
  * is raised. Each clock errs as much as it may, and answers come late and twice.
  */
 import assert from "node:assert/strict";
 import { Configuration, DRIFT_PER_MILLE } from "../../../core/configuration";
-import { SHORT_LEASES_LEVEL } from "../../../core/level";
+import { HIGHEST_LEVEL, SHORT_LEASES_LEVEL } from "../../../core/level";
 import { NO_CALL } from "../../../core/raft/data/proposals";
 import { Random } from "../../../sim/random";
 import type { Kit } from "../behaviour/site";
 import { MixedBoards } from "../mixed-boards";
-import type { Release } from "../released";
-import { LEASES, leads, memberOf, nameOf, WITH_BACKOFF, WITH_FLOOR } from "./site";
+import { LAST_RELEASE, type Release } from "../released";
+import { LEASES, leads, MIXED_RELEASES, memberOf, nameOf, WITH_FLOOR } from "./site";
 
 const FIRST_PIN = 5;
 /** The longest block that the guarantee of `onStop` allows. Outputs must survive any. */
@@ -28,7 +28,7 @@ class Trial {
 
 	constructor(seed: number) {
 		this.#random = new Random(seed);
-		this.#release = seed % 3 === 0 ? WITH_FLOOR : WITH_BACKOFF;
+		this.#release = MIXED_RELEASES[seed % MIXED_RELEASES.length];
 		this.#ids = seed % 4 === 0 ? [1, 2, 3, 4, 5] : [1, 2, 3];
 	}
 
@@ -57,14 +57,15 @@ class Trial {
 	/** Three boards compete for each job, because profile A has too few leases for five. */
 	#main({ cluster }: Kit, id: number): void {
 		const isUpdated = this.#boards.isUpdated(id);
+		const hasEachLease = isUpdated || this.#release === LAST_RELEASE;
 		const isOfLevel4 = isUpdated || this.#release !== WITH_FLOOR;
 		for (const [at, terms] of LEASES.entries()) {
 			if ((id + at) % this.#ids.length >= 3) continue;
 			const { exact, seconds = 0 } = terms;
-			// A board of a release competes with the most similar lease that it has.
+			// A board of an older release competes with the most similar lease that it has.
 			const released = { seconds: Math.max(seconds, 3), ...(isOfLevel4 && exact && { exact }) };
 			const job = cluster.lead(`${at}`, {
-				...(isUpdated ? terms : released),
+				...(hasEachLease ? terms : released),
 				onStart: () => this.starts++,
 				onStop() {},
 			});
@@ -92,8 +93,9 @@ class Trial {
 		if (!member) return false;
 		const next = new Configuration(member.raft.limits.members);
 		next.copyFrom(member.raft.configuration);
-		if (next.level >= SHORT_LEASES_LEVEL) return true;
-		next.level = SHORT_LEASES_LEVEL;
+		const level = this.#release === LAST_RELEASE ? HIGHEST_LEVEL : SHORT_LEASES_LEVEL;
+		if (next.level >= level) return true;
+		next.level = level;
 		leader.inside(() => member.requests.changeConfiguration(next, next.index));
 		return false;
 	}

@@ -2,12 +2,14 @@
 import type { LeadOptions } from "../../../core/application/campaign";
 import { LEADER } from "../../../core/raft/data/role";
 import type { Board } from "../../../host/exports/testing";
-import { RELEASES } from "../released";
+import { LAST_RELEASE, releaseOf } from "../released";
 
 /** The last release without exact leases. */
-export const [WITH_FLOOR] = RELEASES.filter(({ version }) => version === "0.3.0");
+export const WITH_FLOOR = releaseOf("0.3.0");
 /** The last release whose shortest lease is 3 s, and whose renewals back off. */
-export const [WITH_BACKOFF] = RELEASES.filter(({ version }) => version === "0.4.0");
+const WITH_BACKOFF = releaseOf("0.4.0");
+/** The releases that run beside today's code with `--safety`. */
+export const MIXED_RELEASES = [WITH_FLOOR, WITH_BACKOFF, LAST_RELEASE];
 
 export type Terms = Pick<LeadOptions, "seconds" | "exact">;
 
