@@ -1,38 +1,48 @@
-/**
- * The results are kept only in docs/evidence.md, in the column "Last run". Each names its source, so that it stays true
- * when the code changes.
- */
+/** Keeps the results in a data file, and the page in step with that file. */
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { commitOf } from "../sim/evidence";
+import type { Covered } from "./covered";
+import { withResults } from "./page";
 import type { Planned } from "./plan";
+import { type Result, type Results, withPortion } from "./results";
 
 export const PAGE = "docs/evidence.md";
+/** It is in docs/ because that folder is part of no check's source. */
+export const DATA = "docs/evidence.json";
+
+export function readResults(root: string): Results {
+	try {
+		return JSON.parse(readFileSync(join(root, DATA), "utf8"));
+	} catch (cause) {
+		throw new Error(`${DATA} cannot be read. Repair it, or restore it from git.`, { cause });
+	}
+}
 
 /** A check is stale if it has not run with the present source and command. */
-export type State = "passed" | "failed" | "stale";
-
-/** @returns the page before the check's third cell, the cell, and the page after it */
-function around(name: string, root: string): string[] {
-	const page = readFileSync(join(root, PAGE), "utf8");
-	const row = new RegExp(`^(\\| \`${name}\` \\|[^|\\n]*\\|)([^|\\n]*)`, "m").exec(page);
-	if (row === null) throw new Error(`${PAGE} has no row for the check "${name}". Add one.`);
-	return [page.slice(0, row.index) + row[1], row[2], page.slice(row.index + row[0].length)];
+export function stateOf({ command, hash, name, portions }: Planned, root: string): Result["state"] | "stale" {
+	const { large, short } = readResults(root);
+	const known = portions ? (large[name] ?? []).flatMap(({ results }) => results) : [short[name]];
+	return known.findLast((result) => result?.hash === hash && result.command === command)?.state ?? "stale";
 }
 
-function claim({ command, hash }: Planned, state: State): string {
-	return ` \`${command}\` **${state}** with source ${hash}`;
-}
-
-export function stateOf(check: Planned, root: string): State {
-	const [, cell] = around(check.name, root);
-	return (["passed", "failed"] as const).find((state) => cell.startsWith(claim(check, state))) ?? "stale";
-}
-
-export function record(check: Planned, state: State, root: string): void {
-	const [before, , after] = around(check.name, root);
-	const path = join(root, PAGE);
-	// An interruption must not leave half a page.
-	writeFileSync(`${path}.tmp`, `${before}${claim(check, state)} (${commitOf(check.sources, root)}). ${after}`);
+/** An interruption must not leave half a file. */
+function replaceFile(path: string, text: string): void {
+	writeFileSync(`${path}.tmp`, text);
 	renameSync(`${path}.tmp`, path);
+}
+
+export function writePage(root: string): void {
+	const path = join(root, PAGE);
+	replaceFile(path, withResults(readFileSync(path, "utf8"), readResults(root)));
+}
+
+export function record(check: Planned, state: Result["state"], covered: Covered, root: string): void {
+	const { command, hash, name, portions, sources } = check;
+	const result = { command, state, hash, commit: commitOf(sources, root), covered };
+	const results = readResults(root);
+	if (portions) results.large[name] = withPortion(results.large[name] ?? [], portions, result);
+	else results.short[name] = result;
+	replaceFile(join(root, DATA), `${JSON.stringify(results, null, "\t")}\n`);
+	writePage(root);
 }

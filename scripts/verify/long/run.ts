@@ -1,10 +1,11 @@
 /** Runs long checks, and records each result as soon as it is known. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, existsSync, mkdirSync, openSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { sourceHash } from "../source-hash";
+import { inWords, readCovered } from "./covered";
 import type { Planned } from "./plan";
 import { record } from "./record";
 
@@ -58,20 +59,26 @@ async function runOne(check: Planned, setting: Setting): Promise<string> {
 	const { hasSdk, root, say, signal } = setting;
 	if (check.needsSdk && !hasSdk) return "not run, because $MODDABLE names no Moddable SDK";
 	if (!isUnchanged(check, root)) return "not run, because its source has changed since this command began";
-	say(`${check.name}: ${check.command}`);
-	const log = `build/evidence/${check.name}.log`;
+	say(`${check.title}: ${check.command}`);
+	const log = `build/evidence/${check.title}.log`;
 	const startMs = Date.now();
 	const state = (await passes(check.command, join(root, log), setting)) ? "passed" : "failed";
 	if (signal.aborted) return "stopped";
 	if (!isUnchanged(check, root)) return `${state}, but does not count, because its source has changed meanwhile`;
-	record(check, state, root);
-	return `${state} after ${((Date.now() - startMs) / 60_000).toFixed(1)} minutes; see ${log}`;
+	const { covered, lacking } = readCovered(check.readers, readFileSync(join(root, log), "utf8"));
+	if (state === "passed" && lacking.length > 0) {
+		record(check, "failed", covered, root);
+		return `failed, because its output reports no ${lacking.join(" and no ")}; compare ${log} with scripts/verify/long/covered.ts`;
+	}
+	record(check, state, covered, root);
+	const outcome = state === "passed" ? `passed with ${inWords(covered)}` : state;
+	return `${outcome} after ${((Date.now() - startMs) / 60_000).toFixed(1)} minutes; see ${log}`;
 }
 
 export async function runChecks(checks: readonly Planned[], setting: Setting): Promise<void> {
 	const work = async (queue: Planned[]) => {
 		for (let check = queue.shift(); check !== undefined && !setting.signal.aborted; check = queue.shift())
-			setting.say(`${check.name}: ${await runOne(check, setting).catch(String)}`);
+			setting.say(`${check.title}: ${await runOne(check, setting).catch(String)}`);
 	};
 	// The longest begin first, so that none of them runs alone at the end.
 	const computing = checks.filter(({ isTimed }) => !isTimed).sort((a, b) => b.minutes - a.minutes);

@@ -2,6 +2,15 @@
 import { readdirSync } from "node:fs";
 import { ROOT } from "../../../host/paths";
 import { SIMULATED_BOARDS } from "../source-hash";
+import { type Readers, readersOf } from "./covered";
+
+/** A check's part in the large run. `seeds`, `minutes` and `command` are those of one portion. */
+interface Large {
+	readonly portions: number;
+	readonly seeds: number;
+	readonly minutes: number;
+	readonly command: (seed: number, seeds: number) => string;
+}
 
 export interface LongCheck {
 	readonly name: string;
@@ -9,6 +18,8 @@ export interface LongCheck {
 	readonly minutes: number;
 	/** A line for the shell. A check that demands a rare event or a share of its runs ignores the seed. */
 	readonly command: (seed: number) => string;
+	readonly readers: Readers;
+	readonly large?: Large | undefined;
 	/** Files and folders. A module that is named here also stands for all that it imports. */
 	readonly sources: readonly string[];
 	/** True if it has limits by the clock, so that no other check may run beside it. */
@@ -16,7 +27,7 @@ export interface LongCheck {
 	readonly needsSdk?: boolean;
 }
 
-type Kind = Omit<LongCheck, "name" | "minutes" | "command">;
+type Kind = Omit<LongCheck, "name" | "minutes" | "command" | "readers">;
 
 /** What decides how any check runs. */
 const TOOLS = ["package.json", "package-lock.json", "tsconfig.json", "scripts/check.mjs"];
@@ -46,15 +57,50 @@ const PROCESSORS = [
 const CHAOS = timed(...verify("chaos.ts"));
 const UPDATES = timed(...verify("updates.ts"));
 
+const LARGE: Readonly<Record<string, Large>> = {
+	site: {
+		portions: 40,
+		seeds: 50,
+		minutes: 3,
+		command: (seed, seeds) => `npm run check -- site --seed ${seed} --seeds ${seeds}`,
+	},
+	takeover: {
+		portions: 10,
+		seeds: 100,
+		minutes: 1,
+		command: (seed, seeds) => `npm run check -- takeover --safety --seed ${seed} --seeds ${seeds}`,
+	},
+	sim: {
+		portions: 10,
+		seeds: 1000,
+		minutes: 3,
+		command: (seed, seeds) => `npm run sim -- --from ${seed} --seeds ${seeds}`,
+	},
+	"sim-engines": {
+		portions: 10,
+		seeds: 1000,
+		minutes: 4,
+		command: (seed, seeds) => `npm run sim -- --engines --from ${seed + 20_000} --seeds ${seeds}`,
+	},
+	soak: {
+		portions: 10,
+		seeds: 1,
+		minutes: 7,
+		command: (seed) => `npm run check -- soak --seed ${seed} --hours 0.1 --pause 200`,
+	},
+};
+
 function check(name: string, minutes: number, kind: Kind, words: LongCheck["command"]): LongCheck {
-	return { name, minutes, ...kind, command: (seed) => `npm run check -- ${words(seed)}` };
+	const command = (seed: number) => `npm run check -- ${words(seed)}`;
+	return { name, minutes, ...kind, command, readers: readersOf(words(0)), large: LARGE[name] };
 }
 
 function sim(name: string, minutes: number, words: LongCheck["command"]): LongCheck {
-	return { name, minutes, ...SIM, command: (seed) => `npm run sim -- ${words(seed)}` };
+	const command = (seed: number) => `npm run sim -- ${words(seed)}`;
+	return { name, minutes, ...SIM, command, readers: readersOf("sim"), large: LARGE[name] };
 }
 
-/** The sizes are chosen so that all of them together take two hours on two cores. */
+/** The short sizes are chosen so that all of them together take two hours on two cores. */
 export const LONG_CHECKS: readonly LongCheck[] = [
 	check("site", 5, built("test/site/main.ts", "test/site"), (seed) => `site --seed ${seed} --seeds 150`),
 	check("pumps", 1, SITE, (seed) => `pumps --seed ${seed} --seeds 100`),
