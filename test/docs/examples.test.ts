@@ -4,6 +4,7 @@ import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFile
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { HIGHEST_LEVEL } from "../../core/level";
 import { readEntities } from "../../host/entities/entities-file";
 import { Boards } from "../../host/exports/testing";
 import { partsOf } from "../../scripts/build/reference/docstring";
@@ -61,6 +62,8 @@ describe("the examples in docstrings", () => {
 
 	before(() => {
 		folder = mkdtempSync(join(tmpdir(), "balsa-examples-"));
+		// The guide is written for a new project.
+		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ config: { clusterLevel: `${HIGHEST_LEVEL}` } }));
 		copyFileSync(join(ROOT, "examples/pump/main.js"), join(folder, "main.js"));
 		const counter = readFileSync(join(ROOT, "examples/counter.ts"), "utf8");
 		writeFileSync(join(folder, "counter.ts"), counter.replace("balsa/core", join(ROOT, "host/exports/core.ts")));
@@ -101,7 +104,9 @@ describe("the examples in docstrings", () => {
 	it("keep an alarm through a power cut and show it to a test, as docs/recipes.md and docs/testing.md say", async () => {
 		const [lasting] = blocksOf("docs/recipes.md", /air\/leak/);
 		const [printing] = blocksOf("docs/testing.md", /problems\(/);
-		const program = write(`import { alarm } from "balsa/recipes"; ${ON_A_BOARD} ${lasting} ${printing}`);
+		const program = write(
+			`import { alarm } from "balsa/recipes"; import Timer from "timer"; ${ON_A_BOARD} ${lasting} ${printing}`,
+		);
 		const boards = await Boards.start({ program, boards: 1, key: false, strict: true });
 		const [board] = boards.all;
 		const prints = (line: string) => boards.until(() => board.lines.splice(0).some((each) => each.trim() === line));
@@ -112,6 +117,8 @@ describe("the examples in docstrings", () => {
 		board.powerOn();
 		await prints("problems: leak");
 		await boards.wait(board.cluster.delete("air/leak"));
+		await boards.advance(10_000);
+		board.powerOn();
 		await prints("problems:");
 	});
 
