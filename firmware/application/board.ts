@@ -131,7 +131,7 @@ export class ApplicationBoard extends Board implements Host {
 	}
 
 	lookForProblems(): void {
-		lookForProblems(this.runtime, this.crashes.failure);
+		lookForProblems(this.runtime, this.crashes.reviewFailure(this.runtime));
 	}
 
 	print(text: string): void {

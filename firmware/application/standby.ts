@@ -49,7 +49,7 @@ export function noteCall(crashes: Crashes, module: Module, first: unknown[], las
 	try {
 		for (const part of partsOf(first, last)) if (count < PARTS_MAX) crashes.note(part, module + count++);
 	} catch {
-		// The settings are full. The part before goes too, because the board needs room to count its crashes.
+		// The settings are full. Drop the failed part and the last stored one, to leave room for the count of crashes.
 		count = Math.max(count - 2, 0);
 	}
 	forget(crashes, module, count);

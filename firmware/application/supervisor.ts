@@ -7,8 +7,10 @@
  * state machine cannot be left out. Its exceptions then stop restarting the board. Either way, the page and the alerts go on.
  */
 import { ClusterError } from "../../core/application/errors";
+import { levelOf } from "../../core/application/member/roster";
 import type { ClusterOptions } from "../../core/application/options";
 import type { Runtime } from "../../core/application/runtime";
+import { OPERATIONS_LEVEL } from "../../core/level";
 import {
 	FIRMWARE_PHASE,
 	FIRMWARE_RECEIVED_BYTES,
@@ -37,6 +39,10 @@ const OPTIONAL = "optional";
 const NEEDED = "needed";
 /** A setting that only the next boot reads: the number of the running image, a space, and the error of its crash. */
 const LAST_ERROR = "error";
+/** A setting, from the first retry of a program until it runs well: how many retries count for the backoff. */
+const RETRIES = "retries";
+/** A program that is tried again is listed as left out for so long, so that a failed try closes no contact. */
+const PROBATION_MS = 30_000;
 /** How often the supervisor looks whether a program that has failed has anything left to run. */
 const LOOK_MS = 100;
 
@@ -79,6 +85,7 @@ export class Supervisor extends Crashes {
 		this.platform = platform;
 		this.ownCallbacks = platform.callbackCount();
 		if (this.count > 0) this.recallCrash();
+		if (!this.isLastTry && !this.isLooping) this.noteIfPossible("", RETRIES);
 		// The old image must not take the end of a trial for a crash of its own.
 		if (isOnTrial) this.noteError("");
 		else this.noteIfPossible("", LAST_ERROR);
@@ -86,6 +93,20 @@ export class Supervisor extends Crashes {
 
 	get isLeftOut(): boolean {
 		return this.failure?.kind === PROGRAM_LEFT_OUT;
+	}
+
+	get retries(): number {
+		return Number(this.store.read(RETRIES));
+	}
+
+	/** @returns the failure for the list of problems. From OPERATIONS_LEVEL on, the restart of a retry is no new crash */
+	reviewFailure({ host, nowMs }: Runtime): ProgramState | undefined {
+		const { failure } = this;
+		if (failure?.kind !== PROGRAM_CRASHED || !this.isLastTry || this.store.read(RETRIES) === "") return failure;
+		if (levelOf(host) < OPERATIONS_LEVEL) return levelOf(host) === 0 ? undefined : failure;
+		if (nowMs < PROBATION_MS) return { ...failure, kind: PROGRAM_LEFT_OUT };
+		delete this.failure;
+		return undefined;
 	}
 
 	/** Only the console runs if the member may need the program, or if leaving the program out has not helped. */
@@ -176,6 +197,7 @@ export class Supervisor extends Crashes {
 	override calm(): void {
 		if (this.isLeftOut) return this.retry();
 		super.calm();
+		this.noteIfPossible("", RETRIES);
 		forgetCalls(this);
 	}
 
@@ -248,15 +270,17 @@ export class Supervisor extends Crashes {
 
 	/**
 	 * Restarts the board to try the program again, unless an update is under way.
+	 * @param retries the new count for the backoff
 	 * @param receivedBefore bytes of the update's image at the last look
 	 */
-	retry(receivedBefore = 0): void {
+	retry(retries = this.retries, receivedBefore = 0): void {
 		const { platform } = this;
 		const received = platform.firmware.state(FIRMWARE_RECEIVED_BYTES);
-		if (received !== receivedBefore) return void platform.timers.set(() => this.retry(received), CALM_MS);
+		if (received !== receivedBefore) return void platform.timers.set(() => this.retry(retries, received), CALM_MS);
 		this.print("the board restarts to try its program again");
 		this.onCrash(this.failure?.error ?? "");
 		this.planRetry();
+		this.noteIfPossible(`${retries}`, RETRIES);
 		platform.restart();
 	}
 }

@@ -80,6 +80,11 @@ class JobOutput implements Output {
 		return this.outputs.untilMs !== 0 && this.outputs.runtime.nowMs < this.restedMs;
 	}
 
+	/** True if the pin is on, provided that the board runs the job. */
+	get isDriven(): boolean {
+		return this.isWanted;
+	}
+
 	/** Begins a rest. */
 	rest(): void {}
 
@@ -111,6 +116,10 @@ export class RestingOutput extends JobOutput {
 
 	override get restedMs(): number {
 		return this.endMs;
+	}
+
+	override get isDriven(): boolean {
+		return this.isOn;
 	}
 
 	/** False while something other than the rest keeps the pin off. */

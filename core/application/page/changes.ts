@@ -1,25 +1,34 @@
-/** Notices that a control of the page has changed, on whichever board, so that a failed program gets another try. */
+/**
+ * Notices that a control of the page has changed, on whichever board, so that a failed program gets another try. Each try
+ * restarts the board, which may cost the healthy boards their majority. So the tries back off, unless a person has made
+ * the change on the boards' page.
+ */
 import { crc32c } from "../../bytes";
 import { bytesOf } from "../../client/recipes/names";
-import type { Activity, Runtime } from "../runtime";
+import { type Activity, LOOK_MS, type Runtime } from "../runtime";
+import { LINKS_KEY } from "./protocol";
 
 const STEP_MS = 50;
 /** The reply to the change must leave before the board restarts. */
 const REPLY_MS = 3000;
-/** A program that itself changes a control before it crashes must leave the owner some time with the page. */
-const UPTIME_MS_MIN = 20_000;
+/**
+ * The least uptime before a try, by the number of failed ones. After more, the supervisor's own try comes first. Even the
+ * first one waits, so that a program that itself changes a control leaves the owner some time with the page.
+ */
+const WAITS_MS = Object.freeze([20_000, 80_000]);
 
 export class Changes implements Activity {
 	isOver = false;
 	readonly outlivesProgram = true;
 	private readonly runtime: Runtime;
 	private readonly keys: readonly string[];
-	private readonly program: { readonly isLeftOut: boolean; retry(): void };
+	private readonly program: { readonly isLeftOut: boolean; readonly retries: number; retry(retries: number): void };
 	/** Of each key's value, once it has been read. */
 	private readonly checksums: number[] = [];
 	private at = 0;
 	private dueMs = 0;
 	private hasChanged = false;
+	private isDue = false;
 
 	constructor(runtime: Runtime, keys: readonly string[], program: Changes["program"]) {
 		this.runtime = runtime;
@@ -30,11 +39,20 @@ export class Changes implements Activity {
 	turn(nowMs: number): number {
 		if (this.isOver || !this.program.isLeftOut || this.keys.length === 0) return Infinity;
 		if (nowMs < this.dueMs) return this.dueMs;
-		this.isOver = this.hasChanged;
-		if (this.isOver) this.program.retry();
-		else this.hasChanged = this.readNext();
-		this.dueMs = this.hasChanged ? Math.max(nowMs + REPLY_MS, UPTIME_MS_MIN) : nowMs + STEP_MS;
+		const { isByPerson, program } = this;
+		this.isOver = this.isDue;
+		if (this.isOver) program.retry(program.retries + (isByPerson ? 0 : 1));
+		this.hasChanged ||= this.readNext();
+		const waitMs = WAITS_MS[isByPerson ? 0 : program.retries] ?? Infinity;
+		this.isDue = this.hasChanged && nowMs + REPLY_MS >= waitMs;
+		this.dueMs = nowMs + (this.isDue ? REPLY_MS : this.hasChanged ? LOOK_MS : STEP_MS);
 		return this.dueMs;
+	}
+
+	/** While a program fails, the page writes the key of the links again with each change. */
+	private get isByPerson(): boolean {
+		const { side } = this.runtime;
+		return this.hasChanged && (side.local()?.find(bytesOf(LINKS_KEY))?.modRevision ?? 0) > side.bootRevision;
 	}
 
 	/** @returns true if the next key has changed since the boot */

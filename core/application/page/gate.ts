@@ -3,10 +3,12 @@ import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
 import type { Verb } from "../../client/recipes/driver";
 import { bytesOf } from "../../client/recipes/names";
+import { OPERATIONS_LEVEL } from "../../level";
 import { DONE, KEY_NOT_FOUND } from "../../reasons";
 import { CURRENT } from "../../secure/keys";
 import { Request } from "../calls";
-import { clusterKeysOf } from "../member/roster";
+import { clusterKeysOf, levelOf } from "../member/roster";
+import { SavedKeys } from "../member/saved-keys";
 import type { Runtime } from "../runtime";
 import type { LocalView } from "../side";
 import { Refusal } from "./http";
@@ -74,6 +76,7 @@ export class Gate {
 	private readonly key = bytesOf(LINKS_KEY);
 	/** The latest linearizable read. */
 	private read: PageRequest | undefined = undefined;
+	declare private saved?: SavedKeys;
 
 	constructor(runtime: Runtime) {
 		this.runtime = runtime;
@@ -94,6 +97,22 @@ export class Gate {
 		const pass = this.passOf(token);
 		yield* this.catchUp(runtime.nowMs);
 		return this.view.find(this.key)?.modRevision === revision ? pass : this.passOf(token);
+	}
+
+	/** Keeps the salt in the snapshot, for a boot without a majority. */
+	turn(nowMs: number): void {
+		if (!this.saved && levelOf(this.runtime.host) < OPERATIONS_LEVEL) return;
+		this.saved ??= new SavedKeys(this.runtime.host, this.key);
+		this.saved.look(nowMs);
+		this.saved.save(nowMs);
+	}
+
+	/** @returns true if the board has no leader, and the token was valid when the board last knew */
+	admitsAlone(token = ""): boolean {
+		const { calls, host } = this.runtime;
+		const [keys, salt] = [clusterKeysOf(host), this.saved?.get(this.key)?.value];
+		if (calls.link.hasLeader || !keys || !salt) return false;
+		return tokensOf(keys.cipher, keys.clients[CURRENT], salt)?.some((each) => isSame(token, each)) === true;
 	}
 
 	private passOf(token: string): Pass {

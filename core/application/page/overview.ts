@@ -6,6 +6,8 @@ import { PROBLEMS_LEVEL } from "../../level";
 import { TARGET_LEASE, TARGET_VALUE } from "../../program";
 import { DONE } from "../../reasons";
 import { dottedAddress } from "../../text/address-check";
+import { THE_SITE } from "../../wire/problems";
+import type { Campaign } from "../campaign";
 import { keyFrom, textOf, valueFrom } from "../data";
 import { ClusterError } from "../errors";
 import { firstWaiter } from "../job/waiters";
@@ -94,7 +96,7 @@ export class Overview implements Site {
 		if (route === "GET /") {
 			yield headOf(200, "text/html", "content-encoding: gzip\r\n");
 			yield null;
-		} else if (route === "GET /state") yield* this.state(yield* this.gate.admit(fields["token"]));
+		} else if (route === "GET /state") yield* this.anyState(fields["token"]);
 		else if (route === "POST /control") {
 			yield* this.control(yield* this.gate.admit(fields["token"]), fields);
 			yield headOf(200, "text/plain");
@@ -104,16 +106,51 @@ export class Overview implements Site {
 		} else throw new Refusal(404, "There is no such page.");
 	}
 
+	turn(nowMs: number): void {
+		this.gate.turn(nowMs);
+	}
+
+	private boardName(id: number): unknown {
+		return this.keys.includes("boards") ? undefined : this.entities["boards"]?.[id];
+	}
+
+	private *anyState(token: string | undefined): Reply {
+		try {
+			yield* this.state(yield* this.gate.admit(token));
+		} catch (error) {
+			if ((error as Refusal).status !== 503 || !this.gate.admitsAlone(token)) throw error;
+			yield* this.loneState();
+		}
+	}
+
+	private *loneState(): Reply {
+		const { activities, host } = this.runtime;
+		const problems = (this.list.problems ?? []).filter(({ board }) => board === host.id || board === THE_SITE);
+		const jobs = (activities as Campaign[])
+			.filter((job) => job.startedMs > 0 && job.name)
+			.map((job) => this.jobRow(job));
+		const start = jsonOf({ board: { id: host.id, name: this.boardName(host.id) }, jobs }).slice(0, -1);
+		yield `${headOf(503, "application/json", `balsa-members: ${this.addresses}\r\n`)}${start},"problems":[`;
+		for (let at = 0; at < problems.length; at += ROWS) yield pieceOf(problems.slice(at, at + ROWS), at);
+		yield "]}";
+	}
+
+	private jobRow(job: Campaign): object {
+		const name = textOf(job.name);
+		const key = this.keys.find((one) => this.entities[one]["job"] === name);
+		const outputs = job.outputs?.all.map(({ isDriven, pin }) => ({ pin, isOn: isDriven })) ?? [];
+		return { name, title: key && this.entity(key).name, outputs };
+	}
+
 	private *state({ mayWrite }: Pass): Reply {
 		const { host, nowMs } = this.runtime;
 		if (levelOf(host) < PROBLEMS_LEVEL)
 			throw new Refusal(409, `The page needs a higher level. Run \`balsa member set --level ${PROBLEMS_LEVEL}\`.`);
 		const { events, problems, reminders } = this.list;
 		if (problems === undefined) throw noMajority();
-		const names = this.keys.includes("boards") ? undefined : this.entities["boards"];
 		const members = memberIdsOf(host).map((id) => {
 			const address = addressOf(host, id);
-			return { id, name: names?.[id], address: address > 0 ? dottedAddress(address) : "" };
+			return { id, name: this.boardName(id), address: address > 0 ? dottedAddress(address) : "" };
 		});
 		const start = jsonOf({
 			name: this.name,
@@ -191,6 +228,9 @@ export class Overview implements Site {
 			checkCommand(this.entity(key), value);
 			const bytes = bytesOf(key);
 			const draft = new Draft(limits).expect(bytesOf(LINKS_KEY), TARGET_VALUE, salt).expect(bytes, TARGET_LEASE, 0);
+			// This tells the boards that a person has made the change (changes.ts).
+			if (this.list.problems?.some(({ code }) => code === "PROGRAM_LEFT_OUT" || code === "PROGRAM_CRASHED"))
+				draft.set(bytesOf(LINKS_KEY), salt);
 			return new Uint8Array(draft.set(bytes, valueFrom(value, limits)).program);
 		} catch (error) {
 			throw new Refusal(409, (error as Error).message);

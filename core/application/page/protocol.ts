@@ -6,7 +6,8 @@
  *   POST /control?token=&key=&value=&seen=   sets an entity; `seen` is the `uptimeMs` of the state that the person saw
  *   POST /seen?token=&seen=                  ends the reminders of the problems in that state
  *
- * Status 503 says that the board has no majority. Its header `balsa-members` has the addresses of the members.
+ * Status 503 says that the board has no majority. Its header `balsa-members` has the addresses of the members. From
+ * cluster level 7 on, a board without a leader answers a valid link to /state with that status and a `LoneState`.
  */
 import { bytesOf } from "../../client/recipes/names";
 import type { Cipher } from "../../ports";
@@ -35,6 +36,19 @@ export interface State {
 	})[];
 	/** Only with `keepEvents`: the lines of ../events/lines.ts. */
 	readonly events?: string;
+}
+
+/** What a board knows without the others. */
+export interface LoneState {
+	readonly board: { readonly id: number; readonly name?: string };
+	/** Its own, and those of the site. */
+	readonly problems: readonly Problem[];
+	/** The jobs that it runs. A title is the name of the job's first entity. */
+	readonly jobs: readonly {
+		readonly name: string;
+		readonly title?: string;
+		readonly outputs: readonly { readonly pin: number; readonly isOn: boolean }[];
+	}[];
 }
 
 /**

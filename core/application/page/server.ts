@@ -2,7 +2,7 @@
  * Moves the page's connections on between the turns of the node. A step sends one piece of one reply, and the next step
  * comes STEP_MS later, so no number of clients can take more of the board's time. While idle, it allocates nothing.
  */
-import type { Activity, Runtime } from "../runtime";
+import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { type HttpRequest, headOf, LINE_BYTES, parseRequest, Refusal } from "./http";
 
 /** As in platform/moddable/page/page-port.c. Further clients wait until TCP tries again. */
@@ -46,6 +46,8 @@ export type Reply = Generator<string | null | undefined, void, undefined>;
 export interface Site {
 	/** Of all members. */
 	readonly addresses: readonly string[];
+	/** Is called about once a second. */
+	turn?(nowMs: number): void;
 	answer(request: HttpRequest): Reply;
 	close(): void;
 }
@@ -79,6 +81,7 @@ export class Server implements Activity {
 	private readonly connections = new Array<Connection | undefined>(CONNECTIONS).fill(undefined);
 	private lastSlot = 0;
 	private dueMs = 0;
+	private lookMs = 0;
 
 	constructor(runtime: Runtime, port: Port, site: Site) {
 		this.runtime = runtime;
@@ -96,6 +99,10 @@ export class Server implements Activity {
 
 	turn(nowMs: number): number {
 		if (this.isOver || nowMs < this.dueMs) return this.dueMs;
+		if (nowMs >= this.lookMs) {
+			this.lookMs = nowMs + LOOK_MS;
+			this.site.turn?.(nowMs);
+		}
 		let isBusy = false;
 		for (let tries = 0; tries < CONNECTIONS && !isBusy; tries++) {
 			this.lastSlot = (this.lastSlot + 1) % CONNECTIONS;

@@ -1,5 +1,5 @@
 /** Gives the overview the answers of `balsa view` from the state of any living board (core/application/page/protocol.ts). */
-import type { State } from "../../../../core/application/page/protocol";
+import type { LoneState, State } from "../../../../core/application/page/protocol";
 import type { BoardProblem, BoardsReply, KeysReply } from "../../../entities/model";
 import { LINK, NO_ANSWER, type Outcome, request } from "./request";
 
@@ -14,6 +14,7 @@ const THE_SITE = 0;
 interface Answer extends Outcome {
 	readonly origin: string;
 	readonly state?: State;
+	readonly lone?: LoneState;
 }
 
 function keysOf({ entities, events, mayWrite }: State): KeysReply {
@@ -23,7 +24,7 @@ function keysOf({ entities, events, mayWrite }: State): KeysReply {
 	return { keys: [], jobs, entities, events, isCurrent: true, readMs: Date.now(), note: "", prefix: "", mayWrite };
 }
 
-function problemOf({ board, code, isLastKnown, name, text }: State["problems"][number]): BoardProblem {
+export function problemOf({ board, code, isLastKnown, name, text }: State["problems"][number]): BoardProblem {
 	const detail = isLastKnown ? `${text} (last known)`.trim() : text;
 	const words = code.startsWith("PROGRAM_") ? { error: text } : name && { subject: name, detail };
 	return { name: code, text: `${code} ${name}`, ...words, ...(board === THE_SITE && { isOfSite: true }) };
@@ -43,6 +44,8 @@ async function askAt(origin: string): Promise<Answer> {
 	try {
 		const state: State | undefined = outcome.status === 200 ? JSON.parse(outcome.text) : undefined;
 		if (state?.members.length) return { ...outcome, origin, state };
+		if (outcome.status === 503 && outcome.text.startsWith('{"board":'))
+			return { ...outcome, origin, lone: JSON.parse(outcome.text) };
 		return { ...(STATUSES.indexOf(outcome.status) > 0 ? outcome : NO_ANSWER), origin };
 	} catch {
 		return { ...NO_ANSWER, origin };
@@ -50,6 +53,8 @@ async function askAt(origin: string): Promise<Answer> {
 }
 
 export class Boards {
+	/** What each board that answers knows by itself. It counts only while none has a majority. */
+	lone: readonly LoneState[] = [];
 	/** The board that has answered last, and its last state. */
 	#origin = location.origin;
 	#state: State | undefined;
@@ -89,6 +94,8 @@ export class Boards {
 		const good = others.map((asking) => asking.then((answer) => (answer.state ? answer : Promise.reject())));
 		const best = await Promise.any(good).catch(async () => {
 			const answers = [first, ...(await Promise.all(others))];
+			// One board may answer under its name and under its address.
+			this.lone = [...new Map(answers.flatMap(({ lone }) => (lone ? [[lone.board.id, lone]] : []))).values()];
 			return STATUSES.flatMap((status) => answers.filter((one) => one.status === status))[0] ?? first;
 		});
 		this.#origin = best.origin;

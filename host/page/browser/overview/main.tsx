@@ -5,10 +5,11 @@ import { Control } from "./controls";
 import { Events } from "./events";
 import { Inputs } from "./inputs";
 import { Keys } from "./keys";
+import { loneSummary, loneWork } from "./lone";
 import { isInTrouble } from "./readings";
 import { TOKEN } from "./request";
 import { Receipt, useSaving } from "./saving";
-import { BOARDS, KEYS } from "./server";
+import { BOARDS, KEYS, loneStates } from "./server";
 import { ALSO_MAX, holderName, isMissing, jobProblem, type Summary, stateOf, summaryOf, withAlarms } from "./summary";
 
 const DRAW_MS = 500;
@@ -29,12 +30,6 @@ const CUT_OFF: Summary = {
 	tone: "unknown",
 	title: "No connection",
 	advice: `The boards may still be working, but this page cannot see them. Check your Wi-Fi, and ${ON_BOARD ? "the power of the boards" : "the computer that runs “balsa view”"}.`,
-};
-const NO_MAJORITY: Summary = {
-	tone: "alarm",
-	title: "The boards have no majority",
-	advice:
-		"The work has probably stopped. The boards work only while more than half of them reach each other. Check their power and the network.",
 };
 
 function Card({ children, title }: { title: string; children: ComponentChildren }) {
@@ -95,6 +90,23 @@ function SiteAlarms({ boards = [] }: { boards: readonly BoardHealth[] | undefine
 			<ul>
 				{alarms.map(({ detail, subject }) => (
 					<li key={subject}>{[subject, detail].filter(Boolean).join(": ")}</li>
+				))}
+			</ul>
+		</Card>
+	);
+}
+
+function LoneWork() {
+	const rows = loneWork(loneStates());
+	if (rows.length === 0) return null;
+	return (
+		<Card title="Work without a majority">
+			<ul>
+				{rows.map(({ name, value }) => (
+					<li key={name}>
+						<bdi class="name">{name}</bdi>
+						<span class="value">{value}</span>
+					</li>
 				))}
 			</ul>
 		</Card>
@@ -185,7 +197,7 @@ function summarize(keys: KeysReply | undefined, boards: readonly BoardHealth[] |
 	if (KEYS.status === 403) return REVOKED;
 	if (KEYS.status === 409 && ON_BOARD) return { tone: "unknown", title: "The page is not set up", advice: KEYS.text };
 	// For `balsa view`, this means that it has not found any board yet.
-	if (KEYS.status === 503) return ON_BOARD ? NO_MAJORITY : summaryOf(keys, []);
+	if (KEYS.status === 503) return ON_BOARD ? loneSummary(loneStates()) : summaryOf(keys, []);
 	if (KEYS.status !== 200) return CUT_OFF;
 	if (boards !== undefined) return summaryOf(keys, boards);
 	// Bad news does not wait for the other answer.
@@ -204,6 +216,7 @@ function Overview() {
 		<>
 			<Headline summary={summary} keys={keys} />
 			<main aria-busy={summary === ASKING}>
+				{ON_BOARD && <LoneWork />}
 				{keys?.isCurrent && keys.mayWrite && <Reminders keys={keys} reminds={BOARDS.reply?.reminds} />}
 				{keys !== undefined && keys.entities.length > 0 && (
 					<Card title="Controls">

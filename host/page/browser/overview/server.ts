@@ -8,6 +8,9 @@ const SILENCE_MS = 20_000;
 
 const boards = ON_BOARD ? new Boards() : undefined;
 
+/** @returns what the boards know by themselves, while they have no majority */
+export const loneStates = () => (KEYS.status === 503 && boards?.lone) || [];
+
 function call(method: string, path: string, fields: Record<string, string> = {}): Promise<Outcome> {
 	return boards?.call(path, fields) ?? request(method, path, fields, SILENCE_MS);
 }

@@ -44,7 +44,7 @@ const has = (things: readonly unknown[]) => (things.length === 1 ? "has" : "have
 const isOfWork = ({ subject }: BoardProblem) => subject !== undefined;
 const isSilent = ({ role }: BoardHealth) => role === "silent";
 
-function named(boards: readonly BoardHealth[]): string {
+export function named(boards: readonly BoardHealth[]): string {
 	if (boards.some(({ name }) => name)) return listed(boards.map(({ id, name }) => name ?? `board ${id}`));
 	return `${boards.length === 1 ? "board" : "boards"} ${listed(boards.map(({ id }) => `${id}`))}`;
 }
@@ -119,7 +119,7 @@ function troubleOf(boards: readonly BoardHealth[]): Summary | undefined {
 		const struck = unwell.filter(({ problems }) => problems.some(({ name }) => name === problem));
 		if (struck.length === 0 || title === "") continue;
 		const check = `Check the power and the network of ${named(struck)}.`;
-		const tone = unwell.length === boards.length ? "alarm" : "warning";
+		const tone = unwell.length === boards.length && problem !== "NO_SPARE_PATH" ? "alarm" : "warning";
 		return { tone, title: `${title} ${named(struck)}`, advice: problem === "NO_ANSWER" ? check : ASK_FOR_HELP };
 	}
 	return { tone: "warning", title: `Something is wrong with ${named(unwell)}`, advice: ASK_FOR_HELP };
@@ -134,7 +134,8 @@ function service(keys: KeysReply, work: readonly Work[], boards: readonly BoardH
 		const title = `${listed(stopped.map(({ name }) => name))} ${has(stopped)} ${how}`;
 		return { tone: "alarm", title, advice: `${trouble?.title ?? "No board is in charge"}. ${ASK_FOR_HELP}` };
 	}
-	if (trouble?.tone === "warning") return { ...trouble, advice: `The others carry on. ${trouble.advice}` };
+	if (trouble?.tone === "warning" && boards.some(({ problems }) => problems.length === 0))
+		return { ...trouble, advice: `The others carry on. ${trouble.advice}` };
 	if (trouble !== undefined) return trouble;
 	const odd = keys.entities.find(isUnexpected);
 	if (odd !== undefined)
