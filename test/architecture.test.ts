@@ -85,6 +85,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 		"core/work",
 	],
 	"core/wire/": [
+		"core/level",
 		"core/byte-string",
 		"core/bytes",
 		"core/configuration",

@@ -3,7 +3,7 @@
 import { copy, textFrom, utf8Of } from "../bytes";
 import { type Finding, PROBLEM_CODES } from "../wire/problems";
 
-const NAME_BYTES_MAX = 64;
+export const NAME_BYTES_MAX = 64;
 const TEXT_BYTES_MAX = 120;
 
 const MARK = "…";
@@ -45,10 +45,13 @@ export function relayed(given: Pick<Finding, "name" | "text">): typeof given {
 	return { name: textFrom(name, 1, name[0]), text: textFrom(text, 1, text[0]) };
 }
 
-/** If the findings do not fit, their texts are shortened. If that is not enough, the last findings are left out. */
-export function encodeReport(findings: readonly Finding[], bytesMax: number): Uint8Array {
+/**
+ * Shortens the texts so that the report has at most `wantedBytes`. If the names alone exceed `bytesMax`, the last findings
+ * are left out.
+ */
+export function encodeReport(findings: readonly Finding[], bytesMax: number, wantedBytes = bytesMax): Uint8Array {
 	const names = findings.map(({ name }) => countedBytes(name, NAME_BYTES_MAX));
-	let textRoom = names.reduce((room, name) => room - name.length - 2, bytesMax);
+	let textRoom = names.reduce((room, name) => room - name.length - 2, wantedBytes);
 	const report = new Uint8Array(names.length === 0 ? 0 : bytesMax);
 	let end = 0;
 	for (let at = 0; at < names.length && end + names[at].length + 2 <= bytesMax; at++) {

@@ -81,12 +81,20 @@ export interface Finding extends Pick<Problem, "name" | "text"> {
 /** The text of JOB_FAILS for an output whose rest never ends. */
 export const ENDLESS_REST = "each rest is interrupted";
 
+/** A board reports these only while it has a fair share, so their end may only mean that it has stopped looking. */
+export const METER_CODES: readonly string[] = Object.freeze(["SHARE_TOTAL", "STALE_TOTAL", "STALE_LOAD"]);
+
+/** The name of NO_WIFI in the report of a board that reaches no board with Wi-Fi either. */
+export const ALL_BOARDS = "all";
+
 /** A failure after which the program goes on is a problem for so long. */
 export const RECENT_FAILURE_MS = 3_600_000;
 
 /** The longest reports for a host and for the leader. The second fits into a request of profile A. */
 export const RECORD_BYTES_MAX = 1300;
 export const RELAYED_BYTES_MAX = 320;
+/** The longest name of an alarm. */
+export const ALARM_BYTES_MAX = 32;
 
 // The leader's answer has for each member its id, one of these states, two bytes of a length, and its report.
 

@@ -84,7 +84,7 @@ export class SparePath extends DeviceNetwork {
 		const { node } = this.owner;
 		if (nowMs < this.roundMs || !this.isOpen || !node?.member || node.status.sealed === null) return;
 		this.roundMs = nowMs + ROUND_MS;
-		this.peers.beginRound(node.member, node.status.sealed.keys);
+		this.peers.beginRound(node.member, node.status.sealed.keys, this.channel);
 	}
 
 	override send(address: number, port: number, buffer: Uint8Array, length: number): void {
@@ -172,6 +172,10 @@ export class SparePath extends DeviceNetwork {
 
 	reaches(slot: number): boolean {
 		return this.peers.reaches(slot);
+	}
+
+	meetsElsewhere(slot: number): boolean {
+		return (this.peers.channelOf(slot) || this.channel) !== this.channel;
 	}
 
 	hasRouter(slot: number): boolean {

@@ -5,6 +5,9 @@
  *
  *   kind | key id | UDP port 2 | sender 3 | receiver 3 | nonce 8 | MAC 6 | IPv4 address 4, or 0 | tag 8
  *
+ * Only the address of an answer is used. So from OPERATIONS_LEVEL on, a probe has its sender's meeting channel there. A
+ * replay of that can at most cause a warning.
+ *
  * The tag has the key of HELLOs, whose first byte is another. So neither can pass for the other.
  *
  * A board that has got an order of `balsa wifi` by cable adds an OFFER to each answer, until the member confirms it with
@@ -12,6 +15,7 @@
  */
 import { compare, copy, fill } from "../../core/bytes";
 import { NOBODY } from "../../core/configuration";
+import { OPERATIONS_LEVEL } from "../../core/level";
 import { SEAL_TAG_BYTES } from "../../core/ports";
 import { DONE } from "../../core/reasons";
 import { endpointOf } from "../../core/replica/effects/addresses";
@@ -55,7 +59,9 @@ const AGE = 7;
 const ANSWERS = 8;
 /** 1 if its answer had an IP address. */
 const IS_JOINED = 9;
-const ROW_BYTES = 10;
+/** The meeting channel in its last probe, or 0. */
+const CHANNEL = 10;
+const ROW_BYTES = 11;
 
 function rowOf(slot: number): number {
 	return NONCE_BYTES + slot * ROW_BYTES;
@@ -100,6 +106,11 @@ export class SparePeers {
 		return this.reaches(slot) && this.table[rowOf(slot) + IS_JOINED] === 1;
 	}
 
+	/** @returns the meeting channel of the member in `slot`; 0 if it is unknown */
+	channelOf(slot: number): number {
+		return this.reaches(slot) ? this.table[rowOf(slot) + CHANNEL] : 0;
+	}
+
 	/** @returns the slot of the member with this MAC address, or NOBODY */
 	slotOf(mac: Uint8Array): number {
 		const { table } = this;
@@ -127,10 +138,11 @@ export class SparePeers {
 	}
 
 	/** Probes the members that are due. Call it once in ROUND_MS. */
-	beginRound(member: Member, keys: Keys): void {
+	beginRound(member: Member, keys: Keys, channel: number): void {
 		const { frame, table } = this;
 		const { configuration, self, slots } = member.raft;
 		const rounds = this.address === 0 ? UNJOINED_PROBE_ROUNDS : PROBE_ROUNDS;
+		const address = configuration.level >= OPERATIONS_LEVEL ? channel : this.address;
 		this.drawNonce();
 		if (this.offer && --this.offer.rounds === 0) this.offer = undefined;
 		for (let slot = 0; slot < slots.ids.length; slot++) {
@@ -141,7 +153,7 @@ export class SparePeers {
 			if (slot === self || slot >= configuration.count || configuration.ids[slot] === 0) continue;
 			if (table[row + ID] !== 0 && table[row + AGE] < rounds) continue;
 			copy(frame, NONCE_AT, table, 0, NONCE_BYTES);
-			if (this.write(PROBE, member, keys, slot)) this.queue.broadcast(frame, PROBE_BYTES);
+			if (this.write(PROBE, member, keys, slot, address)) this.queue.broadcast(frame, PROBE_BYTES);
 		}
 	}
 
@@ -168,8 +180,9 @@ export class SparePeers {
 		if (kind === ANSWER) return this.learn(member, slot, bytes);
 		table[rowOf(slot) + ANSWERS]++;
 		copy(frame, NONCE_AT, bytes, NONCE_AT, NONCE_BYTES);
-		if (!this.write(ANSWER, member, keys, slot)) return;
+		if (!this.write(ANSWER, member, keys, slot, this.address)) return;
 		if (kind === PROBE) {
+			table[rowOf(slot) + CHANNEL] = bytes[ADDRESS_AT] === 0 ? bytes[ADDRESS_AT + 3] : 0;
 			this.queue.send(slot, bytes, MAC_AT, frame, PROBE_BYTES);
 			if (offer && (offer.taken & (1 << slot)) === 0) this.sendOrder(OFFER, keys, slot, offer.order);
 		} else if (kind === OFFER) {
@@ -206,14 +219,14 @@ export class SparePeers {
 	}
 
 	/** Completes `frame` around its nonce and MAC address. @returns false if the cipher had no memory */
-	private write(kind: number, { journal, raft }: Member, keys: Keys, slot: number): boolean {
+	private write(kind: number, { journal, raft }: Member, keys: Keys, slot: number, address: number): boolean {
 		const { frame } = this;
 		frame[0] = kind;
 		frame[KEY_AT] = keys.ids[CURRENT];
 		writeNumber(frame, PORT_AT, 2, this.port);
 		writeNumber(frame, SENDER_AT, 3, (journal.id << 16) + journal.incarnation);
 		writeNumber(frame, RECEIVER_AT, 3, (raft.slots.ids[slot] << 16) + raft.slots.incarnations[slot]);
-		writeNumber(frame, ADDRESS_AT, 4, this.address);
+		writeNumber(frame, ADDRESS_AT, 4, address);
 		return keys.cipher.authenticate(keys.group[CURRENT], frame, 0, TAG_AT, frame, TAG_AT, SEAL_TAG_BYTES) !== false;
 	}
 }

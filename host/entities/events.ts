@@ -14,7 +14,7 @@ import {
 } from "../../core/application/events/lines";
 import type { Pair } from "../../core/client/keys";
 import { RESETS } from "../../core/text/resets";
-import { PROBLEM_CODES, THE_SITE } from "../../core/wire/problems";
+import { METER_CODES, PROBLEM_CODES, THE_SITE } from "../../core/wire/problems";
 import { type BoardNames, type Entity, visible } from "./model";
 
 export interface SiteEvent {
@@ -74,7 +74,8 @@ function eventOf(
 		};
 	}
 	const problem = { board, code: PROBLEM_CODES[+kind] ?? "UNKNOWN", name, text };
-	const { message } = new Wording({ boards }).post(isEnd ? "end" : "begin", problem, undefined);
+	const isUnwatched = text === "" && METER_CODES.includes(problem.code);
+	const { message } = new Wording({ boards }).post(isEnd ? "end" : "begin", problem, undefined, isUnwatched);
 	const isMerged = board === THE_SITE && !isAlarm(line) && problem.code !== "NO_SPACE";
 	return { kind: isEnd ? "ended" : "begun", ...problem, message: isMerged ? `${message} (several boards)` : message };
 }

@@ -67,6 +67,7 @@ class Sender implements Activity, Reminders {
 	private trial: Trial | undefined = undefined;
 	/** The list that the ledger has seen; null if it must look again. */
 	private seen: readonly Problem[] | undefined | null = null;
+	private version = 0;
 	private level = 0;
 	private lacksMajority = false;
 	/** True if the board cannot open a URL. A URL that it meets while it catches up does not count. */
@@ -167,7 +168,7 @@ class Sender implements Activity, Reminders {
 			return true;
 		}
 		if (hasCopy) savedState.restoreTimes();
-		if (this.list.problems !== this.seen) {
+		if (this.seen === null || this.list.version !== this.version) {
 			this.followList(nowMs);
 			return true;
 		}
@@ -224,6 +225,7 @@ class Sender implements Activity, Reminders {
 		const { ledger } = this;
 		const { problems } = this.list;
 		const { length } = ledger.entries;
+		this.version = this.list.version;
 		this.followBoards(
 			(problems ?? []).filter(({ code, name }) => code !== "ALARM" || name === OWN_ALARM),
 			nowMs,
@@ -240,7 +242,7 @@ class Sender implements Activity, Reminders {
 		const lacksMajority = faults.some(({ code }) => code === "NO_MAJORITY");
 		if (lacksMajority && !this.lacksMajority) this.ledger.closeUnconfirmed(host.id, nowMs);
 		this.lacksMajority = lacksMajority;
-		const unable = boardsWith(({ code, text }) => code === "NO_ANSWER" || text === UNREADABLE);
+		const unable = boardsWith(({ code, text }) => code === "NO_ANSWER" || code === "NO_WIFI" || text === UNREADABLE);
 		const before = memberIdsOf(host).filter((id) => id < host.id && !unable.includes(id));
 		this.waitMs = lacksMajority ? 0 : before.length * TURN_MS;
 		const failing = boardsWith((one) => one.name === OWN_ALARM && !one.isLastKnown && blamesServer(one.text));
@@ -309,7 +311,7 @@ class Sender implements Activity, Reminders {
 		const { ledger, runtime } = this;
 		ledger.begin(entry, kind, this.members);
 		this.savedState.save(this.nowMs);
-		const isUnwatched = this.list.statusOf(entry.problem) === "unwatched";
+		const isUnwatched = this.list.isUnwatched(entry.problem);
 		const problem = this.seen?.includes(entry.problem) ? entry.problem : { ...entry.problem, isLastKnown: true };
 		const post = this.wording.post(kind, problem, ledger.copyOf(entry), isUnwatched);
 		this.post(this.problemsUrl, post, (outcome, nowMs) => {

@@ -57,6 +57,10 @@ export class Notice implements Cause {
 		this.beganMs = beganMs;
 	}
 
+	get code(): string {
+		return PROBLEM_CODES[+this.kind];
+	}
+
 	get isProblem(): boolean {
 		return +this.kind >= 0;
 	}

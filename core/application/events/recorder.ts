@@ -6,7 +6,7 @@ import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
 import { bytesOf, keyOf } from "../../client/recipes/names";
 import { TRANSACTION } from "../../command";
-import { OPERATIONS_LEVEL } from "../../level";
+import { OPERATIONS_LEVEL, SITE_LEVEL } from "../../level";
 import { TARGET_MOD_REVISION } from "../../program";
 import { DONE } from "../../reasons";
 import { type Problem, THE_SITE } from "../../wire/problems";
@@ -189,9 +189,15 @@ class EventWriter extends Chore implements Activity, EventList {
 			return this.write(view, { sheet: missing, lines: [] }, nowMs);
 		for (let at = 0; at < all.length; at++) {
 			if (nowMs < all[at].dueMs(steadyMs) + (all[at].isShared ? waitMs : 0)) continue;
+			if (all[at].isListed && this.mayLast(all[at])) continue;
 			this.payer = hasPriorities && isAlarm(all[at]) ? this.alarmWrites : this.writes;
 			if (nowMs >= this.payer.freeMs(BURST)) return this.record(all[at], view, nowMs);
 		}
+	}
+
+	/** @returns true if a problem is not listed, but is not known to be over either */
+	private mayLast(notice: Notice): boolean {
+		return levelOf(this.runtime.host) >= SITE_LEVEL && this.list.statusOf(notice) === "unknown";
 	}
 
 	private record(notice: Notice, view: View, nowMs: number): void {
@@ -205,7 +211,9 @@ class EventWriter extends Chore implements Activity, EventList {
 		const standing = repeats.find(({ end }) => end === STANDING);
 		const serial = 1 + lines.reduce((last, line) => Math.max(last, lastSerialOf(line)), 0);
 		const stamp = stampOf(serial, utcMs ? utcMs - (nowMs - notice.eventMs(this.steadyMs)) : 0);
-		if (standing) return this.write(view, withChange(sheets, standing, { end: stamp }), nowMs);
+		// A line without its text says that the meter is no longer watched.
+		const ending = this.list.isUnwatched(notice) ? { end: stamp, text: "" } : { end: stamp };
+		if (standing) return this.write(view, withChange(sheets, standing, ending), nowMs);
 		if (notice.isListed) return notices.forget(notice);
 		const twin = lines.find(
 			(line) => line.end === STANDING && line.text === notice.text && notices.haveOneCause(line, notice),

@@ -1,6 +1,8 @@
 /** What a member's program may know of its cluster, beside the store. */
 import { NOBODY } from "../../configuration";
+import { PAGE_BYTES } from "../../replica/calls/responder";
 import type { Keys } from "../../secure/keys";
+import { MEMBER_HEAD_BYTES, RELAYED_BYTES_MAX } from "../../wire/problems";
 import type { Host } from "../host";
 import { committedOf } from "./copy";
 
@@ -34,6 +36,12 @@ export function hasStore(host: Host): boolean {
 export function memberIdsOf(host: Host): number[] {
 	const configuration = host.node?.member?.raft.configuration;
 	return configuration ? Array.from(configuration.ids.subarray(0, configuration.count)).filter((id) => id !== 0) : [];
+}
+
+/** @returns the longest report of problems from which neither its sender nor the leader can have cut a name of this size */
+export function wholeReportBytes(host: Host, nameBytes: number): number {
+	const share = Math.floor(PAGE_BYTES / (host.node?.member?.raft.configuration.count || 1)) - MEMBER_HEAD_BYTES;
+	return Math.min(RELAYED_BYTES_MAX - nameBytes - 3, share - 1);
 }
 
 /** @returns the IPv4 address at which the node reaches a member; 0 if it has none */

@@ -1,13 +1,13 @@
 /** Takes the calls of `alarm`. No name and no number of alarms makes it throw, because that would stop the machine. */
 import { crc32c, textFrom } from "../../bytes";
 import { countedBytes, cutShort } from "../../text/problem-report";
-import type { Finding } from "../../wire/problems";
+import { ALARM_BYTES_MAX, type Finding } from "../../wire/problems";
 import type { Runtime } from "../runtime";
 import { ProblemList } from "./list";
 import { Reporter } from "./reporter";
 import { indexOfSource, type ProblemSource, SOURCES_MAX, sourcesOf, TimedProblem } from "./sources";
 
-export const NAME_BYTES_MAX = 32;
+export const NAME_BYTES_MAX = ALARM_BYTES_MAX;
 /** A tilde and eight digits. */
 const CHECKSUM_BYTES = 9;
 const TEXT_LENGTH_MAX = 120;

@@ -1,23 +1,30 @@
 /** The one list of the site's problems, which a board makes from its own findings and the leader's answers. */
 import { compare } from "../../bytes";
+import { SHARING } from "../../client/keys";
+import { bytesOf } from "../../client/recipes/names";
 import { OPERATIONS_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
 import { BAD_REQUEST, DONE } from "../../reasons";
-import { decodeReport } from "../../text/problem-report";
+import { decodeReport, NAME_BYTES_MAX } from "../../text/problem-report";
 import {
+	ALARM_BYTES_MAX,
+	ALL_BOARDS,
 	type Finding,
 	MEMBER_HEAD_BYTES,
 	MEMBER_KNOWN,
 	MEMBER_SILENT,
 	MEMBER_UNSURE,
+	METER_CODES,
 	PROBLEMS,
 	type Problem,
 	type ProblemCode,
 	THE_SITE,
 } from "../../wire/problems";
-import { noteSpareMisses } from "../member/node-faults";
-import { isOutside, levelOf } from "../member/roster";
+import { textOf } from "../data";
+import { waitersIn } from "../job/waiters";
+import { noteRadioFaults } from "../member/node-faults";
+import { isOutside, levelOf, wholeReportBytes } from "../member/roster";
 import type { Runtime } from "../runtime";
-import { noteLasting } from "./lasting";
+import { noteLasting, pendingName } from "./lasting";
 import { NONE } from "./own";
 import { isSame, type Reader, Reporter } from "./reporter";
 import { SiteAlarms } from "./site-alarms";
@@ -29,6 +36,7 @@ const RECENT_MS = 7000;
 
 /** What the page needs of `sendAlerts`. */
 export interface Reminders {
+	readonly hasUrl: boolean;
 	/** True if the owner will be reminded of a problem. */
 	readonly areOn: boolean;
 	/** False until the other boards can know of the last `end`. */
@@ -52,8 +60,12 @@ interface Part {
 	readonly problems: readonly Problem[];
 }
 
+function reportBytesAt(answer: Uint8Array, at: number): number {
+	return 256 * answer[at + 2] + answer[at + 3];
+}
+
 function partAt(answer: Uint8Array, at: number): Uint8Array {
-	return answer.slice(at, at + MEMBER_HEAD_BYTES + 256 * answer[at + 2] + answer[at + 3]);
+	return answer.slice(at, at + MEMBER_HEAD_BYTES + reportBytesAt(answer, at));
 }
 
 function problemOf(board: number, { code, name, text }: Finding): Problem {
@@ -84,12 +96,16 @@ function brokenPaths(misses: readonly Problem[]): Problem[] {
 	const mutual = misses.filter((one) => misses.some(({ board, name }) => board === +one.name && +name === one.board));
 	return mutual
 		.filter(({ board }, at) => board !== mutual[at - 1]?.board)
-		.map(({ board, name }) => problemOf(board, { code: "NO_SPARE_PATH", name: "", text: `to board ${name}` }));
+		.map(({ board, name, text }) =>
+			problemOf(board, { code: "NO_SPARE_PATH", name: "", text: `to board ${name}${text && `: ${text}`}` }),
+		);
 }
 
 export class ProblemList implements Reader {
 	/** Each change makes a new array. It is undefined until the board knows anything. */
 	problems: readonly Problem[] | undefined = undefined;
+	/** Rises whenever `problems` or a result of `statusOf` may have changed. */
+	version = 0;
 	declare reminders?: Reminders | undefined;
 	declare events?: EventList;
 	private readonly runtime: Runtime;
@@ -107,7 +123,10 @@ export class ProblemList implements Reader {
 	/** Undefined until a leader has answered, or the time for that is over. */
 	private hasMajority: boolean | undefined = undefined;
 	private isDisowned = false;
+	private wasRemoved = false;
+	/** What else the list was made from. */
 	private level = 0;
+	private hasUrl: boolean | undefined = undefined;
 
 	private constructor(runtime: Runtime, reporter: Reporter) {
 		this.runtime = runtime;
@@ -139,19 +158,46 @@ export class ProblemList implements Reader {
 		return problems !== undefined && (problems.length === 0 || !problems.some(isFault));
 	}
 
-	/** Says what has become of a problem that the list does not have. */
-	statusOf({ board, code }: Omit<Problem, "text">): "cleared" | "unknown" | "unwatched" {
+	/** Says what has become of a problem that the list does not have. Only a whole and recent report clears it. */
+	statusOf({ board, code }: Omit<Problem, "text">): "cleared" | "unknown" {
 		const { host } = this.runtime;
-		if (!this.problems || !this.hasMajority) return "unknown";
-		const others = this.problems.filter((one) => one.board === board);
-		if (code === "PROGRAM_CRASHED" && others.some((one) => one.code === "PROGRAM_LEFT_OUT")) return "unknown";
-		if (board === host.id || board === THE_SITE) return "cleared";
-		return levelOf(host) >= PROBLEMS_LEVEL && others.length === 0 ? "cleared" : "unknown";
+		if (!this.problems || !this.hasMajority || !this.own) return "unknown";
+		const pending = pendingName(code);
+		const hides = (one: Omit<Problem, "board">) =>
+			one.name === pending ||
+			(code === "PROGRAM_CRASHED" && one.code === "PROGRAM_LEFT_OUT") ||
+			(code === "NO_WIFI" && one.code === code && board !== THE_SITE);
+		const part = this.parts.find((one) => one.board === board);
+		let isUnknown = this.own.some(hides);
+		if (board === THE_SITE)
+			isUnknown ||= this.site?.isKnown === false || this.parts.some(({ problems }) => problems.some(hides));
+		else if (part) isUnknown = !this.tellsOf(part, code) || part.problems.some(hides);
+		else if (board !== host.id) isUnknown = this.level < PROBLEMS_LEVEL;
+		return isUnknown ? "unknown" : "cleared";
 	}
 
-	/** True if the board knows that it is no longer a member. */
+	/** @returns true if a member's part would show a problem with this code */
+	private tellsOf({ at }: Part, code: string): boolean {
+		const isWhole = reportBytesAt(this.answer, at) <= wholeReportBytes(this.runtime.host, NAME_BYTES_MAX);
+		return this.answer[at + 1] === MEMBER_KNOWN && (isWhole || code === "NO_ANSWER" || code === "NO_MAJORITY");
+	}
+
+	/** @returns true for the problem of a meter whose board has no claim (recipes/fair/claim.ts), and so no longer looks */
+	isUnwatched({ board, code, name }: Omit<Problem, "text">): boolean {
+		const view = this.runtime.side.local();
+		if (!view || !METER_CODES.includes(code)) return false;
+		for (const { value } of waitersIn(view, bytesOf(name), SHARING))
+			if (board === THE_SITE || `${textOf(value)},`.includes(`, board ${board},`)) return false;
+		return true;
+	}
+
+	/** True if the board knows that it is no member: not yet, or no longer. */
 	get isRemoved(): boolean {
-		return this.isDisowned || isOutside(this.runtime.host);
+		return this.isDisowned || this.runtime.host.id === 0 || isOutside(this.runtime.host);
+	}
+
+	get wholeBytes(): number {
+		return wholeReportBytes(this.runtime.host, ALARM_BYTES_MAX);
 	}
 
 	/** @returns true if the other boards get a problem of this one. A long report loses its end */
@@ -161,21 +207,36 @@ export class ProblemList implements Reader {
 
 	look(own: readonly Finding[]): readonly Finding[] {
 		const { runtime } = this;
-		if (this.isRemoved) return own;
-		if (levelOf(runtime.host) >= SITE_LEVEL) noteSpareMisses(runtime, noteLasting);
-		else if (!this.site) return own;
+		if (levelOf(runtime.host) !== this.level || this.reminders?.hasUrl !== this.hasUrl) this.own = undefined;
+		const hasSiteLevel = levelOf(runtime.host) >= SITE_LEVEL;
+		if ((this.isRemoved && runtime.host.id !== 0) || !(hasSiteLevel || this.site)) return own;
+		if (hasSiteLevel && this.hasMajority !== false) noteRadioFaults(runtime, noteLasting);
 		let isSure = this.hasMajority === true && runtime.nowMs < this.answeredMs + RECENT_MS;
-		for (let at = 0; at < this.parts.length; at++)
-			if (this.answer[this.parts[at].at + 1] === MEMBER_UNSURE) isSure = false;
+		for (let at = 0; at < this.parts.length; at++) if (this.mayHideRaise(this.parts[at])) isSure = false;
 		const { count } = this.siteAlarms;
 		const found = this.siteAlarms.look(own, isSure);
 		if (this.siteAlarms.count !== count || this.problems === undefined) this.own = undefined;
 		return found;
 	}
 
+	private mayHideRaise({ at, problems }: Part): boolean {
+		if (this.answer[at + 1] === MEMBER_UNSURE) return true;
+		return reportBytesAt(this.answer, at) > this.wholeBytes && problems[problems.length - 1]?.code === "SITE_RAISED";
+	}
+
 	turn(own: readonly Finding[], nowMs: number): void {
+		if (!this.hasMajority) this.followJoin(nowMs);
 		if (this.hasMajority !== false && nowMs >= this.answeredMs + NO_MAJORITY_MS) this.loseMajority();
-		if (own !== this.own || levelOf(this.runtime.host) !== this.level) this.make(own);
+		if (own !== this.own) this.make(own);
+	}
+
+	/** A board that has just become a member gets the whole time to find a leader. */
+	private followJoin(nowMs: number): void {
+		if (this.wasRemoved && !this.isRemoved) {
+			this.answeredMs = nowMs;
+			this.hasMajority = this.own = undefined;
+		}
+		this.wasRemoved = this.isRemoved;
 	}
 
 	read(reason: number, bytes: Uint8Array, offset: number, length: number): void {
@@ -190,14 +251,18 @@ export class ProblemList implements Reader {
 		if (!this.hasMajority) this.own = undefined;
 		this.answeredMs = nowMs;
 		this.hasMajority = true;
+		this.wasRemoved = false;
 		if (compare(this.answer, 0, this.answer.length, bytes, offset, length) !== 0)
 			this.take(new Uint8Array(bytes.subarray(offset, offset + length)));
 	}
 
 	/** What the board has heard of the others is too old to show. */
 	private loseMajority(): void {
+		const silent = this.parts.filter(({ problems }) => problems.some(({ code }) => code === "NO_ANSWER"));
 		this.hasMajority = false;
 		this.take(new Uint8Array(0));
+		// The next leader needs 20 s to find them silent again, and the contacts must not close meanwhile.
+		if (this.level >= OPERATIONS_LEVEL) this.parts = silent;
 	}
 
 	/** Decodes only the parts that have changed. */
@@ -223,10 +288,14 @@ export class ProblemList implements Reader {
 		const { host } = this.runtime;
 		this.own = own;
 		this.level = levelOf(host);
-		const [alarms, others, full, misses, heard]: Problem[][] = [[], [], [], [], []];
+		this.hasUrl = this.reminders?.hasUrl;
+		this.version++;
+		const [alarms, others, full, offline, misses, heard]: Problem[][] = [[], [], [], [], [], []];
 		for (const problem of this.reported(own)) {
 			if (problem.code === "ALARM") alarms.push(problem);
 			else if (problem.code === "NO_SPACE") full[0] = problemOf(THE_SITE, problem as Finding);
+			else if (problem.code === "NO_WIFI" && problem.name === ALL_BOARDS)
+				offline[0] = Object.freeze({ ...problem, board: THE_SITE, name: "" });
 			else if (problem.code === "NO_SPARE_PATH") misses.push(problem);
 			else if (priorityOf(problem) !== "signal") others.push(problem);
 			else if (problem.board !== host.id) heard.push(problem);
@@ -234,7 +303,7 @@ export class ProblemList implements Reader {
 		const site = levelOf(host) >= SITE_LEVEL ? this.siteAlarms : undefined;
 		site?.hear(heard);
 		const list = (this.site?.problems() ?? [])
-			.concat(alarms, others, full, brokenPaths(misses))
+			.concat(alarms, others, full, offline, brokenPaths(misses))
 			.map((one) => this.ranked(one));
 		// A list without faults says that all is well, which only a leader and the store can confirm.
 		if (!list.some(isFault) && (!this.hasMajority || site?.isKnown === false)) this.problems = undefined;
@@ -242,6 +311,8 @@ export class ProblemList implements Reader {
 	}
 
 	private ranked(problem: Problem): Problem {
+		// Without any Wi-Fi no post gets out, so only the contacts can tell the owner.
+		if (problem.code === "NO_WIFI" && problem.board === THE_SITE && this.hasUrl) return problem;
 		const isWarning = this.level >= OPERATIONS_LEVEL && priorityOf(problem) === "warning";
 		return isWarning ? Object.freeze({ ...problem, isWarning }) : problem;
 	}
@@ -253,6 +324,6 @@ export class ProblemList implements Reader {
 		const text = this.isRemoved ? "the board is no member of the cluster" : "the board cannot reach a leader";
 		if (this.hasMajority === false) mine.push(problemOf(id, { code: "NO_MAJORITY", name: "", text }));
 		const of = (sign: number) => this.parts.flatMap(({ board, problems }) => (sign * (board - id) > 0 ? problems : []));
-		return of(-1).concat(mine, of(1));
+		return this.hasMajority ? of(-1).concat(mine, of(1)) : mine;
 	}
 }

@@ -8,7 +8,7 @@ import { noteNodeFaults } from "../member/node-faults";
 import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { loneProblem, noteFailure } from "./jobs";
-import { noteLasting } from "./lasting";
+import { noteLasting, pendingName } from "./lasting";
 import { restProblem } from "./rests";
 import type { ProblemSource } from "./sources";
 
@@ -43,6 +43,16 @@ function plus(found: readonly Finding[], one: Finding | undefined): readonly Fin
 
 function upToLevel(found: readonly Finding[], level: number): Finding[] {
 	return found.filter(({ code }) => PROBLEMS[code].level <= level);
+}
+
+/** Adds a signal for each code that is pending. */
+export function withPending(runtime: Runtime, own: readonly Finding[]): readonly Finding[] {
+	const sources = (runtime.problemSources ?? NONE) as readonly ProblemSource[];
+	let found = own;
+	for (let at = 0; at < sources.length; at++)
+		if (sources[at].isPending && levelOf(runtime.host) >= PROBLEMS[sources[at].code].level)
+			found = plus(found, { code: "SITE_CLEARED", name: pendingName(sources[at].code), text: "" });
+	return found;
 }
 
 export function ownProblems(runtime: Runtime, failure: ProgramFailure | undefined): readonly Finding[] {

@@ -18,10 +18,12 @@ import { Request } from "../calls";
 import { isLasting } from "../errors";
 import { incarnationOf } from "../member/roster";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
-import { NONE, ownProblems, type ProgramFailure } from "./own";
+import { NONE, ownProblems, type ProgramFailure, withPending } from "./own";
 
 /** What list.ts adds on a board whose program follows the list. Other programs do not have its code. */
 export interface Reader {
+	/** A longer report may have lost an alarm of the site. */
+	readonly wholeBytes: number;
 	/** @returns the board's findings, with its own ones */
 	look(own: readonly Finding[]): readonly Finding[];
 	turn(own: readonly Finding[], nowMs: number): void;
@@ -96,7 +98,9 @@ export class Reporter extends Request implements Activity {
 		if (this.hasLooked && isSame(own, this.own)) return;
 		// The text of an alarm may change in place.
 		this.own = own.map(({ code, name, text }) => ({ code, name, text }));
-		this.report = encodeReport(own, RELAYED_BYTES_MAX) as typeof this.report;
+		// Long texts must not make the report look cut off, because that keeps the others from ending any alarm.
+		const wantedBytes = own[0]?.code === "SITE_RAISED" ? this.reader?.wholeBytes : undefined;
+		this.report = encodeReport(own, RELAYED_BYTES_MAX, wantedBytes) as typeof this.report;
 		this.hasLooked = true;
 		this.runtime.host.wake();
 	}
@@ -141,6 +145,6 @@ export class Reporter extends Request implements Activity {
 
 /** Serves `Host.lookForProblems`. */
 export function lookForProblems(runtime: Runtime, failure: ProgramFailure | undefined): void {
-	const own = ownProblems(runtime, failure);
+	const own = withPending(runtime, ownProblems(runtime, failure));
 	(own.length > 0 ? Reporter.of(runtime) : Reporter.find(runtime))?.setOwn(own);
 }

@@ -22,7 +22,7 @@ class RestWatch {
 	private startedMs = 0;
 	/** When the job has last moved, started or stopped. */
 	private changedMs: number;
-	/** When the output may last have been free to run. */
+	/** The last time at which the rest was over, or may have been over on the holder. The wait counts from then. */
 	private freeMs: number;
 	private savedSteps: number;
 

@@ -7,7 +7,8 @@
  *   SITE_HELD      my program does not say, but I have its key, or have seen it raised
  *
  * It ends when for END_MS some board reports SITE_CLEARED, and none SITE_RAISED. A restart or a silence only takes reports
- * away, so it cannot end an alarm that nobody clears.
+ * away, so it cannot end an alarm that nobody clears. A report that is cut off among its raises may hide more of them, so it
+ * objects to each end.
  */
 import { bytesOf, keyOf } from "../../client/recipes/names";
 import { SITE_LEVEL } from "../../level";
@@ -118,7 +119,7 @@ export class SiteAlarms {
 
 	/**
 	 * Call it once a second.
-	 * @param isSure true if the reports of the other boards are recent
+	 * @param isSure true if the reports of the other boards are recent, and hide no raise
 	 * @returns the board's findings, with those about these alarms
 	 */
 	look(own: readonly Finding[], isSure: boolean): readonly Finding[] {
@@ -136,13 +137,14 @@ export class SiteAlarms {
 	private lookAtEach(own: readonly Finding[], isSure: boolean): Finding[] {
 		const { arePlain } = this;
 		if (!arePlain) this.advance(isSure, this.runtime.nowMs);
-		const findings = own.slice();
-		for (const { isHeld, name, text, word } of this.alarms) {
-			// A long report loses its end.
-			if (arePlain || word) findings.unshift({ code: arePlain || !word ? "ALARM" : word, name, text });
-			else if (isHeld) findings.push({ code: "SITE_HELD", name, text });
+		// A long report loses its end, so the entries that decide nothing come last.
+		const [raised, cleared, rest]: Finding[][] = [[], [], []];
+		for (const { heard, isHeld, name, text, word } of this.alarms) {
+			if (arePlain || word === "SITE_RAISED") raised.unshift({ code: arePlain ? "ALARM" : "SITE_RAISED", name, text });
+			else if (word && heard?.code !== "SITE_RAISED") cleared.unshift({ code: word, name, text });
+			else if (word || isHeld) rest.push({ code: word ?? "SITE_HELD", name, text });
 		}
-		return findings;
+		return raised.concat(cleared, own, rest);
 	}
 
 	private advance(isSure: boolean, nowMs: number): void {
@@ -161,7 +163,8 @@ export class SiteAlarms {
 		const heard = alarm.heard?.code;
 		const isRaised = alarm.word === "SITE_RAISED" || heard === "SITE_RAISED";
 		if (isRaised) alarm.isUnstored = alarm.revision === 0;
-		// A word that another board has outlasted must not end the alarm when that board restarts.
+		// This board cleared the alarm long ago, and another still raises it. If the old call still counted, a restart of
+		// the other board would end the alarm.
 		if (isRaised && isSure && alarm.word === "SITE_CLEARED" && nowMs >= alarm.wordMs + END_MS) alarm.word = undefined;
 		const isCleared = !isRaised && (alarm.word === "SITE_CLEARED" || heard === "SITE_CLEARED");
 		alarm.clearedMs = isCleared && isSure ? Math.min(alarm.clearedMs, nowMs) : Infinity;

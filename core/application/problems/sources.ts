@@ -8,6 +8,8 @@ export interface ProblemSource {
 	readonly name: string;
 	/** When the board forgets the source. */
 	readonly untilMs: number;
+	/** As in lasting.ts. */
+	readonly isPending?: boolean;
 	/** As `Activity.problem`. */
 	problem(): Finding | undefined;
 }

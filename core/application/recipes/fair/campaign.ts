@@ -46,11 +46,15 @@
  *
  * 12. A board that has proof of its successor lowers to 0, and then leaves the queue (succession.ts).
  */
+
+import { OPERATIONS_LEVEL } from "../../../level";
 import { CALLBACK_START } from "../../../text/thrown";
 import type { Finding } from "../../../wire/problems";
 import { Campaign } from "../../campaign";
 import { checkRange, textOf } from "../../data";
 import { guarded } from "../../errors";
+import { levelOf } from "../../member/roster";
+import { noteLasting } from "../../problems/lasting";
 import { keepSource } from "../../problems/sources";
 import type { Runtime } from "../../runtime";
 import { Allocation } from "./allocation";
@@ -65,6 +69,8 @@ import { Totals } from "./totals";
 const TURN_MS = 250;
 /** After running for so long, a board that has failed begins with the shortest backoff again. */
 const PROVEN_MS = 600_000;
+/** A meter is silent after so long without a reading, and that is a problem after as long again. */
+const SILENT_MS = 15_000;
 
 export interface FairTerms {
 	readonly total: number;
@@ -132,9 +138,18 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	}
 
 	override problem(): Finding | undefined {
+		if (this.terms.tolerance !== undefined && this.isOpen) this.watchMeter();
 		const found = this.totals.problem(this.allocation.freshUntilMs);
 		// A lower cluster level leaves STALE_TOTAL out, so that problem must not hide a refusal.
 		return found?.code === "SHARE_TOTAL" ? found : (super.problem() ?? found);
+	}
+
+	private watchMeter(): void {
+		const { load, runtime } = this;
+		if (runtime.nowMs < load.measuredMs + SILENT_MS || levelOf(runtime.host) < OPERATIONS_LEVEL) return;
+		// A meter behind an open contactor may have no power.
+		const isOn = load.used > 0 && (this.outputs?.restedMs ?? Infinity) === Infinity;
+		noteLasting(runtime, "STALE_LOAD", textOf(this.name), "confirm() is not called", isOn ? SILENT_MS : Infinity);
 	}
 
 	override close(): void {

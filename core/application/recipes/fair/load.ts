@@ -22,7 +22,7 @@ export class Load {
 	private readonly tolerance: number;
 	/** What the program has confirmed since the amount changed, and when. */
 	measured = Infinity;
-	private measuredMs = 0;
+	measuredMs = 0;
 	private settledMs = 0;
 	/** The oldest first. */
 	private readonly steps: Step[] = [];

@@ -2,6 +2,7 @@
 import { keyOf } from "../../../client/recipes/names";
 import type { Finding } from "../../../wire/problems";
 import { textOf } from "../../data";
+import { noteLasting } from "../../problems/lasting";
 import type { Runtime } from "../../runtime";
 import type { View } from "../../view";
 import { type Ages, agesOf } from "../age";
@@ -77,8 +78,8 @@ export class Totals {
 
 	/** @param freshUntilMs saves a look into the store while all is well */
 	problem(freshUntilMs: number): Finding | undefined {
-		if (this.trouble !== "") return { code: "SHARE_TOTAL", name: textOf(this.name), text: this.trouble };
-		return this.ages && this.runtime.nowMs >= freshUntilMs ? this.staleness(this.ages.sinceMs) : undefined;
+		const stale = this.ages && this.runtime.nowMs >= freshUntilMs ? this.staleness(this.ages.sinceMs) : undefined;
+		return this.trouble === "" ? stale : { code: "SHARE_TOTAL", name: textOf(this.name), text: this.trouble };
 	}
 
 	/**
@@ -90,7 +91,10 @@ export class Totals {
 		for (const limit of this.terms.uses) {
 			const key = totalKey(this.name, limit.name);
 			const revision = side.local()?.find(key)?.modRevision ?? 0;
-			if (nowMs < Math.max(this.expiryOf(limit, revision), sinceMs + limit.maxAgeMs)) continue;
+			if (nowMs < this.expiryOf(limit, revision)) continue;
+			// Only a fresh value clears the problem, even while it is not listed.
+			noteLasting(this.runtime, "STALE_TOTAL", "", "", Infinity);
+			if (nowMs < sinceMs + limit.maxAgeMs) continue;
 			return { code: "STALE_TOTAL", name: textOf(this.name), text: `no fresh value in ${textOf(key)}` };
 		}
 		return undefined;
