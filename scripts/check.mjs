@@ -38,6 +38,7 @@ const GROUPS = {
 		["router", tsx("scripts/verify/router/sweep.ts"), "the pump keeps running while the router is away"],
 		["sensors", tsx("scripts/measure/sensors.ts"), "sleeping sensors write without costing a member its session"],
 		["site", tsx("test/site/main.ts"), "whole sites keep their promises in a world that misbehaves"],
+		["site-comparison", tsx("test/site/compare.ts"), "no bad night is clearly worse than with the last release"],
 		["takeover", tsx("test/release/takeover/main.ts"), "how soon the job of a dead board moves"],
 	],
 	"On emulated boards": [

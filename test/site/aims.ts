@@ -1,6 +1,7 @@
 /** Sites that aim many faults at one feature, for `pumps` and `machines`. */
 import { HIGHEST_LEVEL } from "../../core/level";
 import { LAST_RELEASE, releaseOf } from "../release/released";
+import type { Night } from "./night";
 import { Dice, drawChargers, drawPlan, type FaultName, type Plan } from "./plan";
 
 const BEFORE_FAIR_SHARES = releaseOf("0.4.0");
@@ -19,6 +20,17 @@ function aim(draw: (dice: Dice) => Partial<Plan>): (seed: number) => Plan {
 		faults: new Dice(seed, "faults").shuffle([...HARD_FAULTS]),
 		...draw(new Dice(seed, "aim")),
 	});
+}
+
+/** Three boards that tell their owner of smoke at board 1 and of a cold room, in a night with a given timetable. */
+export function scriptedNight(night: Partial<Night>, site: Partial<Plan> = {}): Plan {
+	return aim(() => ({
+		...{ hasAlerts: true, hasButton: true, hasContact: true, hasKey: true, hasPage: true, isRestless: false },
+		...{ causes: ["alarm that moves"], events: { hasClock: true }, faults: [], remindMinutes: 2, server: "works" },
+		alarms: { rooms: 1, hasLongNames: false, areOfHolder: false, smokeBoard: 1, site: { warmUpMs: 90_000 } },
+		night: { seconds: 40, spells: [], seenSeconds: undefined, automationSeconds: undefined, ...night },
+		...site,
+	}))(1);
 }
 
 export const AIMS = {

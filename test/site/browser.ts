@@ -7,6 +7,17 @@ import { subjectOf } from "./phone";
 const PAUSE_STEPS = 40;
 const PATIENCE_STEPS = 60;
 
+interface Press {
+	confirmedMs: number;
+	hasActed: boolean;
+}
+
+interface Owner {
+	readonly nowMs: number;
+	/** The owner taps "Seen" below these problems. @returns what to call if the page confirms it */
+	tapSeen(subjects: readonly string[]): () => void;
+}
+
 export class Browser {
 	/** The subjects of the problems on the page; undefined while the last request has failed. */
 	problems: readonly string[] | undefined = undefined;
@@ -15,7 +26,15 @@ export class Browser {
 	/** The setting that the owner wants, and tries until the page has accepted it. */
 	wish: string | undefined = undefined;
 	accepted: string | undefined = undefined;
+	/** What the owner will tap once, when the page has answered next. */
+	readonly taps = new Set<"Seen" | "button">();
+	readonly presses: Press[] = [];
+	readonly #owner: Owner;
 	#steps: Generator | undefined = undefined;
+
+	constructor(owner: Owner) {
+		this.#owner = owner;
+	}
 
 	/** @param choose returns a board that the owner's network reaches */
 	open(token: string, choose: () => Board | undefined): void {
@@ -45,8 +64,21 @@ export class Browser {
 			if (board && state && wish !== this.accepted) {
 				const line = `POST /control?token=${token}&key=${state.entities[0].key}&value=${wish}&seen=${state.uptimeMs}`;
 				this.accepted = (yield* request(board, line)) === undefined ? undefined : wish;
-			}
+			} else if (board && state) yield* this.#tap(board, state, `token=${token}&seen=${state.uptimeMs}`);
 			for (let step = 0; step < (state ? PAUSE_STEPS : 10); step++) yield;
+		}
+	}
+
+	*#tap(board: Board, { entities, problems, reminds }: State, query: string): Generator {
+		if (this.taps.delete("Seen") && reminds) {
+			const confirm = this.#owner.tapSeen(problems.map(subjectOf));
+			if ((yield* request(board, `POST /seen?${query}`)) !== undefined) confirm();
+		} else if (this.taps.delete("button")) {
+			const press = { confirmedMs: Infinity, hasActed: false };
+			const key = entities.find(({ type }) => type === "button")?.key;
+			this.presses.push(press);
+			if ((yield* request(board, `POST /control?${query}&key=${key}&value=PRESS`)) !== undefined)
+				press.confirmedMs = this.#owner.nowMs;
 		}
 	}
 }

@@ -23,12 +23,20 @@ interface Span {
 	isListed?: boolean;
 }
 
+function problemOf({ board, code, name }: SiteEvent): string {
+	return `${board} ${code} ${name}`;
+}
+
 class History {
 	readonly #spans = new Map<string, Span[]>();
 	/** By problem: its last event, and the earliest time that this may have had. */
 	readonly #last = new Map<string, { readonly kind: string; readonly fromMs: number }>();
 	/** The boards whose present boot the list lacks. */
 	readonly unlisted = new Set<number>();
+	/** By serial number: when the list got an event. */
+	readonly #listedMs = new Map<number, number>();
+	/** By problem that the list shows as active: the serial number of its begin. */
+	readonly #active = new Map<string, number>();
 	#revision = 0;
 	#serial = 0;
 	#losses = 0;
@@ -70,7 +78,8 @@ class History {
 	}
 
 	/** @returns the events that a board's copy has for the first time, in the order of their writes */
-	news(board: Board, losses: number): SiteEvent[] {
+	news(board: Board, world: World): SiteEvent[] {
+		const { losses, nowMs } = world;
 		const view = board.runtime?.view(PREFIX);
 		if (!view || view.revision <= this.#revision || board.member?.work.isMidway) return [];
 		this.#revision = view.revision;
@@ -85,9 +94,31 @@ class History {
 			for (const problem of this.#last.keys()) this.#last.set(problem, { kind: "unknown", fromMs: 0 });
 			this.#losses = losses;
 		}
+		this.#followActive(listed);
 		const found = listed.filter(({ serial }) => serial > this.#serial);
 		this.#serial = found.at(-1)?.serial ?? this.#serial;
+		for (const { event, serial } of found) {
+			this.#listedMs.set(serial, nowMs);
+			if (event.kind === "begun") this.#active.set(problemOf(event), serial);
+			else this.#active.delete(problemOf(event));
+		}
+		world.listedAlarms = listed
+			.filter(({ event }) => event.code === "ALARM" && event.kind === "begun")
+			.map(({ event, serial }) => ({ subject: subjectOf(event), sinceMs: this.#listedMs.get(serial) ?? 0 }));
 		return found.map(({ event }) => event);
+	}
+
+	/** A full list may drop an active problem, and a problem of one board may become that of the site. */
+	#followActive(listed: readonly { event: SiteEvent; serial: number }[]): void {
+		for (const [problem, serial] of this.#active) {
+			const event = listed.find((one) => one.serial === serial)?.event;
+			if (event && (event.board !== 0 || problemOf(event) === problem)) continue;
+			this.#active.delete(problem);
+			this.#last.set(problem, { kind: "unknown", fromMs: 0 });
+			if (!event) continue;
+			this.#active.set(problemOf(event), serial);
+			this.#last.set(problemOf(event), { kind: "begun", fromMs: 0 });
+		}
 	}
 
 	/** @returns true if the event has happened between the two times */
@@ -97,7 +128,7 @@ class History {
 			return this.#began(`restart ${board} ${text === "crash" ? "software" : text}`, fromMs, toMs);
 		if (kind === "takeover") return this.#began(`${board} holds ${name}`, fromMs, toMs);
 		if (kind === "change") return this.#held(`wish ${text}`, fromMs - NOTICE_MS, toMs);
-		const [problem, subject] = [`${board} ${code} ${name}`, subjectOf(event)];
+		const [problem, subject] = [problemOf(event), subjectOf(event)];
 		const last = this.#last.get(problem) ?? { kind: "ended", fromMs: 0 };
 		this.#last.set(problem, { kind, fromMs });
 		// A board that was held up lists this for less than a step.
@@ -113,6 +144,7 @@ class History {
 
 function* factsOf({ browser, health, plan, sensors }: World, { all, network }: Boards): Generator<string> {
 	yield `wish ${browser.wish}`;
+	if (browser.taps.has("button")) yield "wish PRESS";
 	for (const { isBad, subject } of sensors) yield `${subject} may ${isBad ? "stand" : "end"}`;
 	if (plan.freeKeys !== undefined || sensors.length > 16) yield "0 may forget";
 	for (const board of all) {
@@ -137,7 +169,7 @@ export const TRUE_EVENTS: SitePromise = {
 		const history = histories.get(judge) ?? new History(boards);
 		histories.set(judge, history);
 		for (const fact of factsOf(world, boards)) history.note(fact, nowMs);
-		for (const event of boards.all.flatMap((board) => history.news(board, world.losses))) {
+		for (const event of boards.all.flatMap((board) => history.news(board, world))) {
 			const atMs = event.utcMs === null ? undefined : event.utcMs - boards.network.startMs;
 			world.onEvent(`  the list gets "${event.message}" with the time ${atMs}`);
 			world.noteWork();

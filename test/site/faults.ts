@@ -183,6 +183,13 @@ export const FAULTS: Readonly<Record<FaultName, SiteFault>> = {
 		await strike(stage, null, "the site has no power", dice.below(6000));
 		await stage.pass(dice.below(15_000));
 	},
+	async "blackout in an alarm"(stage, dice, world) {
+		await victims(stage, dice, world);
+		world.sensors[1].isBad = true;
+		world.note("room0 is cold");
+		await stage.pass(dice.between(15_000, 35_000));
+		await FAULTS.blackout(stage, dice, world);
+	},
 	async internet(stage, dice) {
 		stage.boards.setInternet(false);
 		await strike(stage, null, "the site has no internet", dice.below(40_000));

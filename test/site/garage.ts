@@ -12,6 +12,8 @@ class Car {
 	/** The most that the car can use; 0 while it is away. */
 	wanted = 16;
 	amperes = 0;
+	/** While false, the program cannot confirm what the car draws. */
+	hasClamp = true;
 	#pilot = 0;
 	#isOn = false;
 	/** The limits that the car has yet to follow. */
@@ -31,6 +33,11 @@ class Car {
 
 	get isWaiting(): boolean {
 		return this.wanted > 0 && this.amperes === 0;
+	}
+
+	/** A car that does not obey must be truly measured, so its clamp never breaks. */
+	breakClamp(isBroken: boolean): void {
+		this.hasClamp = !isBroken || this.plan.habit !== "obeys";
 	}
 
 	setPilot(limit: number, nowMs: number): void {
@@ -60,6 +67,7 @@ class Phase {
 	readonly marginAmperes: number;
 	/** What the house leaves of the fuse. */
 	room = FUSE_AMPERES;
+	isMeterDead = false;
 	/** Each total that the meter has begun to write, and until when the boards may follow it. */
 	#totals = [{ amperes: FUSE_AMPERES, untilMs: Infinity }];
 
@@ -102,7 +110,6 @@ export class Garage {
 	readonly plan: GaragePlan;
 	readonly cars: readonly Car[];
 	readonly phases: readonly Phase[];
-	isMeterDead = false;
 
 	constructor(plan: GaragePlan) {
 		this.plan = plan;
@@ -116,15 +123,17 @@ export class Garage {
 		const fits = (phase: Phase) =>
 			phase.sum(({ plan, wanted }) => safe[plan.id] ?? (wanted && plan.least)) <= phase.room;
 		const behave = cars.every(({ habit, errorAmperes }) => habit === "obeys" && errorAmperes <= tolerance);
-		return behave && !meter && fixed.length === 0 && this.phases.every(fits);
+		return (
+			behave && this.cars.every(({ hasClamp }) => hasClamp) && !meter && fixed.length === 0 && this.phases.every(fits)
+		);
 	}
 
 	/** Lets something happen. @returns its description */
 	change(dice: Dice): string {
 		const { meter } = this.plan;
-		if (meter?.dies && dice.chance(200))
-			return (this.isMeterDead = !this.isMeterDead) ? "the meter dies" : "the meter is repaired";
 		const phase = dice.pick(...this.phases);
+		if (meter?.dies && dice.chance(200))
+			return `the meter of ${phase.name} ${(phase.isMeterDead = !phase.isMeterDead) ? "dies" : "is repaired"}`;
 		if (meter && dice.chance(500))
 			return `the house leaves ${(phase.room = dice.between(0, FUSE_AMPERES))} A on ${phase.name}`;
 		const at = dice.below(this.cars.length);

@@ -30,6 +30,8 @@ export class Health {
 	dropouts = 0;
 	/** Since when a sick minority is the only fault. */
 	sickSinceMs = Infinity;
+	/** True once a program has thrown, or has hung. */
+	hasFailed = false;
 	readonly sick = new Set<number>();
 	readonly worn = new Set<number>();
 	/** The boards whose program has thrown, and has not been started again. */
@@ -37,6 +39,9 @@ export class Health {
 	/** By id: what the program runs into. */
 	readonly traps = new Map<number, (place: Place, timer: Delays) => void>();
 	readonly #boots = new Map<Board, number>();
+	/** By id: since when the board has worked. */
+	readonly #sinceMs: number[] = [];
+	#nowMs = 0;
 
 	strike(id: number, place: Place, timer: Delays): void {
 		this.traps.get(id)?.(place, timer);
@@ -44,6 +49,7 @@ export class Health {
 
 	crash(id: number, place: Place = "timer"): never {
 		if (place === "timer") this.crashed.add(id);
+		this.hasFailed = true;
 		throw plantedError();
 	}
 
@@ -53,6 +59,11 @@ export class Health {
 
 	works(id: number): boolean {
 		return this.working.some((board) => board.id === id);
+	}
+
+	/** @returns for how long the board has worked without a break */
+	workedMs(id: number): number {
+		return this.works(id) ? this.#nowMs - this.#sinceMs[id] : 0;
 	}
 
 	/** True if only other boards have been sick since that time. */
@@ -76,6 +87,9 @@ export class Health {
 		this.isWhole = working.length === members.length;
 		this.dropouts += dropouts;
 		this.dark = members.filter(({ isOn }) => !isOn);
+		this.hasFailed ||= members.some(({ chip }) => chip.isOn && chip.busyUntilMs > nowMs + 10 * HANG_MS);
+		this.#nowMs = nowMs;
+		for (const { id } of working) if (!this.works(id)) this.#sinceMs[id] = nowMs;
 		[this.reachable, this.working] = [reachable, working];
 		for (const board of members) this.#boots.set(board, board.boots);
 	}

@@ -7,6 +7,8 @@ export interface SitePromise {
 	readonly sentence: string;
 	/** True if it is also checked after each write to a pin. */
 	readonly isInstant?: boolean;
+	/** The time between two checks, if it is more than a step. */
+	readonly everyMs?: number;
 	check(world: World, boards: Boards, judge: Judge): void;
 }
 
@@ -50,7 +52,8 @@ export class Judge {
 	lasted(what: string): number {
 		const { nowMs } = this.#world;
 		let span = this.#spans.get(what);
-		if (!span || span.lastMs < nowMs - STEP_MS) this.#spans.set(what, (span = { firstMs: nowMs, lastMs: nowMs }));
+		if (!span || span.lastMs < nowMs - (this.promise.everyMs ?? STEP_MS))
+			this.#spans.set(what, (span = { firstMs: nowMs, lastMs: nowMs }));
 		span.lastMs = nowMs;
 		return nowMs - span.firstMs;
 	}

@@ -2,7 +2,7 @@
 import { Option } from "commander";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { AIMS } from "./aims";
-import { sweep } from "./sweep";
+import { seedsFrom, sweep } from "./sweep";
 
 const CASES = {
 	"cold-room": { seeds: 2000, figures: ["starts", "knownAges"] },
@@ -20,7 +20,7 @@ const options = npmCommand("check -- machines", "Drives modelled machines on sim
 
 for (const name of options.only ?? NAMES) {
 	const { seed, seeds = CASES[name].seeds } = options;
-	const { failures, sum } = await sweep(AIMS[name], seed, seeds);
+	const { failures, sum } = await sweep(AIMS[name], seedsFrom(seed, seeds));
 	const means = CASES[name].figures.map((figure) => `${figure} ${Math.round(sum(figure) / seeds)}`);
 	console.log(`${name}: ${failures} of ${seeds} seeds have failed; on average: ${means.join(", ")}`);
 }

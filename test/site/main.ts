@@ -1,24 +1,33 @@
 /** `npm run check -- site`: draws whole sites, and checks their promises. */
-
+import { availableParallelism } from "node:os";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { duration } from "../../host/testing/faults/duration";
-import { drawLife } from "./plan";
-import { sweep } from "./sweep";
+import { checkOut } from "../release/builds";
+import { drawLife, NIGHT_EVERY } from "./plan";
+import { seedsFrom, sweep } from "./sweep";
 
-const { log, seed, seeds } = npmCommand(
+const { commit, jobs, log, nights, seed, seeds } = npmCommand(
 	"check -- site",
 	"Runs whole sites in a world that misbehaves, and checks their promises.",
 )
 	.option("--seeds <count>", "how many seeds", Number, 500)
 	.option("--seed <number>", "the first one", Number, 1)
+	.option("--nights", "take only the seeds that draw a bad night")
+	.option("--commit <hash>", "run the firmware of this commit instead of today's")
+	.option("--jobs <count>", "how many processes", Number, availableParallelism())
 	.option("--log", "print the faults, the posts and the boards' lines")
 	.parse()
-	.opts<{ log?: boolean; seed: number; seeds: number }>();
+	.opts<{ commit?: string; jobs: number; log?: boolean; nights?: boolean; seed: number; seeds: number }>();
 
-const { failures, procedures, sum } = await sweep(drawLife, seed, seeds, log);
+const { failures, procedures, sum } = await sweep(drawLife, seedsFrom(seed, seeds, nights ? NIGHT_EVERY : 1), {
+	isLoud: log === true,
+	jobs,
+	sources: commit && checkOut(commit),
+});
 const counts = [...new Set(procedures)]
 	.sort()
 	.map((name) => `${name} ${procedures.filter((one) => one === name).length}`);
 console.log(`The operator's procedures: ${counts.join(", ") || "none"}`);
+console.log(`Bad nights took ${Math.round((100 * sum("nightMs")) / sum("simulatedMs")) || 0} % of the simulated time`);
 console.log(`${failures} of ${seeds} seeds have failed, in ${duration(sum("simulatedMs"))} of simulated time`);
 if (failures > 0) console.log("Repeat one with: npm run check -- site --seeds 1 --log --seed NUMBER");

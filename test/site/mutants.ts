@@ -6,6 +6,10 @@ import { ROOT } from "../../host/paths";
 import { applyEdits } from "../../scripts/verify/mutants/edit";
 import type { Edit } from "../../scripts/verify/mutants/mutant";
 import { readSources } from "../../scripts/verify/mutants/sources";
+import type { Night, Spell } from "./night";
+import type { Plan } from "./plan";
+
+const SMOKE: Spell = ["alarm", 0, 0, 999];
 
 export const MUTANTS: readonly { readonly name: string; readonly seed: number; readonly edit: Edit }[] = [
 	{
@@ -26,7 +30,7 @@ export const MUTANTS: readonly { readonly name: string; readonly seed: number; r
 	{
 		name: "the contact ignores the list",
 		seed: 22,
-		edit: { in: "Contact.turn", find: "this.list.problems?.length !== 0", replace: "false" },
+		edit: { in: "Contact.turn", find: "!this.list.isWell", replace: "false" },
 	},
 	{
 		name: "each change from the page comes too late",
@@ -75,6 +79,60 @@ export const OPERATED_MUTANTS = [
 		edit: { in: "senderOf", find: "secondLength === 2", replace: "false" },
 	},
 ] as const;
+
+/** Mistakes that harm the owner, each with the promise that it breaks, and a short night that shows it. */
+export const NIGHT_MUTANTS: readonly {
+	readonly name: string;
+	readonly promise: number;
+	readonly edit: Edit;
+	readonly night: Partial<Night>;
+	readonly site?: Partial<Plan>;
+}[] = [
+	{
+		name: "an alarm of the site is never stored",
+		promise: 4,
+		edit: { in: "SiteAlarms.advance", find: "toStore = alarm", replace: "toStore = undefined" },
+		night: { spells: [["alarm", 1, 0, 999], ...[1, 2, 3].map((id) => ["no power", id, 30, 35] as const)] },
+	},
+	{
+		name: "the pause between retries grows too fast",
+		promise: 9,
+		edit: { in: "Backoff.pause", find: "doubled(this.pauseMs, RETRY_MS_MIN, RETRY_MS_MAX)", replace: "900_000" },
+		night: { seconds: 90, spells: [SMOKE, ["times out", 0, 0, 90]] },
+	},
+	{
+		name: "the first reminder waits for a day",
+		promise: 10,
+		edit: { in: "Entry.readyMs", find: "this.state === SENT", replace: "false" },
+		night: { seconds: 90, spells: [SMOKE] },
+	},
+	{
+		name: '"Seen" does nothing',
+		promise: 11,
+		edit: { in: "Entry.acknowledge", find: "this.state = SEEN", replace: "this.state = SENT" },
+		night: { seconds: 90, seenSeconds: 5, spells: [SMOKE] },
+	},
+	{
+		name: "no end is posted",
+		promise: 12,
+		edit: { in: "Entry.next", find: 'status === "cleared"', replace: "false" },
+		night: { spells: [["alarm", 0, 0, 10]] },
+	},
+	{
+		name: "a warning opens the contacts",
+		promise: 14,
+		edit: { in: "Contact.turn", find: "!this.list.isWell", replace: "this.list.problems?.length !== 0" },
+		night: {},
+		site: { spareChannel: 6, mesh: { board: 3, channel: 11 } },
+	},
+	{
+		name: "a press acts on each board",
+		promise: 16,
+		edit: { in: "Button.end", find: "reason === DONE", replace: "reason === DONE || reason === CONFLICT" },
+		night: {},
+		site: { night: undefined, faults: ["takeover", "takeover"] },
+	},
+];
 
 /** @param use gets the root of a copy of the firmware's sources that has the mistake */
 export async function withMutant(edit: Edit, use: (sources: string) => Promise<void>): Promise<void> {

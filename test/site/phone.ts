@@ -1,37 +1,45 @@
 /** The server that takes the boards' posts, and what the owner has read of them. */
 import { NO_STATUS, type Post } from "../../core/application/alerts/post";
+import type { ServerFault } from "./night";
 import type { Dice, Plan } from "./plan";
 
-/** The longest pause between two tries of a post. */
-const BACKOFF_MS_MAX = 300_000;
+/** As at ntfy.sh. No run lasts longer than a day. */
+export const POSTS_A_DAY = 250;
 
 /** @returns what a problem is about: "room03", "NO_ANSWER 2" or "JOB_FAILS 1". A long name may be shortened */
 export function subjectOf({ board, code, name = "" }: Pick<Post, "board" | "code" | "name">): string {
 	return code === "ALARM" ? name.split(" ")[0] : `${code} ${board}`;
 }
 
+export interface Message extends Post {
+	readonly subject: string;
+	readonly atMs: number;
+	readonly sender: number;
+}
+
 export class Phone {
-	/** How many messages about problems the server has taken, and when it took the last one. */
-	messages = 0;
-	messageMs = 0;
-	/** What they may have cost of the site's rate. A post that the other boards do not learn of counts for each board. */
-	spent = 0;
-	/** The part of that for the first word about each problem, which the reserve may have paid. */
-	spentOnNews = 0;
+	/** The posts about problems that the server has taken. */
+	readonly messages: Message[] = [];
+	/** How many of them it has answered. */
+	answered = 0;
+	/** The tries that it has left without an answer. */
+	unanswered = 0;
+	/** The answered posts as the manual counts them: one that the store cannot record counts for each board. */
+	counted = 0;
 	isRecorded = true;
-	/** The boards that have said "All is well" in this step. */
-	readonly content = new Set<number>();
+	/** The last sign of life. */
+	alive = { atMs: 0, sender: 0 };
 	/** While true, the server does what the plan says with half of the posts. */
 	misbehaves = false;
-	hasDropped = false;
-	/** For how long posts could fail so far. */
-	troubleMs = 0;
+	/** What it does with all posts at present. The oldest fault counts. */
+	readonly faults = new Set<ServerFault>();
 	/** By subject: the boards on which the owner believes it to stand. */
 	readonly words = new Map<string, Set<number>>();
 	/** The subjects whose begin a new cluster may not know of, so that it posts no end. */
 	readonly forgotten = new Set<string>();
 	/** Once it is set, no other URL leads here. */
 	url: string | undefined;
+	onMessage: (message: Message) => void = () => {};
 	readonly #plan: Plan;
 	readonly #dice: Dice;
 
@@ -40,12 +48,16 @@ export class Phone {
 		this.#dice = dice;
 	}
 
-	/** A pause that doubles is never much longer than the failures have lasted. */
-	get backoffMs(): number {
-		return Math.min(this.troubleMs, BACKOFF_MS_MAX);
+	/** A site that has used up the day's posts is not excused. */
+	get answers(): boolean {
+		return !this.misbehaves && this.faults.size === 0;
 	}
 
-	/** True if the owner has heard of this problem on any board. Copies have no claim to the reserve of posts. */
+	get delivers(): boolean {
+		return this.answers || [...this.faults][0] === "delivers without answering";
+	}
+
+	/** True if the owner has heard of this problem on any board. */
 	knows(subject: string): boolean {
 		return [...this.words.keys()].some((known) => known.split(" ")[0] === subject.split(" ")[0]);
 	}
@@ -59,28 +71,30 @@ export class Phone {
 	}
 
 	/** @returns the outcome for the board */
-	take(post: Post): number {
-		const habit = this.misbehaves && this.#dice.chance(500) ? this.#plan.server : "works";
+	take(message: Message): number {
+		const [habit = this.misbehaves && this.#dice.chance(500) ? this.#plan.server : "works"] = this.faults;
+		const isAlive = message.state === "alive";
+		const isAnswered = habit !== "times out" && habit !== "delivers without answering";
 		if (habit === "refuses") return 503;
-		if (post.state === "alive") this.content.add(post.board);
-		else {
-			this.messages++;
-			const cost = this.isRecorded && habit !== "delays" ? 1 : this.#plan.boards;
-			this.spent += cost;
-			if (!this.knows(subjectOf(post))) this.spentOnNews += cost;
-			if (habit === "drops" && post.state === "begun" && !post.reminder) this.hasDropped = true;
-			else this.#read(post);
-		}
-		return habit === "delays" ? NO_STATUS : 200;
+		if (!isAlive && this.messages.length >= POSTS_A_DAY) return 429;
+		if (!isAlive && !isAnswered) this.unanswered++;
+		if (habit === "times out") return 504;
+		if (isAlive) this.alive = message;
+		else this.#read(message, isAnswered);
+		return isAnswered ? 200 : NO_STATUS;
 	}
 
-	#read(post: Post): void {
-		const boards = this.words.get(subjectOf(post)) ?? new Set();
-		this.words.set(subjectOf(post), boards);
+	#read(post: Message, isAnswered: boolean): void {
+		const boards = this.words.get(post.subject) ?? new Set();
+		this.words.set(post.subject, boards);
+		this.messages.push(post);
+		this.answered += Number(isAnswered);
+		if (isAnswered) this.counted += this.isRecorded ? 1 : this.#plan.boards;
 		// Below level 6, the owner must keep an account for each board.
 		if (this.#plan.causes.includes("alarm that moves")) boards.clear();
 		boards.delete(post.board);
 		if (post.state === "begun") boards.add(post.board);
 		else if (post.message.includes("still stands") && this.#plan.causes.includes("alarm that moves")) boards.add(0);
+		this.onMessage(post);
 	}
 }

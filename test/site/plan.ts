@@ -3,13 +3,13 @@ import { HIGHEST_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../core/level";
 import { Random } from "../../sim/random";
 import type { Age } from "../old-flash";
 import { LAST_RELEASE } from "../release/released";
+import { drawNight, type Night } from "./night";
 
 /** The situations for which a level below 6 promises nothing. A site without one avoids it, or expects less in it. */
 const CAUSES = [
 	"alarm that moves",
 	"fatal setting",
 	"alarms beyond their limit",
-	"storm of posts",
 	"removed board with power",
 	"worn flash",
 	"dropped post",
@@ -33,7 +33,14 @@ const PASSING_FAULTS = [
 	"failing holder",
 	"bug",
 ] as const;
-export type FaultName = (typeof PASSING_FAULTS)[number] | "ordinary" | "recurring" | "renumbering" | "death" | "wear";
+export type FaultName =
+	| (typeof PASSING_FAULTS)[number]
+	| "ordinary"
+	| "blackout in an alarm"
+	| "recurring"
+	| "renumbering"
+	| "death"
+	| "wear";
 
 /** What an operator may do to any site whose boards are new, in any order. */
 const ROUTINES = [
@@ -171,7 +178,9 @@ export function drawPlan(seed: number, allowed: readonly Cause[]) {
 	const causes =
 		site.level < SITE_LEVEL ? [] : allowed.filter((cause) => !OF_OPTIONS.includes(cause) || dice(cause).chance(800));
 	const program = drawProgram(dice("program"), isLong);
-	const server = dice("server").chance(850) ? "works" : dice("posts").pick("refuses", "delays", "drops");
+	const server = dice("server").chance(850)
+		? "works"
+		: dice("posts").pick("refuses", "delivers without answering", "drops");
 	return {
 		seed,
 		causes,
@@ -195,6 +204,12 @@ export function drawPlan(seed: number, allowed: readonly Cause[]) {
 		age: undefined as Age | undefined,
 		/** If true, an operator adopts the boards of a new cluster, and sets the URL of its alerts. */
 		hasOperator: false,
+		hasButton: false,
+		remindMinutes: causes.includes("dropped post") ? 4 : undefined,
+		/** The board that uses a second access point, and the channel of that. */
+		mesh: undefined as { readonly board: number; readonly channel: number } | undefined,
+		/** It takes the place of the faults. */
+		night: undefined as Night | undefined,
 	};
 }
 
@@ -227,9 +242,39 @@ function withOperator(dice: Dice, plan: Plan): Plan {
 	return { ...plan, chargers, level, faults, hasOperator: true, hasKey: true, hasNewRouter: false };
 }
 
-/** Draws a site of the sweep. A third of them are old, and about as many have an operator. */
+/** Draws a small site that tells its owner all that it can, and a bad night for it. */
+export function drawNightPlan(seed: number, levelMax = HIGHEST_LEVEL): Plan {
+	const dice = new Dice(seed, "night");
+	const boards = dice.chance(850) ? 3 : 5;
+	const level = Math.min(levelMax, dice.maybe(250, SITE_LEVEL) ?? HIGHEST_LEVEL);
+	const causes = level < SITE_LEVEL ? [] : [...CAUSES];
+	const alarms = { ...drawAlarms(dice, causes), rooms: dice.between(1, 4), hasLongNames: false };
+	const copies = [1, ...Array(alarms.rooms).fill(alarms.site || alarms.areOfHolder ? 1 : boards)];
+	const spareChannel = dice.maybe(300, dice.pick(1, 6, 11));
+	return {
+		...drawPlan(seed, causes),
+		...{ alarms, boards, causes, level, spareChannel, old: undefined, server: "works", faults: [] },
+		...{ hasAlerts: true, hasButton: true, hasContact: true, hasKey: true, hasPage: true },
+		...{ dividesBySetting: false, hasHeaters: false, hasNewRouter: false, hasReadings: false, isRestless: false },
+		queue: undefined,
+		events: { hasClock: dice.chance(800) },
+		chargers: dice.maybe(250, drawChargers(dice, boards, causes)),
+		remindMinutes: level < SITE_LEVEL ? undefined : dice.pick(2, 5, 5, 15),
+		mesh: spareChannel && dice.maybe(600, { board: dice.between(1, boards), channel: dice.pick(1, 11) }),
+		night: drawNight(dice, boards, copies),
+	};
+}
+
+/** One seed in so many draws a bad night, which gives the nights half of the simulated time. */
+export const NIGHT_EVERY = 16;
+
+/** Draws a site of the sweep. Apart from the nights, a third of them are old, and about as many have an operator. */
 export function drawLife(seed: number): Plan {
+	if (seed % NIGHT_EVERY === 0) return drawNightPlan(seed);
 	const [plan, dice] = [drawPlan(seed, CAUSES), new Dice(seed, "life")];
+	plan.hasButton = plan.hasPage;
+	// Only a board that needs time to judge shows whether the site remembers an alarm.
+	if (plan.alarms?.site?.warmUpMs && plan.alarms.rooms > 0) plan.faults.unshift("blackout in an alarm");
 	// Seven members leave no room for a witness or a successor.
 	const hasOperator = dice.chance(400) && plan.boards < 7 && !plan.faults.includes("recurring");
 	const age = dice.maybe(333, drawAge(dice, plan, hasOperator));

@@ -19,7 +19,15 @@ type Feature = (kit: Kit, world: World, id: number) => (() => void) | undefined;
 const TICK_MS = 250;
 const DOSE_MS = 2000;
 const METER_MS = 10_000;
-const ENTITIES = { [SETTING]: { type: "number", name: "Speed", min: 0, max: 9, default: 1, job: "pump" } };
+const [BUTTON, TARIFF] = ["flush", "tariff"];
+
+function entitiesOf({ plan }: World): object {
+	return {
+		[SETTING]: { type: "number", name: "Speed", min: 0, max: 9, default: 1, job: "pump" },
+		...(plan.hasButton && { [BUTTON]: { type: "button" } }),
+		...(plan.night && { [TARIFF]: { type: "number", min: 0, max: 999 } }),
+	};
+}
 
 function ignore(): void {}
 
@@ -57,12 +65,12 @@ const pumpWithAlarms: Feature = (kit, world, id) => {
 		const judgesRooms = drive().token > 0 || !alarms?.areOfHolder;
 		for (const sensor of sensors) {
 			const text = sensor.isBad ? "look at it" : undefined;
-			const isOfSite = alarms?.site && !sensor.board;
+			const { isOfSite } = sensor;
 			const knows = sensor.board || (judgesRooms && (!sensor.isBad || world.nowMs >= warmMs));
 			if (isOfSite) kit.alarm(kit.cluster, sensor.name, knows ? text : null, { site: true });
 			else kit.alarm(kit.cluster, sensor.name, knows ? text : undefined);
-			if (isOfSite && alarms.areOfHolder && judgesRooms) sensor.holder = id;
-			if (knows && text && world.health.works(id)) sensor.raisedMs = world.nowMs;
+			if (isOfSite && alarms?.areOfHolder && judgesRooms) sensor.holder = id;
+			if (knows) sensor.read(id, world);
 		}
 	};
 };
@@ -123,7 +131,7 @@ const charger: Feature = (kit, world, id) => {
 		else if (car.wanted === 0 && most > 0) mine?.close();
 		else if (car.wanted !== most) mine?.ask(car.wanted);
 		most = car.wanted;
-		mine?.confirm(car.clampAmperes);
+		if (car.hasClamp) mine?.confirm(car.clampAmperes);
 	};
 };
 
@@ -135,7 +143,7 @@ const meter: Feature = ({ cluster }, world, id) => {
 	const written = garage.phases.map(() => -1);
 	return () => {
 		for (const [at, phase] of garage.phases.entries()) {
-			if (garage.isMeterDead || dueMs[at] === Infinity || (world.nowMs < dueMs[at] && written[at] === phase.room))
+			if (phase.isMeterDead || dueMs[at] === Infinity || (world.nowMs < dueMs[at] && written[at] === phase.room))
 				continue;
 			[dueMs[at], written[at]] = [Infinity, phase.room];
 			const confirm = phase.announce(phase.room);
@@ -165,6 +173,21 @@ const doser: Feature = ({ cluster, Queue, Timer }, world, id) => {
 		if (order?.board !== id || order.isSeen) return;
 		order.isSeen = true;
 		queue.push(String(world.orders.length - 1)).then(() => (order.isAccepted = true), ignore);
+	};
+};
+
+/** Stands for an automation of the house, which writes a control through any board that works. */
+const automation: Feature = ({ cluster }, world, id) => {
+	const seconds = world.plan.night?.automationSeconds;
+	if (!seconds) return undefined;
+	let last = 0;
+	return () => {
+		const period = Math.floor(world.nowMs / 1000 / seconds);
+		if (period === last) return;
+		last = period;
+		if (!world.isLively || world.health.working[0]?.id !== id) return;
+		world.noteWork();
+		cluster.put(TARIFF, String(period)).catch(ignore);
 	};
 };
 
@@ -217,13 +240,16 @@ export function main(kit: Kit, world: World, id: number): void {
 	const { cluster, Timer } = kit;
 	const { health, plan } = world;
 	if (plan.hasAlerts)
-		kit.sendAlerts(cluster, plan.causes.includes("dropped post") ? { site: "Farm", remindMinutes: 4 } : {});
-	if (plan.hasPage) kit.servePage(cluster, "site", ENTITIES);
+		kit.sendAlerts(cluster, plan.remindMinutes ? { site: "Farm", remindMinutes: plan.remindMinutes } : {});
+	if (plan.hasPage) kit.servePage(cluster, "site", entitiesOf(world));
 	if (plan.events) kit.keepEvents(cluster);
 	if (plan.events?.hasClock) kit.timeOfDay(cluster);
 	if (plan.hasContact) kit.faultContact(cluster, PINS.contact);
 	if (id === OLD_BOARD) return leftOver(kit, world);
-	const ticks = [pumpWithAlarms, sump, heater, charger, meter, doser, readings].map((begin) => begin(kit, world, id));
+	const ticks = [pumpWithAlarms, sump, heater, charger, meter, doser, readings, automation].map((begin) =>
+		begin(kit, world, id),
+	);
+	if (plan.hasButton) kit.onPress(cluster, BUTTON, () => world.act());
 	health.noteStart(id);
 	cluster.watch(SETTING, (_, value) => world.displays.set(id, value));
 	world.displays.delete(id);

@@ -5,15 +5,13 @@
 import { PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
 import { TRUE_EVENTS } from "./events";
-import type { Judge, SitePromise } from "./judge";
+import type { SitePromise } from "./judge";
+import { OWNERS_PROMISES, PATIENCE_MS } from "./owner";
+import { isListed, truthOf } from "./truth";
 import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, UNWIRED, type World } from "./world";
 
 const [SECOND, MINUTE] = [1000, 60_000];
 const THREE_ELECTIONS = 7200;
-/** A site may post so many messages at once, and then one in ten minutes. Ends get only half of them. */
-const BURST = 32;
-/** So many more are kept for problems that were never told, and one more in two hours. */
-const RESERVE = 24;
 export const NO_PUMP = "no pump runs";
 
 const ONE_OUTPUT: SitePromise = {
@@ -64,7 +62,7 @@ function isOwnerWarned({ browser, phone, plan }: World, boards: Boards, code: st
 		return true;
 	if (plan.hasPage) return browser.problems?.some(isOfWork) ?? false;
 	if (plan.hasContact) return plan.level < PROBLEMS_LEVEL || boards.high(PINS.contact).length === 0;
-	return !plan.hasAlerts || phone.spent >= BURST;
+	return !plan.hasAlerts || !phone.answers;
 }
 
 const WORK_GETS_DONE: SitePromise = {
@@ -90,73 +88,28 @@ const WORK_GETS_DONE: SitePromise = {
 		if (!isSteady || !health.isCalm) return;
 		const undone = orders.findIndex(({ isAccepted, isDone }) => isAccepted && !isDone);
 		if (undone >= 0 && !isOwnerWarned(world, boards, "ITEMS_SET_ASIDE"))
-			judge.allow(2 * MINUTE + world.phone.backoffMs, `dose ${undone} waits`);
+			judge.allow(orders[undone].doses > 0 && plan.hasAlerts ? PATIENCE_MS : 2 * MINUTE, `dose ${undone} waits`);
 		if (garage?.hasRoomForAll)
 			for (const { id } of health.working)
 				if (garage.cars[id - 1].isWaiting) judge.allow(3 * MINUTE, `car ${id} waits`);
 	},
 };
 
-/** @returns by subject, whether a problem stands. What the boards cannot know is left out */
-function truthOf(
-	{ health, losses, nowMs, plan, sensors }: World,
-	{ network }: Boards,
-	judge: Judge,
-): Map<string, boolean> {
-	const truth = new Map<string, boolean>();
-	const hasRoom = plan.freeKeys === undefined;
-	for (const { board, holder, isBad, raisedMs = -Infinity, subject } of sensors) {
-		// A removed board may keep the job, and is silent. No member then says that the cause is gone.
-		const isHeard = holder === undefined || network.members.some(({ id }) => id === holder);
-		const isRaised = isBad && nowMs < raisedMs + SECOND / 2 && health.isCalm;
-		const isStored =
-			isRaised &&
-			!board &&
-			plan.alarms?.site &&
-			hasRoom &&
-			sensors.length <= 16 &&
-			judge.lasted(`${subject} is raised`) > 20 * SECOND;
-		// Once it is stored, an alarm of the site stands until its cause is gone.
-		if (judge.latch(`${subject} ${losses}`, Boolean(isStored), !isBad) || isRaised) truth.set(subject, true);
-		else if (!isBad && isHeard && health.isWhole && (hasRoom || !plan.alarms?.areOfHolder)) truth.set(subject, false);
-	}
-	if (plan.dividesBySetting)
-		for (const { id } of health.reachable) if (health.crashed.has(id)) truth.set(`PROGRAM_LEFT_OUT ${id}`, true);
-	if (plan.level < PROBLEMS_LEVEL) return truth;
-	for (const { id, isOn } of network.members) if (!isOn || health.isWhole) truth.set(`NO_ANSWER ${id}`, !isOn);
-	if (plan.causes.includes("worn flash")) for (const id of health.worn) truth.set(`FLASH_WORN ${id}`, true);
-	return truth;
-}
-
-function checkPhone({ health, nowMs, phone, plan }: World, subject: string, stands: boolean, judge: Judge): void {
-	// Below level 5, no other board ends the alarms of a board that restarts.
-	if (!stands && (phone.forgotten.has(subject) || (health.dropouts > 0 && plan.level < PROBLEMS_LEVEL))) return;
-	const isReserved =
-		plan.causes.includes("storm of posts") && !phone.knows(subject) && !phone.hasDropped && phone.spentOnNews < RESERVE;
-	const mayPost = isReserved || phone.spent < (stands && !phone.hasDropped ? BURST : BURST / 2) - 1;
-	if (phone.says(subject) === stands || !mayPost || phone.misbehaves || nowMs <= phone.messageMs + STEP_MS) return;
-	const limitMs = 30 * SECOND * (plan.boards + 1) + phone.backoffMs + (phone.hasDropped ? 5 * MINUTE : 0);
-	judge.allow(limitMs, `the phone is silent about the ${stands ? "begin" : "end"} of ${subject}`);
-}
-
 const TRUE_WORDS: SitePromise = {
 	sentence:
-		'While a majority works, the page is true within 45 s. While the last message about a problem is false, the next one comes within 30 s and 30 more for each board, if the server, the backoff and the rate of posts allow it. From level 5 on, "All is well" and a closed contact never outlast a problem by more than 45 s. A board that knows of its replacement is not heard.',
+		'While a majority works, the page is true within 45 s. From level 5 on, "All is well" and a closed contact never outlast a problem by more than 45 s, except that a majority that returns needs 30 s to miss a dead board. A board that knows of its replacement is not heard.',
 	check(world, boards, judge) {
-		const { browser, health, phone, plan, sensors } = world;
-		if (phone.knows(UNWIRED) || browser.problems?.includes(UNWIRED)) judge.fail("a replaced board is heard");
-		// Alarms beyond the limit are only counted.
-		const areCounted = sensors.filter(({ isBad }) => isBad).length > (plan.alarms?.hasLongNames ? 6 : 15);
-		// A site ends 16 of its alarms at once, and then one in ten minutes.
-		const isEndHeld = plan.alarms?.site && world.ends > 16;
-		const content = phone.content.values().next().value ?? boards.high(PINS.contact)[0]?.id;
-		for (const [subject, stands] of truthOf(world, boards, judge)) {
-			if (stands && plan.level >= PROBLEMS_LEVEL && judge.lasted(subject) > 45 * SECOND && content)
+		const { browser, health, nowMs, phone, plan } = world;
+		if (phone.words.has(UNWIRED) || browser.problems?.includes(UNWIRED)) judge.fail("a replaced board is heard");
+		const content = nowMs <= phone.alive.atMs + STEP_MS ? phone.alive.sender : boards.high(PINS.contact)[0]?.id;
+		const isLeaderNew =
+			2 * health.reachable.length <= boards.network.members.length || judge.lasted("a majority") < 30 * SECOND;
+		for (const [subject, stands] of truthOf(world, boards)) {
+			const mayBeMissed = isLeaderNew && subject.startsWith("NO_ANSWER");
+			if (stands && plan.level >= PROBLEMS_LEVEL && judge.lasted(subject) > 45 * SECOND && content && !mayBeMissed)
 				judge.fail(`board ${content} shows that all is well, despite ${subject}`);
-			if (!health.hasMajority || (stands ? areCounted : isEndHeld)) continue;
-			if (browser.problems?.includes(subject) === !stands)
+			if (health.hasMajority && browser.problems?.includes(subject) === !stands && isListed(world, stands))
 				judge.allow(45 * SECOND, `the page is wrong about ${subject}`);
-			if (plan.hasAlerts && boards.network.hasInternet) checkPhone(world, subject, stands, judge);
 		}
 	},
 };
@@ -178,14 +131,8 @@ const PAGE_WORKS: SitePromise = {
 
 const BOUNDS: SitePromise = {
 	sentence:
-		"A site posts at most 56 messages, and 6.5 an hour; below level 6, each boot may do so. If the store cannot record them, it may post 17 for each board instead. When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site or a record one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage. After a restore or a recovery, the counts of posts and doses may begin again.",
-	check({ garage, health, idleWrites, keys, losses, nowMs, orders, phone, plan, workMs }, { all }, judge) {
-		const senders = plan.causes.includes("storm of posts")
-			? 1 + losses
-			: all.reduce((sum, board) => sum + board.boots, 0);
-		const ownProblems = judge.latch("unrecorded posts", !phone.isRecorded, false) ? 17 * plan.boards : 0;
-		if (phone.messages > senders * (Math.max(BURST + RESERVE, ownProblems) + (6.5 * nowMs) / (60 * MINUTE)))
-			judge.fail(`there are ${phone.messages} posts`);
+		"When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site, a record or a further control one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage. After a restore or a recovery, the count of doses may begin again.",
+	check({ garage, health, idleWrites, keys, losses, nowMs, orders, phone, plan, workMs }, _, judge) {
 		if (idleWrites > 10 * plan.boards + (plan.boards * (nowMs - workMs)) / (10 * SECOND))
 			judge.fail(`the boards have written ${idleWrites} times without a reason`);
 		const jobs = [plan.pump, plan.sump, plan.hasHeaters, garage].filter(Boolean).length;
@@ -195,8 +142,9 @@ const BOUNDS: SitePromise = {
 		const alarms = plan.alarms?.site ? Math.min(plan.alarms.rooms, 16) : 0;
 		const records = plan.hasRecords ? (plan.sump ? 2 : 1) : 0;
 		// A sheet of the ledger has room for at least five lines.
-		const sheets = Math.min(5, Math.floor(phone.messages / 5));
-		if (keys > plan.boards * (jobs + 2) + 3 * undone + alarms + records + sheets + (plan.events ? 4 : 0) + 6)
+		const sheets = Math.min(5, Math.floor(phone.messages.length / 5));
+		const controls = Number(plan.hasButton) + Number(Boolean(plan.night));
+		if (keys > plan.boards * (jobs + 2) + 3 * undone + alarms + records + controls + sheets + (plan.events ? 4 : 0) + 6)
 			judge.fail(`the store has ${keys} keys`);
 		const repeats = plan.queue?.countOutages ? 0 : health.dropouts;
 		for (const [at, { doses, jams }] of orders.entries())
@@ -231,4 +179,5 @@ export const PROMISES = [
 	BOUNDS,
 	TRUE_HOURS,
 	TRUE_EVENTS,
+	...OWNERS_PROMISES,
 ];

@@ -7,7 +7,7 @@ import { npmCommand } from "../../host/terminal/npm-command";
 import { Boards } from "../../host/testing/boards";
 import { RuleBroken, tryQuietly } from "../../host/testing/faults/try-faults";
 import { AIMS } from "./aims";
-import { sweep } from "./sweep";
+import { seedsFrom, sweep } from "./sweep";
 
 const PIN = 4;
 const HOUR_MS = 3_600_000;
@@ -44,7 +44,7 @@ async function sweepExample(first: number, seeds: number, isLoud: boolean): Prom
 }
 
 async function sweepSites(aim: "sick" | "failing", first: number, seeds: number, isLoud: boolean): Promise<void> {
-	const { failures, most, sum } = await sweep(AIMS[aim], first, seeds, isLoud);
+	const { failures, most, sum } = await sweep(AIMS[aim], seedsFrom(first, seeds), { isLoud });
 	if (aim === "sick")
 		console.log(
 			`the longest time without a pump was ${most("longestGapMs")} ms, and the slowest of ${sum("writes")} writes took ${most("slowestWriteMs")} ms`,

@@ -13,7 +13,10 @@ import { checkOut } from "../release/builds";
 import { FAULTS } from "./faults";
 import { Broken, Judge } from "./judge";
 import { newRouter } from "./new-router";
+import { liveThrough } from "./night";
 import { Operator } from "./operator";
+import { PATIENCE_MS } from "./owner";
+import type { Message } from "./phone";
 import { Dice, type FaultName, type Plan, type ProcedureName } from "./plan";
 import { adoption, operate } from "./procedures";
 import { type Kit, main } from "./program";
@@ -28,18 +31,21 @@ const SETTLING_MS_MAX = 1_800_000;
 export interface RunOptions {
 	readonly log?: ((line: string) => void) | undefined;
 	/** The root of other sources for the new boards. */
-	readonly sources?: string;
-	/** The number of a promise that is not checked. */
-	readonly unchecked?: number;
+	readonly sources?: string | undefined;
+	/** The number of a promise whose breach ends the run. */
+	readonly endsAt?: number;
+	/** It takes the place of all that follows the installation. */
+	readonly script?: (operator: Operator) => Promise<void>;
+	/** If true, no promise is checked, and the run ends at a fixed time after its night. */
+	readonly onlyMeasures?: boolean;
 }
 
 export interface Outcome {
-	/** The promise is 0 if the program or the simulator has failed. */
-	readonly failure?: { readonly promise: number; readonly report: string };
+	/** The numbers of the broken promises, with 0 if the program or the simulator has failed. */
+	readonly failure?: { readonly promises: readonly number[]; readonly report: string };
 	readonly procedures: readonly string[];
-	readonly figures: Readonly<
-		Record<"simulatedMs" | "longestGapMs" | "slowestWriteMs" | "writes" | "knownAges" | "starts" | "amperes", number>
-	>;
+	readonly messages: readonly Message[];
+	readonly figures: Readonly<ReturnType<typeof figuresOf>>;
 }
 
 let programs: Promise<Programs> | undefined;
@@ -57,11 +63,26 @@ function makeOld({ chip }: Board, age: Age): void {
 	);
 }
 
-function optionsOf(world: World, judges: readonly Judge[], { log, sources }: RunOptions): BoardsOptions {
+/** A broken promise is not checked again, but the run goes on, so that one failure hides no other. */
+function optionsOf(
+	world: World,
+	judges: readonly Judge[],
+	onBroken: (error: Broken) => void,
+	{ endsAt, log, sources }: RunOptions,
+): BoardsOptions {
 	const { age, boards, level, old, seed, spareChannel } = world.plan;
-	const check = (all: Boards, isInstant: boolean) => {
-		for (const judge of judges)
-			if (Boolean(judge.promise.isInstant) === isInstant) judge.promise.check(world, all, judge);
+	const [instant, stepped] = [true, undefined].map(
+		(is) => new Set(judges.filter(({ promise }) => promise.isInstant === is)),
+	);
+	const check = (all: Boards, unbroken: Set<Judge>) => {
+		for (const judge of unbroken)
+			try {
+				if (world.nowMs % (judge.promise.everyMs ?? 1) === 0) judge.promise.check(world, all, judge);
+			} catch (error) {
+				if (!(error instanceof Broken) || error.promise === endsAt) throw error;
+				unbroken.delete(judge);
+				onBroken(error);
+			}
 	};
 	return {
 		program: new URL("./site.program.js", import.meta.url),
@@ -84,12 +105,12 @@ function optionsOf(world: World, judges: readonly Judge[], { log, sources }: Run
 		},
 		model(all) {
 			world.step(all);
-			check(all, false);
-			world.phone.content.clear();
+			check(all, stepped);
+			world.posted.length = 0;
 		},
 		rule(all) {
 			world.follow(all);
-			check(all, true);
+			check(all, instant);
 		},
 	};
 }
@@ -100,7 +121,7 @@ function connect(world: World, stage: Stage): void {
 	stage.boards.hooks.onWarning = () => {};
 	for (const { chip, id } of stage.boards.all)
 		chip.server.answer = (post, url) => {
-			const outcome = world.takePost(post, url);
+			const outcome = world.takePost(post, url, id);
 			stage.record(`  board ${id} posts "${post.message}"${outcome === 200 ? "" : ", and gets no good answer"}`);
 			return outcome;
 		};
@@ -110,6 +131,7 @@ async function install(operator: Operator): Promise<void> {
 	const { stage, world } = operator;
 	const { boards } = stage;
 	const { health, plan } = world;
+	if (plan.mesh) boards.network.addAccessPoint(boards.all[plan.mesh.board - 1].chip.mac, plan.mesh.channel);
 	if (plan.hasOperator && !plan.age) await adoption(operator);
 	await boards.until(() => health.isWhole && boards.all.every(({ cluster }) => cluster.isReady));
 	await operator.shareLink();
@@ -122,16 +144,17 @@ async function install(operator: Operator): Promise<void> {
 async function play(operator: Operator, judges: readonly Judge[]): Promise<void> {
 	const { stage, world } = operator;
 	const { health, plan } = world;
-	await install(operator);
 	world.isLively = true;
 	await stage.pass(world.dice.below(8000));
 	if (plan.hasNewRouter && plan.hasKey && plan.level >= SITE_LEVEL) await newRouter(stage, plan);
 	for (const [at, name] of plan.faults.entries())
 		if (name in FAULTS) await FAULTS[name as FaultName](stage, new Dice(plan.seed, `fault ${at}`), world);
 		else await operate(operator, name as ProcedureName);
+	if (plan.night) await liveThrough(plan.night, stage, world);
 	if (!plan.faults.some((name) => name === "death" || name === "removal")) stage.repair();
 	await stage.pass(10_000);
 	world.isLively = false;
+	if (judges.length === 0) return stage.pass(2 * PATIENCE_MS);
 	await stage.pass(plan.hasAlerts || plan.hasContact ? 50_000 : 15_000);
 	const settle = async (isReady: () => boolean) => {
 		const isSettled = () => isReady() && judges.every(({ pendingMs }) => world.nowMs > pendingMs + 3000);
@@ -140,40 +163,51 @@ async function play(operator: Operator, judges: readonly Judge[]): Promise<void>
 	};
 	await settle(() => health.hasMajority);
 	world.undo();
-	await stage.pass(200);
+	if (plan.night) world.note("the morning ends the cause of each alarm");
+	for (const sensor of plan.night ? world.sensors : []) sensor.isBad = false;
+	await stage.pass(plan.night ? 3000 : 200);
 	await settle(() => health.isCalm);
 	world.keys = await countKeys(stage.boards, health.working[0]);
 	await stage.pass(200);
 }
 
-export async function runSite(plan: Plan, given: RunOptions = {}): Promise<Outcome> {
-	const world = new World(plan);
-	const judges = PROMISES.flatMap((promise, at) =>
-		at + 1 === given.unchecked ? [] : new Judge(at + 1, promise, world),
-	);
-	const options = optionsOf(world, judges, given);
-	const stage = new Stage(new Boards(options, await (programs ??= programsOf(options)), () => {}), options);
-	connect(world, stage);
-	const operator = new Operator(stage, world, given.sources);
-	const failure = await play(operator, judges).catch((error) => ({
-		promise: error instanceof Broken ? error.promise : 0,
-		report: [
-			`seed ${plan.seed}: ${error instanceof Broken ? error.message : `at ${seconds(world.nowMs)}: ${messageOf(error)}`}`,
-			`The site: ${JSON.stringify(plan)}`,
-			...stage.timeline.lines.slice(-TIMELINE_LINES),
-		].join("\n"),
-	}));
-	operator.close();
+function figuresOf(world: World, { all }: Boards, judges: readonly Judge[]) {
 	const { knownAges, slowestWriteMs, writes } = world.readings;
-	const longestGapMs = Math.max(...judges.map(({ longestMs }) => longestMs.get(NO_PUMP) ?? 0));
-	const figures = {
+	return {
+		...{ knownAges, slowestWriteMs, writes, ...world.done },
 		simulatedMs: world.nowMs,
-		longestGapMs,
-		slowestWriteMs,
-		writes,
-		knownAges,
+		duskMs: world.duskMs,
+		nightMs: world.plan.night ? world.nowMs : 0,
+		longestGapMs: Math.max(...judges.map(({ longestMs }) => longestMs.get(NO_PUMP) ?? 0)),
 		starts: world.starts,
 		amperes: world.peakAmperes,
+		boots: all.reduce((sum, { boots }) => sum + boots, 0),
+		flashWrites: all.reduce((sum, { chip }) => sum + chip.flash.programs, 0),
 	};
-	return { ...(failure && { failure }), figures, procedures: world.procedures };
+}
+
+export async function runSite(plan: Plan, given: RunOptions = {}): Promise<Outcome> {
+	const world = new World(plan);
+	const judges = given.onlyMeasures ? [] : PROMISES.map((promise, at) => new Judge(at + 1, promise, world));
+	const [promises, lines]: [number[], string[]] = [[], []];
+	const fail = (error: unknown) => {
+		const isBroken = error instanceof Broken;
+		lines.push(`seed ${plan.seed}: ${isBroken ? error.message : `at ${seconds(world.nowMs)}: ${messageOf(error)}`}`);
+		if (promises.push(isBroken ? error.promise : 0) === 1)
+			lines.push(`The site: ${JSON.stringify(plan)}`, ...stage.timeline.lines.slice(-TIMELINE_LINES));
+	};
+	const options = optionsOf(world, judges, fail, given);
+	const stage: Stage = new Stage(new Boards(options, await (programs ??= programsOf(options)), () => {}), options);
+	connect(world, stage);
+	const operator = new Operator(stage, world, given.sources);
+	await install(operator)
+		.then(() => (given.script ?? play)(operator, judges))
+		.catch(fail);
+	operator.close();
+	return {
+		...(promises.length > 0 && { failure: { promises, report: lines.join("\n") } }),
+		figures: figuresOf(world, stage.boards, judges),
+		messages: world.phone.messages,
+		procedures: world.procedures,
+	};
 }

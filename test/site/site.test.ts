@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash";
 import { trySeeds } from "../cases";
-import { AIMS } from "./aims";
-import { MUTANTS, OPERATED_MUTANTS, withMutant } from "./mutants";
+import { AIMS, scriptedNight } from "./aims";
+import { MUTANTS, NIGHT_MUTANTS, OPERATED_MUTANTS, withMutant } from "./mutants";
 import { drawLife, drawPlan, type Plan } from "./plan";
 import { type RunOptions, runSite } from "./run";
 
@@ -30,15 +30,22 @@ describe("the simulator of whole sites", function () {
 					`${failure?.report}`,
 					new RegExp(`^seed ${seed}: promise ${at + 1} .*\n.*\nThe site: {.*}\n.* s: `),
 				);
-				await pass(plan, { sources, unchecked: at + 1 });
+				assert.deepEqual(failure?.promises, [at + 1], failure?.report);
 				await pass(plan);
 			}));
 
 	for (const { edit, name, procedure, promise } of OPERATED_MUTANTS)
 		it(`notices after a ${procedure} that ${name}`, () =>
 			withMutant(edit, async (sources) => {
-				const { failure } = await runSite(operated(procedure), { sources });
-				assert.equal(failure?.promise, promise, failure?.report);
+				const { failure } = await runSite(operated(procedure), { sources, endsAt: promise });
+				assert.equal(failure?.promises[0], promise, failure?.report);
+			}));
+
+	for (const { edit, name, night, promise, site } of NIGHT_MUTANTS)
+		it(`notices in a night that ${name}`, () =>
+			withMutant(edit, async (sources) => {
+				const { failure } = await runSite(scriptedNight(night, site), { sources, endsAt: promise });
+				assert.ok(failure?.promises.includes(promise), failure?.report);
 			}));
 
 	it("keeps the promises in a live replacement", () => pass(operated("live replacement")));

@@ -6,9 +6,10 @@ import { Browser } from "./browser";
 import { FUSE_AMPERES, Garage } from "./garage";
 import { Health } from "./health";
 import { HourMeter } from "./hours";
-import { Phone } from "./phone";
+import { type Message, Phone, subjectOf } from "./phone";
 import { Dice, type Plan } from "./plan";
 import { Readings } from "./readings";
+import { Sensor } from "./sensor";
 
 export const PINS = Object.freeze({ pump: 4, sump: 5, heater: 6, charger: 7, contact: 10 });
 export const SETTING = "speed";
@@ -24,18 +25,6 @@ export function heaterAmperes(seed: number, id: number): number {
 	return 9 + ((seed * id) % (id === 3 ? 24 : 8));
 }
 
-export interface Sensor {
-	readonly subject: string;
-	readonly name: string;
-	/** The only board that reads it; undefined if all do. */
-	readonly board?: number;
-	isBad: boolean;
-	/** When a working board has last raised its alarm. */
-	raisedMs?: number;
-	/** The board that has judged it last, if only a job's holder does. */
-	holder?: number;
-}
-
 /** A press of the button for a dose at one board. */
 interface Order {
 	readonly board: number;
@@ -49,19 +38,15 @@ interface Order {
 function sensorsOf({ alarms }: Plan): Sensor[] {
 	if (!alarms) return [];
 	const suffix = alarms.hasLongNames ? " im Obergeschoß des Nebengebäudes" : "";
-	const rooms = Array.from({ length: alarms.rooms }, (_, at) => ({
-		subject: `room${at}`,
-		name: `room${at}${suffix}`,
-		isBad: false,
-	}));
-	return [{ subject: "smoke", name: "smoke", board: alarms.smokeBoard, isBad: false }, ...rooms];
+	const rooms = Array.from({ length: alarms.rooms }, (_, at) => new Sensor(`room${at}${suffix}`, Boolean(alarms.site)));
+	return [new Sensor("smoke", false, alarms.smokeBoard), ...rooms];
 }
 
 export class World {
 	readonly plan: Plan;
 	readonly dice: Dice;
 	readonly health = new Health();
-	readonly browser = new Browser();
+	readonly browser: Browser = new Browser(this);
 	readonly readings = new Readings();
 	readonly hours = { pump: new HourMeter(), sump: new HourMeter() };
 	readonly phone: Phone;
@@ -82,8 +67,16 @@ export class World {
 	whimMs = 0;
 	/** The keys in the store, as the owner's computer counts them at the end, without those that only fill it. */
 	keys = 0;
-	/** How often a room has become warm again. */
-	ends = 0;
+	/** When the night began. */
+	duskMs = 0;
+	/** The messages that the phone has got in this step. */
+	readonly posted: Message[] = [];
+	/** The begins of alarms in the list of events, each with the time since which the list has had it. */
+	listedAlarms: readonly { readonly subject: string; readonly sinceMs: number }[] = [];
+	/** How often the button has acted without a press. */
+	strayActs = 0;
+	/** For how long each kind of work has run. */
+	readonly done = { pumpMs: 0, sumpMs: 0, chargingMs: 0 };
 	/** The operator's procedures so far, and how many of them have lost data. */
 	readonly procedures: string[] = [];
 	losses = 0;
@@ -96,6 +89,7 @@ export class World {
 	peakAmperes = 0;
 	onEvent: (text: string) => void = () => {};
 	readonly #events: Dice;
+	readonly #taps: Dice;
 	#programs = 0;
 	#isPumping = false;
 
@@ -106,6 +100,37 @@ export class World {
 		this.phone = new Phone(plan, this.dice);
 		this.garage = plan.chargers && new Garage(plan.chargers);
 		this.sensors = sensorsOf(plan);
+		this.#taps = new Dice(plan.seed, "taps");
+		this.phone.onMessage = (message) => {
+			this.posted.push(message);
+			this.sensors.find(({ subject }) => subject === message.subject)?.hear(message, this);
+		};
+	}
+
+	get remindMs(): number {
+		return 60_000 * (this.plan.remindMinutes ?? Infinity);
+	}
+
+	tapSeen(subjects: readonly string[]): () => void {
+		const { nowMs, sensors } = this;
+		this.note('the owner taps "Seen"');
+		for (const { current } of sensors) if (current) current.isTapped = true;
+		return () => {
+			// The board that serves the page may not know of a post that has only just arrived.
+			for (const { current, isRaised, newsMs, subject } of sensors)
+				if (current && isRaised && subjects.includes(subject) && newsMs < nowMs - 20_000)
+					current.seenMs = Math.min(current.seenMs, nowMs);
+		};
+	}
+
+	/** A program acts on the button. A press that the page has not confirmed may reach the cluster at any time. */
+	act(): void {
+		const open = this.browser.presses.filter(
+			({ confirmedMs, hasActed }) => !hasActed && this.nowMs < confirmedMs + 15_000,
+		);
+		this.note("the button acts");
+		if (open.length > 0) open[open.length - 1].hasActed = true;
+		else this.strayActs++;
 	}
 
 	noteWork(): void {
@@ -122,13 +147,11 @@ export class World {
 	}
 
 	/** @returns the outcome for the board */
-	takePost(post: Post, url: string): number {
-		if (post.state === "trial" || (this.phone.url ?? url) !== url) return 200;
-		if (post.state !== "alive") {
-			this.phone.messageMs = this.nowMs;
-			this.noteWork();
-		}
-		return this.phone.take(post);
+	takePost(post: Post, url: string, sender: number): number {
+		const isAlive = post.state === "alive";
+		if (post.state === "trial" || (!isAlive && (this.phone.url ?? url) !== url)) return 200;
+		if (!isAlive) this.noteWork();
+		return this.phone.take({ ...post, subject: subjectOf(post), atMs: this.nowMs, sender });
 	}
 
 	/** A restore or a recovery loses writes, and the link to the page. */
@@ -136,6 +159,7 @@ export class World {
 		this.losses++;
 		this.browser.close();
 		this.phone.loseLedger();
+		for (const sensor of this.sensors) sensor.isShared = false;
 		this.readings.finished.clear();
 		for (const meter of Object.values(this.hours)) meter.loseAll();
 		for (const order of this.orders) order.isAccepted = false;
@@ -159,15 +183,15 @@ export class World {
 		this.browser.step();
 		phone.misbehaves = this.isLively && this.plan.server !== "works";
 		phone.isRecorded = health.isWhole && this.plan.freeKeys === undefined;
-		if (phone.misbehaves || boards.all.some(({ chip }) => chip.isOn && !chip.isOnline)) phone.troubleMs += STEP_MS;
 		if (!health.isCalm || health.working.length + health.dark.length < boards.network.members.length) this.noteWork();
 		this.#measure(boards);
-		if (this.isLively && this.nowMs % 1000 === 0) for (const text of this.#happenings()) this.#note(text);
+		if (this.isLively && this.nowMs % 1000 === 0) for (const text of this.#happenings()) this.note(text);
+		for (const sensor of this.sensors) sensor.step(this, boards);
 	}
 
 	/** The owner takes back a setting that may have stopped the machine. */
 	undo(): void {
-		if (this.browser.wish === "0") this.#note(this.#set(1));
+		if (this.browser.wish === "0") this.note(this.#set(1));
 	}
 
 	#measure(boards: Boards): void {
@@ -175,11 +199,14 @@ export class World {
 		const isPumping = boards.high(PINS.pump).length > 0;
 		if (programs !== this.#programs) this.idleWrites++;
 		if (isPumping && !this.#isPumping) this.starts++;
+		if (isPumping) this.done.pumpMs += STEP_MS;
+		if (this.plan.sump && boards.high(PINS.sump).length > 0) this.done.sumpMs += STEP_MS;
+		if (this.garage?.cars.some(({ amperes }) => amperes > 0)) this.done.chargingMs += STEP_MS;
 		this.peakAmperes = Math.max(this.peakAmperes, this.garage?.phases[0].amperes ?? 0);
 		[this.#programs, this.#isPumping] = [programs, isPumping];
 	}
 
-	#note(text: string): void {
+	note(text: string): void {
 		this.noteWork();
 		this.onEvent(text);
 	}
@@ -193,16 +220,21 @@ export class World {
 	*#happenings(): Generator<string> {
 		const { garage, orders, plan } = this;
 		const dice = this.#events;
-		const pace = plan.faults.includes("recurring") ? 20 : 1;
+		const pace = plan.faults.includes("recurring") ? 20 : plan.night ? 8 : 1;
 		const every = (seconds: number) => dice.below(pace * seconds) === 0;
-		const [smoke, ...rooms] = this.sensors;
+		const [smoke, ...rooms] = plan.night ? [] : this.sensors;
+		const seenSeconds = plan.night?.seenSeconds;
+		if (seenSeconds && this.#taps.below(seenSeconds) === 0) this.browser.taps.add("Seen");
+		if (plan.hasButton && this.nowMs % 20_000 === 0 && this.#taps.below(2 * pace) === 0) {
+			this.browser.taps.add("button");
+			yield "the owner wants to press the button";
+		}
 		if (every(this.needsWater ? (plan.isRestless ? 10 : 90) : 3) && pace === 1)
 			yield (this.needsWater = !this.needsWater) ? "water is needed" : "no water is needed";
 		if (every(90) && smoke) yield (smoke.isBad = !smoke.isBad) ? "there is smoke" : "the smoke is gone";
 		if (every(40) && rooms.length > 0) {
 			const chosen = dice.chance(500) ? rooms : [dice.pick(...rooms)];
 			const isBad = !chosen[0].isBad;
-			if (!isBad) this.ends += chosen.filter((room) => room.isBad).length;
 			for (const room of chosen) room.isBad = isBad;
 			yield `${chosen.length > 1 ? "each room" : chosen[0].subject} is ${isBad ? "cold" : "warm"}`;
 		}

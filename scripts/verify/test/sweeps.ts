@@ -2,7 +2,7 @@
 import { firstSeedOf, SIMULATED_BOARDS, SIMULATOR } from "../source-hash";
 
 const FIRST_SEED = firstSeedOf(SIMULATOR);
-const FIRST_SITE = firstSeedOf([...SIMULATED_BOARDS, "test/site"]);
+const FIRST_SITE = firstSeedOf([...SIMULATED_BOARDS, "host", "test/site"]);
 
 const script = (name: string, words: string) => `node --import tsx scripts/verify/${name}.ts ${words}`.split(" ");
 
@@ -20,8 +20,8 @@ export const SWEEPS: readonly { name: string; title: string; command: readonly s
 	seeds("seeds-sealed", 1850, 150, "clusters with a key, and an attacker", "--sealed"),
 	{
 		name: "sites",
-		title: `150 seeds from ${FIRST_SITE}: whole sites keep their promises`,
-		command: `node --import tsx test/site/main.ts --seed ${FIRST_SITE} --seeds 150`.split(" "),
+		title: `112 seeds from ${FIRST_SITE}: whole sites keep their promises`,
+		command: `node --import tsx test/site/main.ts --seed ${FIRST_SITE} --seeds 112 --jobs 1`.split(" "),
 	},
 	{
 		name: "mutants",

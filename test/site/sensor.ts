@@ -1,0 +1,114 @@
+/** The cause of an alarm, its occurrences, and who knows of them. */
+import type { Post } from "../../core/application/alerts/post";
+import { PROBLEMS_LEVEL } from "../../core/level";
+import type { Boards } from "../../host/testing/boards";
+import type { World } from "./world";
+
+/** An alarm that returns sooner may count as the same occurrence. */
+const GAP_MS = 120_000;
+/** A board knows an alarm that it has raised for so long. */
+const KNOWN_MS = 5000;
+/** By then, a majority knows it too. */
+const SHARED_MS = 20_000;
+/** Two ticks of the program. */
+const RECENT_MS = 500;
+
+/** An alarm begins, however short the gap before. */
+interface Begin {
+	readonly atMs: number;
+	/** Those that have raised it; 0 for the site. */
+	readonly boards: Set<number>;
+}
+
+export class Occurrence {
+	readonly begin: Begin;
+	/** By id of each board that knows it: since when. A restart makes a board forget. */
+	readonly knowers = new Map<number, number>();
+	isShared = false;
+	/** When the server took the first post about it. */
+	heardMs = Infinity;
+	isReminded = false;
+	/** True once the owner has tapped "Seen", whatever the page has answered. */
+	isTapped = false;
+	/** When the page confirmed that, unless there has been news since. */
+	seenMs = Infinity;
+
+	constructor(begin: Begin) {
+		this.begin = begin;
+	}
+}
+
+export class Sensor {
+	readonly subject: string;
+	readonly name: string;
+	/** The only board that reads it; undefined if all do. */
+	readonly board: number | undefined;
+	readonly isOfSite: boolean;
+	readonly occurrences: Occurrence[] = [];
+	readonly begins: Begin[] = [];
+	/** By id of each board whose program raises it now. */
+	readonly raisers = new Map<number, { readonly firstMs: number; lastMs: number }>();
+	current: Occurrence | undefined;
+	isBad = false;
+	/** True while a board of a working majority raises it. */
+	isRaised = false;
+	/** True if a majority has known since then, and its cause has not gone. */
+	isShared = false;
+	/** The board that has judged it last, if only a job's holder does. */
+	holder: number | undefined;
+	/** When the last post came that was no reminder. */
+	newsMs = Infinity;
+	#begin: Begin | undefined;
+	#clearedMs = 0;
+	/** The last times at which a working majority was not raising it, and not clearing it. */
+	#unraisedMs = 0;
+	#unclearedMs = 0;
+
+	constructor(name: string, isOfSite: boolean, board?: number) {
+		[this.subject] = name.split(" ");
+		this.name = name;
+		this.isOfSite = isOfSite;
+		this.board = board;
+	}
+
+	/** A program judges the sensor, and tells `alarm`. */
+	read(id: number, { health, nowMs }: World): void {
+		if (!this.isBad) {
+			if (health.works(id)) this.#clearedMs = nowMs;
+			return;
+		}
+		if (!this.#begin) this.begins.push((this.#begin = { atMs: nowMs, boards: new Set() }));
+		if (!this.current) this.occurrences.push((this.current = new Occurrence(this.#begin)));
+		this.#begin.boards.add(this.isOfSite ? 0 : id);
+		this.raisers.set(id, { firstMs: this.raisers.get(id)?.firstMs ?? nowMs, lastMs: nowMs });
+	}
+
+	step({ health, nowMs, plan }: World, { all }: Boards): void {
+		const { current, raisers } = this;
+		const teach = (id: number) => current?.knowers.has(id) || current?.knowers.set(id, nowMs);
+		for (const [id, { firstMs, lastMs }] of raisers)
+			if (!this.isBad || nowMs >= lastMs + RECENT_MS || !health.isAwake(all[id - 1], nowMs)) raisers.delete(id);
+			else if (nowMs > firstMs + KNOWN_MS) teach(id);
+		for (const { knowers } of health.isWhole ? [] : this.occurrences)
+			for (const id of knowers.keys()) if (!health.isAwake(all[id - 1], nowMs)) knowers.delete(id);
+		this.isRaised = health.isCalm && health.working.some(({ id }) => raisers.has(id));
+		if (!this.isBad) [this.isShared, this.#begin] = [false, undefined];
+		if (!this.isRaised) this.#unraisedMs = nowMs;
+		if (this.isBad || !health.isCalm || nowMs >= this.#clearedMs + RECENT_MS) this.#unclearedMs = nowMs;
+		if (nowMs > this.#unclearedMs + GAP_MS) this.current = undefined;
+		if (!current || nowMs <= this.#unraisedMs + SHARED_MS) return;
+		this.isShared = current.isShared = true;
+		if (plan.level >= PROBLEMS_LEVEL)
+			for (const { id } of health.working) if (health.workedMs(id) > SHARED_MS) teach(id);
+	}
+
+	/** An end tells the owner of an occurrence only if that is over. */
+	hear({ reminder, state }: Post, { nowMs, remindMs }: World): void {
+		const { current } = this;
+		for (const one of this.occurrences)
+			if (state === "begun" || one !== current || this.raisers.size === 0) one.heardMs = Math.min(one.heardMs, nowMs);
+		if (!reminder) this.newsMs = nowMs;
+		if (current && !reminder) current.seenMs = Infinity;
+		if (current && state === "begun" && (reminder || nowMs > current.heardMs + remindMs)) current.isReminded = true;
+	}
+}

@@ -1,0 +1,4 @@
+/** A process that runs sites for sweep.ts. */
+import { runSite } from "./run";
+
+process.on("message", async (given: Parameters<typeof runSite>) => process.send?.(await runSite(...given)));
