@@ -23,7 +23,7 @@ export function readResults(root: string): Results {
 export function stateOf({ command, hash, name, portions }: Planned, root: string): Result["state"] | "stale" {
 	const { large, short } = readResults(root);
 	const known = portions ? (large[name] ?? []).flatMap(({ results }) => results) : [short[name]];
-	return known.findLast((result) => result?.hash === hash && result.command === command)?.state ?? "stale";
+	return known.filter((result) => result?.hash === hash && result.command === command).at(-1)?.state ?? "stale";
 }
 
 /** An interruption must not leave half a file. */

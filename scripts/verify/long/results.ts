@@ -28,7 +28,7 @@ export interface Results {
 
 /** @returns the last result of each portion that has run */
 export function latestOf({ commands, results }: LargeRun): Result[] {
-	return commands.flatMap((command) => results.findLast((result) => result.command === command) ?? []);
+	return commands.flatMap((command) => results.filter((result) => result.command === command).at(-1) ?? []);
 }
 
 export function passesOf(run: LargeRun): Result[] {

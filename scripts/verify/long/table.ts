@@ -67,7 +67,7 @@ const LARGE: Readonly<Record<string, Large>> = {
 	takeover: {
 		portions: 10,
 		seeds: 100,
-		minutes: 1,
+		minutes: 3,
 		command: (seed, seeds) => `npm run check -- takeover --safety --seed ${seed} --seeds ${seeds}`,
 	},
 	sim: {
