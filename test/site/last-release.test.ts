@@ -1,0 +1,81 @@
+/** Boards with the real firmware of 0.6.0 share a site with today's. The site's promises are checked meanwhile. */
+import assert from "node:assert/strict";
+import { OPERATIONS_LEVEL } from "../../core/level";
+import { checkOut, inHistory } from "../release/builds";
+import { releaseOf } from "../release/released";
+import { scriptedNight } from "./aims";
+import type { Operator } from "./operator";
+import { runSite } from "./run";
+
+const RELEASE = releaseOf("0.6.0");
+
+async function updateAndReturn(operator: Operator): Promise<void> {
+	const { stage, world } = operator;
+	const { boards } = stage;
+	const { browser, health, phone, sensors } = world;
+	const [smoke, room] = sensors;
+	const postsOf = (wanted: string) =>
+		phone.messages.filter(({ subject }) => subject === wanted).map((one) => (one.reminder ? "reminder" : one.state));
+	const hear = (subject: string, last: string) => boards.until(() => postsOf(subject).at(-1) === last, 360_000);
+	const install = async (sources: string | undefined) => {
+		for (const board of boards.all.filter((one) => one.sources !== sources)) {
+			stage.record(`board ${board.id} restarts with ${sources ? "the old" : "today's"} firmware`);
+			board.sources = sources;
+			board.powerOn();
+			await stage.pass(8000);
+		}
+	};
+
+	room.isBad = true;
+	await hear("room0", "begun");
+	await stage.pass(22_000);
+	browser.taps.add("Seen");
+	await boards.until(() => room.current?.seenMs !== Infinity);
+
+	// Today's firmware cannot deliver this alarm, which is over when the old firmware takes its place.
+	await install(undefined);
+	phone.faults.add("times out");
+	smoke.isBad = true;
+	await stage.pass(25_000);
+	smoke.isBad = false;
+	await install(checkOut(RELEASE.commit));
+	phone.faults.clear();
+	await hear("smoke", "ended");
+
+	// The old firmware cannot deliver this one.
+	phone.faults.add("refuses");
+	smoke.isBad = true;
+	await stage.pass(10_000);
+	await install(undefined);
+	phone.faults.clear();
+	await hear("smoke", "begun");
+
+	await operator.balsa(["member", "set", "--level", OPERATIONS_LEVEL]);
+	await hear("smoke", "reminder");
+	assert.ok(health.isWhole && browser.problems?.includes("room0"));
+	assert.deepEqual(postsOf("room0"), ["begun"]);
+
+	room.isBad = false;
+	await hear("room0", "ended");
+	await stage.pass(20_000);
+	room.isBad = true;
+	await hear("room0", "reminder");
+	assert.deepEqual(postsOf("room0"), ["begun", "ended", "begun", "reminder"]);
+	assert.deepEqual(
+		world.listedAlarms.map(({ subject }) => subject).filter((subject) => subject === "room0"),
+		["room0", "room0"],
+	);
+}
+
+describe("a site with boards of 0.6.0", function () {
+	this.timeout(600_000);
+
+	inHistory([RELEASE], () => {
+		for (const ids of [[1], [2, 3]])
+			it(`loses no alarm in an update, a return, and a raise of the level during a seen alarm, from the old boards ${ids} (needs git)`, async () => {
+				const site = { level: RELEASE.level, old: { commit: RELEASE.commit, ids }, remindMinutes: 1 };
+				const { failure } = await runSite(scriptedNight({}, site), { script: updateAndReturn });
+				assert.ok(!failure, failure?.report);
+			});
+	});
+});
