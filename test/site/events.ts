@@ -57,8 +57,7 @@ class History {
 	}
 
 	#of(fact: string): Span[] {
-		if (!this.#spans.has(fact)) this.#spans.set(fact, []);
-		return this.#spans.get(fact) as Span[];
+		return this.#spans.get(fact) ?? (this.#spans.set(fact, []).get(fact) as Span[]);
 	}
 
 	note(fact: string, nowMs: number): void {

@@ -30,9 +30,9 @@ function isPunctual(world: World, posts?: number): boolean {
 	return (world.plan.level >= OPERATIONS_LEVEL && isOrdinary(world)) || isQuiet(world, posts);
 }
 
-/** @returns the members that know an occurrence and have the internet, each with the time since which it knows */
-function tellersOf({ knowers }: Occurrence, { network }: Boards): [id: number, sinceMs: number][] {
-	return [...knowers].filter(([knower]) => network.members.some(({ chip, id }) => id === knower && chip.isOnline));
+/** @returns the members that know an occurrence and have the internet */
+function tellersOf({ knowers }: Occurrence, { network }: Boards): number[] {
+	return [...knowers].filter((knower) => network.members.some(({ chip, id }) => id === knower && chip.isOnline));
 }
 
 const NEWS: SitePromise = {
@@ -45,7 +45,7 @@ const NEWS: SitePromise = {
 		if (sensors.filter(({ begins }) => begins.length > 0).length > listedAlarmsMax(world)) return;
 		for (const { current, occurrences, raisers, subject } of sensors)
 			for (const [at, one] of occurrences.entries())
-				for (const [id] of one.heardMs === Infinity ? tellersOf(one, boards) : []) {
+				for (const id of one.heardMs === Infinity ? tellersOf(one, boards) : []) {
 					const isActive = one === current && raisers.has(id);
 					const mayMerge = phone.says(subject) && occurrences[at - 1]?.seenMs === Infinity;
 					const isOwed = isPunctual(world, isActive && !mayMerge ? 32 : 16) || (at === 0 && isActive && !plan.old);
@@ -64,7 +64,7 @@ const REMINDERS: SitePromise = {
 		if (!phone.answers || !isPunctual(world) || !isListed(world, true)) return;
 		for (const { current, newsMs, raisers, subject } of sensors) {
 			if (!current || current.isReminded || current.isTapped || current.heardMs + remindMs === Infinity) continue;
-			for (const [id] of tellersOf(current, boards)) {
+			for (const id of tellersOf(current, boards)) {
 				const dueMs = Math.max(newsMs, raisers.get(id)?.firstMs ?? Infinity) + remindMs;
 				if (nowMs > dueMs) judge.allow(PATIENCE_MS, `board ${id} does not remind of ${subject}`);
 				// If the server has dropped the first post, all depends on the reminder. So the run waits for it.
@@ -108,7 +108,7 @@ const LAST_WORD: SitePromise = {
 		if (!plan.hasAlerts || !phone.answers || !boards.network.hasInternet) return;
 		const truth = health.hasMajority ? truthOf(world, boards) : new Map<string, boolean>();
 		for (const { current, raisers, subject } of plan.old ? [] : sensors)
-			if (current && tellersOf(current, boards).some(([id]) => raisers.has(id))) truth.set(subject, true);
+			if (current && tellersOf(current, boards).some((id) => raisers.has(id))) truth.set(subject, true);
 		for (const [subject, stands] of truth)
 			if (phone.says(subject) !== stands && isListed(world, stands) && isWordOwed(world, subject, stands))
 				judge.allow(PATIENCE_MS, `the phone is silent about the ${stands ? "begin" : "end"} of ${subject}`);

@@ -173,7 +173,7 @@ function drawFaults(dice: Dice, isLong: boolean): Step[] {
 /** @param allowed the causes that the site may have, if its level allows them */
 export function drawPlan(seed: number, allowed: readonly Cause[]) {
 	const dice = (part: string) => new Dice(seed, part);
-	const isLong = dice("length").chance(15);
+	const isLong = dice("length").chance(4);
 	const site = drawSite(dice("site"), isLong);
 	const causes =
 		site.level < SITE_LEVEL ? [] : allowed.filter((cause) => !OF_OPTIONS.includes(cause) || dice(cause).chance(800));
@@ -266,7 +266,7 @@ export function drawNightPlan(seed: number, levelMax = HIGHEST_LEVEL): Plan {
 }
 
 /** One seed in so many draws a bad night, which gives the nights half of the simulated time. */
-export const NIGHT_EVERY = 16;
+export const NIGHT_EVERY = 24;
 
 /** Draws a site of the sweep. Apart from the nights, a third of them are old, and about as many have an operator. */
 export function drawLife(seed: number): Plan {

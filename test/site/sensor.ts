@@ -22,8 +22,8 @@ interface Begin {
 
 export class Occurrence {
 	readonly begin: Begin;
-	/** By id of each board that knows it: since when. A restart makes a board forget. */
-	readonly knowers = new Map<number, number>();
+	/** The boards that know it. A restart makes a board forget. */
+	readonly knowers = new Set<number>();
 	isShared = false;
 	/** When the server took the first post about it. */
 	heardMs = Infinity;
@@ -85,12 +85,15 @@ export class Sensor {
 
 	step({ health, nowMs, plan }: World, { all }: Boards): void {
 		const { current, raisers } = this;
-		const teach = (id: number) => current?.knowers.has(id) || current?.knowers.set(id, nowMs);
+		if (this.occurrences.length === 0) {
+			this.#unraisedMs = nowMs;
+			return;
+		}
 		for (const [id, { firstMs, lastMs }] of raisers)
 			if (!this.isBad || nowMs >= lastMs + RECENT_MS || !health.isAwake(all[id - 1], nowMs)) raisers.delete(id);
-			else if (nowMs > firstMs + KNOWN_MS) teach(id);
+			else if (nowMs > firstMs + KNOWN_MS) current?.knowers.add(id);
 		for (const { knowers } of health.isWhole ? [] : this.occurrences)
-			for (const id of knowers.keys()) if (!health.isAwake(all[id - 1], nowMs)) knowers.delete(id);
+			for (const id of knowers) if (!health.isAwake(all[id - 1], nowMs)) knowers.delete(id);
 		this.isRaised = health.isCalm && health.working.some(({ id }) => raisers.has(id));
 		if (!this.isBad) [this.isShared, this.#begin] = [false, undefined];
 		if (!this.isRaised) this.#unraisedMs = nowMs;
@@ -99,7 +102,7 @@ export class Sensor {
 		if (!current || nowMs <= this.#unraisedMs + SHARED_MS) return;
 		this.isShared = current.isShared = true;
 		if (plan.level >= PROBLEMS_LEVEL)
-			for (const { id } of health.working) if (health.workedMs(id) > SHARED_MS) teach(id);
+			for (const { id } of health.working) if (health.workedMs(id) > SHARED_MS) current.knowers.add(id);
 	}
 
 	/** An end tells the owner of an occurrence only if that is over. */

@@ -102,7 +102,13 @@ function sim(name: string, minutes: number, words: LongCheck["command"]): LongCh
 
 /** The short sizes are chosen so that all of them together take two hours on two cores. */
 export const LONG_CHECKS: readonly LongCheck[] = [
-	check("site", 5, built("test/site/main.ts", "test/site"), (seed) => `site --seed ${seed} --seeds 150`),
+	check("site", 2, built("test/site/main.ts", "test/site"), (seed) => `site --seed ${seed} --seeds 48`),
+	check(
+		"site-comparison",
+		3,
+		simulated("test/site/compare.ts", "test/site"),
+		(seed) => `site-comparison --seed ${seed} --seeds 5`,
+	),
 	check("pumps", 1, SITE, (seed) => `pumps --seed ${seed} --seeds 100`),
 	check("pumps-sick", 1, SITE, (seed) => `pumps --sick --seed ${seed} --seeds 50`),
 	check("pumps-failing", 1, SITE, (seed) => `pumps --failing --seed ${seed} --seeds 100`),
