@@ -19,7 +19,7 @@ const program = npmCommand(
 	.addArgument(
 		new Argument("[names...]", "run only these checks; without --large, even if they have passed").choices(NAMES),
 	)
-	.option("--large", "begin or continue the large run for a release, which is recorded in portions of some minutes")
+	.option("--large", "begin or continue the large run for a release, which is recorded in portions")
 	.option("--list", "only print the state, the hash of the source and the command of each check")
 	.parse();
 const options = program.opts<{ large?: boolean; list?: boolean }>();

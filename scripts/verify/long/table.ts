@@ -83,10 +83,10 @@ const LARGE: Readonly<Record<string, Large>> = {
 		command: (seed, seeds) => `npm run sim -- --engines --from ${seed + 20_000} --seeds ${seeds}`,
 	},
 	soak: {
-		portions: 10,
+		portions: 1,
 		seeds: 1,
-		minutes: 7,
-		command: (seed) => `npm run check -- soak --seed ${seed} --hours 0.1 --pause 200`,
+		minutes: 61,
+		command: (seed) => `npm run check -- soak --seed ${seed} --hours 1 --pause 200`,
 	},
 };
 

@@ -164,7 +164,7 @@ describe("npm run check -- long", () => {
 				const seeds = portionsOf(one).flatMap(seedsOf);
 				return `${one.name} ${new Set(seeds.filter((seed) => !short.has(seed))).size}`;
 			});
-			assert.deepEqual(sizes, ["site 2000", "takeover 1000", "sim 10000", "sim-engines 10000", "soak 10"]);
+			assert.deepEqual(sizes, ["site 2000", "takeover 1000", "sim 10000", "sim-engines 10000", "soak 1"]);
 		});
 	});
 
