@@ -54,7 +54,7 @@ describeInBrowser("the sump on emulated boards", () => {
 		rmSync(folder, { recursive: true, force: true });
 	});
 
-	it("tells its owner of an alarm, a dead board and a power cut", async () => {
+	it("tells its owner of an alarm, two dead boards and a power cut", async () => {
 		const events = () => balsa(`events --entities ${join(folder, "entities.json")} --timeout ${PATIENCE_MS}`);
 		const page = await newPage(browser, PHONE);
 		const shown = (words: RegExp) =>
@@ -68,12 +68,17 @@ describeInBrowser("the sump on emulated boards", () => {
 		await shown(/pit: the water does not fall/);
 		await page.getByRole("button", { name: "Press Silence the horn" }).tap();
 		await shown(/Silence the horn: pressed/);
-		await balsa("node kill 1");
-		await shown(/does not answer/);
+		for (const id of "15") await balsa(`node kill ${id}`);
+		await shown(/does not answer.*does not answer/);
 		await page.getByText("Running", { exact: true }).waitFor({ timeout: PATIENCE_MS });
 		await shoot("night");
+		for (const id of "34") await balsa(`node kill ${id}`);
+		await page.getByLabel("Work without a majority").getByText("On", { exact: true }).waitFor({ timeout: PATIENCE_MS });
+		assert.equal(await page.locator("h1").textContent(), "pit: the water does not fall");
+		await shoot("alone");
 		await balsa("node pin 2 1 1");
-		for (const verb of ["kill", "start"]) for (const id of "2345") await balsa(`node ${verb} ${id}`);
+		await balsa("node kill 2");
+		for (const id of "2345") await balsa(`node start ${id}`);
 		await shown(/Over: pit/);
 		await shoot("morning");
 

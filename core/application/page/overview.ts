@@ -137,7 +137,7 @@ export class Overview implements Site {
 
 	private jobRow(job: Campaign): object {
 		const name = textOf(job.name);
-		const key = this.keys.find((one) => this.entities[one]["job"] === name);
+		const key = this.keys.find((one) => (this.entities[one]["job"] ?? recordedJob(this.entity(one))) === name);
 		const outputs = job.outputs?.all.map(({ isDriven, pin }) => ({ pin, isOn: isDriven })) ?? [];
 		return { name, title: key && this.entity(key).name, outputs };
 	}
