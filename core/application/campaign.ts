@@ -16,7 +16,7 @@ import { WAITER_BYTES } from "../client/keys";
 import type { Limits } from "../limits";
 import { CALLBACK_START, CALLBACK_STOP } from "../text/thrown";
 import type { Finding } from "../wire/problems";
-import { doubled } from "./chore";
+import { doubled } from "./background-request";
 import { checkRange } from "./data";
 import { CLOSED, ClusterError, guarded } from "./errors";
 import { type Output, type OutputOptions, Outputs } from "./job/output";

@@ -17,7 +17,7 @@ import { TIMEOUT_MS } from "../client/timing";
 import { GRANT, REVOKE } from "../command";
 import { DONE, LEASE_NOT_FOUND } from "../reasons";
 import { KEEP_ALIVE_EXACT, KEEP_ALIVE_HOLDER, OPERATION_KEEP_ALIVE } from "../wire/client-messages";
-import { Chore } from "./chore";
+import { BackgroundRequest } from "./background-request";
 import { isPassing } from "./errors";
 import type { Activity, Runtime } from "./runtime";
 
@@ -34,7 +34,7 @@ export const SECONDS_MAX = 300;
 /** How many times the board renews the lease within the time for which it relies on one answer. */
 const RENEWALS = 4;
 
-export class Lease extends Chore implements Activity {
+export class Lease extends BackgroundRequest implements Activity {
 	/** 0 while the board has none. */
 	id = 0;
 	/** The board may rely on the lease until then, by its own clock. */

@@ -9,7 +9,7 @@ import { TransactionBuilder } from "../client/transaction-builder";
 import { TRANSACTION } from "../command";
 import { EQUAL, TARGET_MOD_REVISION } from "../program";
 import { DONE, LEASE_NOT_FOUND } from "../reasons";
-import { Chore, doubled } from "./chore";
+import { BackgroundRequest, doubled } from "./background-request";
 import { Lease } from "./lease";
 import type { Activity, Runtime } from "./runtime";
 import type { View } from "./view";
@@ -40,7 +40,7 @@ interface Pair extends Wish {
 	pauseMs: number;
 }
 
-export class Presence extends Chore implements Activity {
+export class Presence extends BackgroundRequest implements Activity {
 	isOver = false;
 	readonly lease: Lease;
 	private pairs: Pair[] = [];

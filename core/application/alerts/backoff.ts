@@ -5,7 +5,7 @@
  * Boards that reach a failing server take turns, because it may deliver each try. They need no message for that: all of them
  * count the pauses from the moment at which their group has last changed.
  */
-import { doubled } from "../chore";
+import { doubled } from "../background-request";
 
 export const RETRY_MS_MIN = 5000;
 export const RETRY_MS_MAX = 300_000;

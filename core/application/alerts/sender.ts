@@ -6,7 +6,7 @@ import { bytesOf } from "../../client/recipes/names";
 import { OPERATIONS_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
 import { DONE } from "../../reasons";
 import type { Finding, Problem } from "../../wire/problems";
-import { doubled } from "../chore";
+import { doubled } from "../background-request";
 import { Cluster } from "../cluster";
 import { textOf } from "../data";
 import { clusterKeysOf, levelOf, memberIdsOf } from "../member/roster";

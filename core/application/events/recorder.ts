@@ -10,7 +10,7 @@ import { OPERATIONS_LEVEL, SITE_LEVEL } from "../../level";
 import { TARGET_MOD_REVISION } from "../../program";
 import { DONE } from "../../reasons";
 import { type Problem, THE_SITE } from "../../wire/problems";
-import { Chore } from "../chore";
+import { BackgroundRequest } from "../background-request";
 import { Cluster } from "../cluster";
 import { textOf } from "../data";
 import { levelOf, memberIdsOf } from "../member/roster";
@@ -49,7 +49,7 @@ const HELD_UP_MS = 5000;
 const CROWD = 8;
 const SPACE = 0x20;
 
-class EventWriter extends Chore implements Activity, EventList {
+class EventWriter extends BackgroundRequest implements Activity, EventList {
 	isOver = false;
 	readonly notices = new Notices(this.runtime.host.id);
 	private readonly list = ProblemList.follow(this.runtime);

@@ -10,7 +10,7 @@ import { EXCLUDING, leaseIdBound, SHARING, waiterKey, waiterRange } from "../../
 import { keyOf } from "../../client/recipes/names";
 import { DELETE } from "../../command";
 import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../reasons";
-import { Chore } from "../chore";
+import { BackgroundRequest } from "../background-request";
 import { textOf } from "../data";
 import { Lease } from "../lease";
 import type { Activity, Runtime } from "../runtime";
@@ -48,7 +48,7 @@ interface PlaceOptions {
 }
 
 /** The place of a waiter that excludes all others. A subclass can describe a waiter that shares. */
-export class Place extends Chore {
+export class Place extends BackgroundRequest {
 	readonly name: Uint8Array;
 	readonly lease: Lease;
 	/** This board's key in the queue. Until the board has a lease, it is the name of the job. */

@@ -3,13 +3,13 @@ import type { Client } from "../../client/client";
 import { TRANSACTION } from "../../command";
 import { TARGET_MOD_REVISION } from "../../program";
 import { CONFLICT, DONE } from "../../reasons";
-import { Chore } from "../chore";
+import { BackgroundRequest } from "../background-request";
 import { Draft } from "../transaction";
 
-/** Each refused write is a log entry, and in a busy store a chore would try again at once. */
+/** Each refused write is a log entry, and in a busy store the base class would try again at once. */
 const REFUSED_MS = 10_000;
 
-export class Writer extends Chore {
+export class Writer extends BackgroundRequest {
 	private key!: Uint8Array;
 	private revision = 0;
 	private value: Uint8Array | null = null;

@@ -9,7 +9,7 @@ import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
 import { DRIFT_PER_MILLE } from "../../configuration";
 import { DONE, KEY_NOT_FOUND } from "../../reasons";
-import { Chore } from "../chore";
+import { BackgroundRequest } from "../background-request";
 import { Cluster } from "../cluster";
 import { type Data, keyFrom } from "../data";
 import type { Activity, Runtime } from "../runtime";
@@ -17,7 +17,7 @@ import { RevisionTimes } from "./revision-times";
 
 const PROBE_MS = 1000;
 
-export class Ages extends Chore implements Activity {
+export class Ages extends BackgroundRequest implements Activity {
 	isOver = false;
 	readonly times = new RevisionTimes();
 	/** When the board began to track ages. */

@@ -6,7 +6,7 @@ import type { Client } from "../../client/client";
 import { bytesOf } from "../../client/recipes/names";
 import { CONFLICT, DONE } from "../../reasons";
 import { CALLBACK_WATCH } from "../../text/thrown";
-import { Chore } from "../chore";
+import { BackgroundRequest } from "../background-request";
 import { Cluster } from "../cluster";
 import { type Data, keyFrom, textOf } from "../data";
 import { guarded } from "../errors";
@@ -20,7 +20,7 @@ const FRESH_MS = 10_000;
 /** If all boards were held up, an old press may have waited in the leader's socket. It arrives within this time. */
 const BACKLOG_MS = 3000;
 
-class Button extends Chore implements Activity {
+class Button extends BackgroundRequest implements Activity {
 	isOver = false;
 	private readonly key: Uint8Array;
 	private readonly act: () => unknown;

@@ -5,7 +5,7 @@ import type { Client } from "../../client/client";
 import { keyOf } from "../../client/recipes/names";
 import { DONE, KEY_NOT_FOUND } from "../../reasons";
 import { CALLBACK_WATCH } from "../../text/thrown";
-import { Chore } from "../chore";
+import { BackgroundRequest } from "../background-request";
 import { Cluster } from "../cluster";
 import { type AsBytes, bytesFrom, checkOptions, checkRange, type Data, keyFrom, valueAs } from "../data";
 import { guarded } from "../errors";
@@ -49,7 +49,7 @@ export interface LastKnown {
 	close(): void;
 }
 
-class Keeper extends Chore implements Activity, LastKnown {
+class Keeper extends BackgroundRequest implements Activity, LastKnown {
 	isOver = false;
 	private readonly prefix: Uint8Array;
 	private readonly saved: SavedKeys;

@@ -6,7 +6,7 @@ import { bytesOf } from "../../client/recipes/names";
 import { TRANSACTION } from "../../command";
 import { TARGET_CREATE_REVISION, TARGET_MOD_REVISION } from "../../program";
 import { DONE, OUTCOME_UNKNOWN } from "../../reasons";
-import { Chore } from "../chore";
+import { BackgroundRequest } from "../background-request";
 import { textOf } from "../data";
 import { isPassing } from "../errors";
 import type { Place } from "../job/place";
@@ -28,7 +28,7 @@ interface Addition {
 	mayBeApplied: boolean;
 }
 
-export class RecordWriter extends Chore {
+export class RecordWriter extends BackgroundRequest {
 	/** What the output has counted, and the record lacks. */
 	unsavedMs = 0;
 	unsavedStarts = 0;

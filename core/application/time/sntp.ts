@@ -1,7 +1,7 @@
 /** Asks a time server (SNTP, RFC 4330). It ignores the answer's travel time, which is far below a second. */
 import type { Entropy } from "../../ports";
 import { UTC_MS_MIN } from "../../wire/time";
-import { doubled } from "../chore";
+import { doubled } from "../background-request";
 import type { TimeSocket } from "../host";
 
 const PACKET_BYTES = 48;

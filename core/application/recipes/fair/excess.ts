@@ -3,7 +3,7 @@
  * obeying for a moment now and then. An overflow bars the load for a while, and is the problem LOAD_EXCEEDS.
  */
 import type { Finding } from "../../../wire/problems";
-import { doubled } from "../../chore";
+import { doubled } from "../../background-request";
 import type { ProblemSource } from "../../problems/sources";
 
 /** The bucket empties so many times more slowly than it fills. */

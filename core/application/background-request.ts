@@ -1,7 +1,7 @@
 /**
- * A chore is a request that Balsa repeats by itself, such as a lease renewal. After a refusal, a chore waits until the
- * store has changed, because each refused request is a log entry that wears the flash. A client does not see that, and
- * backs off instead.
+ * A request that Balsa repeats by itself, such as a lease renewal. After a refusal, a member waits until the store has
+ * changed before it tries again, because each refused request is a log entry that wears the flash. A client cannot see the
+ * store change, so it backs off instead.
  */
 import type { Call } from "../client/call";
 import { TIMEOUT_MS } from "../client/timing";
@@ -28,7 +28,7 @@ export function doubled(pauseMs: number, leastMs: number, mostMs: number): numbe
 	return Math.min(Math.max(2 * pauseMs, leastMs), mostMs);
 }
 
-export abstract class Chore extends Request {
+export abstract class BackgroundRequest extends Request {
 	protected readonly runtime: Runtime;
 	protected isUnderWay = false;
 	protected dueMs = 0;
@@ -48,7 +48,7 @@ export abstract class Chore extends Request {
 		return true;
 	}
 
-	/** Names the chore in a message on the console. */
+	/** Names the request in a message on the console. */
 	protected abstract get subject(): string;
 
 	/** The same with the arguments, for a refusal that they may have caused. */
@@ -90,7 +90,7 @@ export abstract class Chore extends Request {
 	}
 
 	problem(): Finding | undefined {
-		// A chore that has not tried again in time is no longer needed.
+		// A request that was not repeated in time is no longer needed.
 		if (this.refusal === DONE || this.runtime.nowMs > this.dueMs + REFUSED_PAUSE_MS_MAX + TIMEOUT_MS) return undefined;
 		return { code: "WRITE_REFUSED", name: this.details, text: reasonName(this.refusal) };
 	}
