@@ -1,6 +1,6 @@
 /** One node over the drivers of the emulated board. */
 import { Medium } from "../core/journal/medium/medium";
-import { isOfAnotherVersion, statusName, UNKNOWN_FORMAT } from "../core/journal/status";
+import { isFromAnotherVersion, statusName, UNKNOWN_FORMAT } from "../core/journal/status";
 import { SUPERBLOCK_BYTES, Superblock } from "../core/journal/superblock";
 import { PROFILE_M } from "../core/limits";
 import type { NodePorts } from "../core/replica/node-ports";
@@ -21,7 +21,7 @@ const PORT = 7000;
 
 /** @returns what to do if another version wrote the flash; else "" */
 function advice(status: number): string {
-	if (!isOfAnotherVersion(status)) return "";
+	if (!isFromAnotherVersion(status)) return "";
 	const superblock = new Superblock();
 	const found = superblock.load(new Medium(new BoardFlash(), SUPERBLOCK_BYTES));
 	const isEarlier = found === UNKNOWN_FORMAT && superblock.later === "";

@@ -6,7 +6,7 @@ import { OPENING_BYTES, writeOpening } from "../opening";
 import { isUsersEnd, mayReachUsers, WITHOUT_USERS } from "../user-keys";
 import {
 	ClientMessage,
-	isOfLeases,
+	isLeaseOperation,
 	NONCE_HIGH,
 	NONCE_LOW,
 	OPERATION_REGISTER,
@@ -31,7 +31,7 @@ import type { Session } from "./session";
  * Adds WITHOUT_USERS to a read's flags, so that it sees the records of users only if it asks for exactly their range.
  */
 function flagsOf({ bytes, firstLength, flags, operation, secondLength }: Call): number {
-	const mayReach = !isOfLeases(operation) && mayReachUsers(bytes, 0, firstLength);
+	const mayReach = !isLeaseOperation(operation) && mayReachUsers(bytes, 0, firstLength);
 	return mayReach && !isUsersEnd(bytes, firstLength, secondLength) ? flags | WITHOUT_USERS : flags;
 }
 

@@ -30,7 +30,7 @@ import {
 } from "../reasons";
 import type { ClientMessage } from "../wire/client-messages";
 import {
-	isOfOneNode,
+	isNodeLocal,
 	isPaged,
 	OPERATION_CHANGE,
 	OPERATION_DRAIN,
@@ -130,7 +130,7 @@ function onResponse(attempts: Attempts, call: Call, response: ClientMessage, mem
 		attempts.lateAnswers++;
 		return;
 	}
-	if (isOfOneNode(call.operation)) {
+	if (isNodeLocal(call.operation)) {
 		call.reason = reason;
 		backOff(attempts, call, memberIndex);
 		return;
@@ -257,7 +257,7 @@ export function onSilence(attempts: Attempts, call: Call): void {
 	attempts.paths.silent(call);
 	// The watch has already waited its full time, so the retry asks for an immediate answer.
 	if (call.operation === OPERATION_WATCH) call.notBefore = Math.min(call.notBefore, WAIT_MS_MIN);
-	if (isOfOneNode(call.operation) || isTransferToAny(call)) {
+	if (isNodeLocal(call.operation) || isTransferToAny(call)) {
 		call.expected = SILENT;
 		attempts.ask(call, call.target);
 		return;
@@ -292,7 +292,7 @@ function onStatus(attempts: Attempts, call: Call, response: ClientMessage): void
 
 function onFinal(attempts: Attempts, call: Call, response: ClientMessage, memberIndex: number): void {
 	const reason = response.fields[RESPONSE_REASON];
-	if (reason === DONE && !isOfOneNode(call.operation))
+	if (reason === DONE && !isNodeLocal(call.operation))
 		attempts.leader.seen(memberIndex, response.fields[RESPONSE_TERM]);
 	const { session } = attempts;
 	const isRegistered = call.operation === OPERATION_REGISTER && reason === DONE;

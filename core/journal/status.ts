@@ -77,7 +77,7 @@ export function isForgetful(status: number): boolean {
 }
 
 /** True if another version wrote the flash. It is not damaged, and this build must not write to it. */
-export function isOfAnotherVersion(status: number): boolean {
+export function isFromAnotherVersion(status: number): boolean {
 	return status === UNKNOWN_FORMAT || status === UNKNOWN_RECORD || status === LEVEL_NOT_SPOKEN;
 }
 

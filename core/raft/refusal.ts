@@ -30,7 +30,7 @@ export function noteShared(node: RaftState, id: number, difference: number): voi
 	if (refusal.note(id, difference) && difference !== 0) node.trace.event(EVENT_DIFFERS, id, difference, 0);
 	const differing = refusal.countNodes(true);
 	const agreeing = refusal.countNodes(false);
-	const isOdd = differing > agreeing && !isOfMajority(node);
+	const isOdd = differing > agreeing && !isInMajority(node);
 	setRefusal(node, isOdd ? refusal.firstDifference() : refusal.ofState, differing, agreeing);
 }
 
@@ -71,7 +71,7 @@ function setRefusal(node: RaftState, reason: number, differing: number, agreeing
  * True if this node certainly belongs to a majority that agrees on limits and initial members, and is not alone in that
  * majority. Nodes that differ ignore each other's messages, so hearing a majority proves it.
  */
-function isOfMajority(node: RaftState): boolean {
+function isInMajority(node: RaftState): boolean {
 	const { electionMsMax, electionMsMin } = node.configuration;
 	if (node.role !== LEADER) return node.leader !== NOBODY && node.nowMs - node.leaderHeardMs < electionMsMax;
 	const own = 1 << node.self;

@@ -15,7 +15,7 @@ import type { Reply } from "../reply";
 import type { StateMachine } from "../state-machine";
 import { Store } from "../store/store";
 import {
-	isOfOneNode,
+	isNodeLocal,
 	KEYS_REMOVE,
 	MEMBERS_OF_ANY,
 	OPERATION_CHANGE,
@@ -232,8 +232,8 @@ export class Requests {
 		const { answers } = this;
 		const { responder } = answers;
 		const { request } = responder;
-		const isOfAny = operation === OPERATION_MEMBERS && request.fields[REQUEST_LIMIT] === MEMBERS_OF_ANY;
-		if (this.raft.role !== LEADER && !isOfAny) return answers.refuse(answers.whyNotLeader());
+		const mayAnyAnswer = operation === OPERATION_MEMBERS && request.fields[REQUEST_LIMIT] === MEMBERS_OF_ANY;
+		if (this.raft.role !== LEADER && !mayAnyAnswer) return answers.refuse(answers.whyNotLeader());
 		if (operation === OPERATION_MEMBERS) return answers.reply(DONE, this.members.write(responder.page, PAGE_BYTES));
 		if (answers.joins()) return;
 		const call = answers.open(false);
@@ -334,7 +334,7 @@ export class Requests {
 		if (isOwn) return this.endOwn(call, reason, isRead || isChange ? this.machine.revision : 0);
 		if (isRead) return this.reads.complete(call, reason);
 		if (reason === DONE && operation === OPERATION_REGISTER) return this.registrations?.offer(call);
-		if (reason === DONE && isOfOneNode(operation)) {
+		if (reason === DONE && isNodeLocal(operation)) {
 			answers.admission?.confirmed(call);
 			return this.complete(call, BUSY);
 		}

@@ -31,7 +31,7 @@ import {
 	clusterSeed,
 	FRAME_BYTES,
 	HELLO_FLAG,
-	isOfOldRelease,
+	isFromOldRelease,
 	RECEIVER_AT,
 	SENDER_AT,
 } from "../wire/frame";
@@ -303,7 +303,7 @@ export class SealedNetwork implements Network {
 		if (length <= 0) return length;
 		const { cipher, sessions } = this;
 		if (length <= FRAME_BYTES + SEAL_TAG_BYTES)
-			return this.drop(isOfOldRelease(buffer, length, this.seed) ? DROP_OLD_RELEASE : DROP_SHORT);
+			return this.drop(isFromOldRelease(buffer, length, this.seed) ? DROP_OLD_RELEASE : DROP_SHORT);
 		this.sourceAddress = network.sourceAddress;
 		this.sourcePort = network.sourcePort;
 		const { highest, table } = sessions;
@@ -337,7 +337,7 @@ export class SealedNetwork implements Network {
 	private receiveOther(buffer: Uint8Array, length: number): number {
 		const { keys, self } = this;
 		if (length > DATAGRAM_BYTES) return this.drop(DROP_LONG);
-		if (isOfOldRelease(buffer, length, this.seed)) return this.drop(DROP_OLD_RELEASE);
+		if (isFromOldRelease(buffer, length, this.seed)) return this.drop(DROP_OLD_RELEASE);
 		if (buffer[SENDER_AT] === CLIENT_ID) return this.receiveFromClient(buffer, length);
 		const key = keys.find(buffer[1]);
 		if (key === NO_KEY) return this.dropOfOtherKey(buffer, DROP_KEY);

@@ -15,7 +15,7 @@ export const READ_REQUEST = 19;
 export const READ_RESPONSE = 20;
 
 /** @returns true for a kind of message that members send each other */
-export function isOfMembers(kind: number): boolean {
+export function isPeerMessage(kind: number): boolean {
 	return kind < REQUEST || kind > READ_RESPONSE;
 }
 
@@ -26,11 +26,11 @@ export function isNodeRead(operation: number): boolean {
 
 /** @returns true for a read that the leader serves */
 export function isLeaderRead(operation: number): boolean {
-	return operation === OPERATION_GET || operation === OPERATION_RANGE || isOfLeases(operation);
+	return operation === OPERATION_GET || operation === OPERATION_RANGE || isLeaseOperation(operation);
 }
 
 /** @returns true for a keep-alive and for a question about leases */
-export function isOfLeases(operation: number): boolean {
+export function isLeaseOperation(operation: number): boolean {
 	return operation >= OPERATION_KEEP_ALIVE && operation <= OPERATION_LEASES;
 }
 
@@ -57,7 +57,7 @@ export function responseKind(operation: number): number {
 }
 
 /** @returns true for an operation that only the node that receives it can answer */
-export function isOfOneNode(operation: number): boolean {
+export function isNodeLocal(operation: number): boolean {
 	if (
 		operation === OPERATION_DRAIN ||
 		operation === OPERATION_KEYS ||

@@ -15,7 +15,7 @@ import {
 	SNAPSHOT_REQUEST,
 } from "../raft/data/messages";
 import type { ClientMessage } from "./client-messages";
-import { isOfMembers, READ_REQUEST, READ_RESPONSE, REQUEST, RESPONSE, STATUS_RESPONSE } from "./client-messages";
+import { isPeerMessage, READ_REQUEST, READ_RESPONSE, REQUEST, RESPONSE, STATUS_RESPONSE } from "./client-messages";
 import { DROP_CBOR, DROP_KIND, DROP_RANGE } from "./drops";
 import { BODY_LIMIT, BODY_OFFSET } from "./frame";
 import { COLUMNS_MAX, KINDS, LAYOUTS, type Layouts } from "./schema";
@@ -50,7 +50,7 @@ function dropReason(result: number): number {
 function memberKinds(layouts: Layouts): number[] {
 	const kinds: number[] = [];
 	for (let kind = PRE_VOTE_REQUEST; kind < KINDS; kind++) {
-		if (layouts[kind] !== undefined && isOfMembers(kind)) kinds.push(kind);
+		if (layouts[kind] !== undefined && isPeerMessage(kind)) kinds.push(kind);
 	}
 	return kinds;
 }

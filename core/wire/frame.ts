@@ -103,7 +103,7 @@ export function writeHeader(
 }
 
 /** @returns true if the frame's flag says that it carries a HELLO */
-function isOfHello(bytes: Uint8Array): boolean {
+function hasHelloFlag(bytes: Uint8Array): boolean {
 	return (bytes[0] & HELLO_FLAG) !== 0;
 }
 
@@ -120,7 +120,7 @@ export function clusterSeed(clusterHigh: number, clusterLow: number): number {
  * columns. platform/native/gate.h has a twin for the members' frames.
  * @param seed of the cluster's id
  */
-export function isOfOldRelease(bytes: Uint8Array, length: number, seed: number): boolean {
+export function isFromOldRelease(bytes: Uint8Array, length: number, seed: number): boolean {
 	if (length <= FRAME_BYTES + 1 || length > DATAGRAM_BYTES || bytes[0] !== VERSION_BYTE) return false;
 	const start = bytes[BODY_OFFSET] * 256 + bytes[BODY_OFFSET + 1];
 	const isOld =
@@ -280,7 +280,7 @@ export class Frame {
 		const reason = this.checkFields(bytes);
 		if (reason !== ACCEPTED) return this.drop(reason);
 		const ringSlot = this.slotOf(bytes);
-		const isHello = isOfHello(bytes);
+		const isHello = hasHelloFlag(bytes);
 		const seed = isHello || bytes[SENDER_AT] === CLIENT_ID ? this.seed : this.memberSeed;
 		if (crc32c(seed, bytes, 0, length) !== CRC32C_RESIDUE) return this.refuse(bytes, length, DROP_TAG);
 		this.sender = bytes[SENDER_AT];
@@ -292,7 +292,7 @@ export class Frame {
 
 	/** @returns true if the tag of `bytes[0, length)` shows that a node of this cluster made the frame */
 	isTagged(bytes: Uint8Array, length: number): boolean {
-		const seed = isOfHello(bytes) ? this.seed : this.memberSeed;
+		const seed = hasHelloFlag(bytes) ? this.seed : this.memberSeed;
 		return crc32c(seed, bytes, 0, length) === CRC32C_RESIDUE;
 	}
 
@@ -339,7 +339,7 @@ export class Frame {
 
 	/** As `drop`, for a check that a datagram of the old release fails. */
 	refuse(bytes: Uint8Array, length: number, reason: number): number {
-		return this.drop(isOfOldRelease(bytes, length, this.seed) ? DROP_OLD_RELEASE : reason);
+		return this.drop(isFromOldRelease(bytes, length, this.seed) ? DROP_OLD_RELEASE : reason);
 	}
 
 	/** Counts a dropped datagram. Later checks call it too. @returns the reason */

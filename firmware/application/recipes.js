@@ -12,6 +12,12 @@ export * from "core/application/recipes/all";
  */
 export function keepEvents(cluster) {
 	const supervisor = memberSupervisor();
-	const isOfProgram = supervisor.count > 0 && supervisor.reason === "software";
-	noteCall(supervisor, "recipes", [], {}, beginEvents(cluster, isOfProgram ? BY_CRASH : `${supervisor.resetReason}`));
+	const isProgramCrash = supervisor.count > 0 && supervisor.reason === "software";
+	noteCall(
+		supervisor,
+		"recipes",
+		[],
+		{},
+		beginEvents(cluster, isProgramCrash ? BY_CRASH : `${supervisor.resetReason}`),
+	);
 }

@@ -7,7 +7,7 @@ import Timer from "timer";
 import { NOBODY } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
 import { readSecrets, type Secrets } from "../../core/journal/secret";
-import { isOfAnotherVersion, READY, STARTING, statusName, UNFORMATTED } from "../../core/journal/status";
+import { isFromAnotherVersion, READY, STARTING, statusName, UNFORMATTED } from "../../core/journal/status";
 import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../core/limits";
 import type { Flash, Network, Trace } from "../../core/ports";
 import { DONE, reasonName } from "../../core/reasons";
@@ -469,7 +469,7 @@ export class Board implements Actions {
 
 	setKey(key: string): string {
 		this.settings.checkVersion();
-		if (isOfAnotherVersion(this.journalStatus)) throw new Error(statusWords(this.journalStatus));
+		if (isFromAnotherVersion(this.journalStatus)) throw new Error(statusWords(this.journalStatus));
 		writeKey(this.flash, parseKey(key));
 		return `${keysLine(this.flash)}; restart to use it`;
 	}

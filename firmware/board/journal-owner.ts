@@ -3,7 +3,7 @@ import { completeFormat, Remains } from "../../core/journal/boot/remains";
 import { Medium } from "../../core/journal/medium/medium";
 import {
 	FOREIGN_IDENTITY,
-	isOfAnotherVersion,
+	isFromAnotherVersion,
 	READY,
 	SUPERBLOCK_DAMAGED,
 	statusName,
@@ -21,7 +21,7 @@ export const WIPING =
 
 /** @param status why a node does not run although its journal has an owner @returns its name, perhaps with advice */
 export function statusWords(status: number): string {
-	return `${statusName(status)}${isOfAnotherVersion(status) ? "; flash a newer Balsa" : ""}`;
+	return `${statusName(status)}${isFromAnotherVersion(status) ? "; flash a newer Balsa" : ""}`;
 }
 
 /** @returns the superblock's status @throws Error if another version wrote the superblock or the keys */

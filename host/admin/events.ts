@@ -99,8 +99,8 @@ export class ClusterLog {
 	#problemsOf(asked: readonly Asked[]): ClusterEvent[] {
 		const timeMs = Date.now();
 		const now = new Map<string, ClusterEvent>();
-		for (const { isOfCluster, members, name, text } of problemsOf(asked)) {
-			const node = isOfCluster ? 0 : members[0];
+		for (const { isClusterWide, members, name, text } of problemsOf(asked)) {
+			const node = isClusterWide ? 0 : members[0];
 			now.set(`${name} ${node}`, { timeMs, node, event: name, text });
 		}
 		const begun = [...now].filter(([key]) => !this.#problems.has(key)).map(([, problem]) => problem);

@@ -29,6 +29,6 @@ export function oldKeyProblems(heard: readonly { id: number; status: Status }[],
 			node === undefined
 				? `member ${id} has never answered, and the cluster uses key ${leader.keyId}. If the member runs, and was formatted with key ${leader.otherKeyId}, ${GIVE_NEW_KEY}`
 				: `member ${id} has key ${node.keyId} and the cluster uses key ${leader.keyId}, so it gets no entries: ${GIVE_NEW_KEY}`;
-		return [{ name: "OTHER_KEY", members: [id], isOfCluster: false, text }];
+		return [{ name: "OTHER_KEY", members: [id], isClusterWide: false, text }];
 	});
 }

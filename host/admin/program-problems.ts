@@ -38,7 +38,7 @@ export function programProblems(id: number, failure: ProgramFailure | null | und
 	];
 	return [...lasting, ...(failure.ageMs < RECENT_FAILURE_MS ? passing : [])]
 		.filter(({ name }) => name === failure.name)
-		.map((words) => ({ ...words, members: [id], isOfCluster: false, error }));
+		.map((words) => ({ ...words, members: [id], isClusterWide: false, error }));
 }
 
 /** @returns the alarms, then the failed programs, and then the other problems of the work */

@@ -34,7 +34,7 @@ export function spareProblems(reports: SpareReports): Problem[] {
 	const boards = withPath(reports);
 	const problems: Problem[] = [];
 	const add = (members: number[], text: string) =>
-		problems.push({ name: "NO_SPARE_PATH", members, text: `${text} ${MANUAL}`, isOfCluster: false });
+		problems.push({ name: "NO_SPARE_PATH", members, text: `${text} ${MANUAL}`, isClusterWide: false });
 	if (boards.some(({ channel }) => channel !== boards[0].channel)) {
 		const channels = boards.map(({ channel, id }) => `member ${id}: ${channel}`).join(", ");
 		add(

@@ -14,7 +14,7 @@ import { oldKeyProblems } from "./key-problems";
 export interface Problem extends Explanation {
 	readonly members: readonly number[];
 	/** True if it concerns the whole cluster, not a single node. */
-	readonly isOfCluster: boolean;
+	readonly isClusterWide: boolean;
 }
 
 /** A member that was asked, and its status. */
@@ -62,7 +62,7 @@ function forgetful(id: number, { incarnation, journal, refusal }: Status): Probl
 	return {
 		name: "AMNESIA",
 		members: [id],
-		isOfCluster: false,
+		isClusterWide: false,
 		text: `member ${id} may have forgotten a vote or an entry (${statusName(journal)}), so it does not vote. While a majority of the others runs, it returns by itself as ${id}.${incarnation + 1}.${refused} Without such a majority it waits for \`balsa recover\`. If it stays like this: docs/troubleshooting.md`,
 	};
 }
@@ -72,7 +72,7 @@ function stopped({ id, status }: Heard): Problem {
 	const name = statusName(status.journal);
 	const state = status.journal === STARTING ? `is starting (${status.startPercent} %)` : "does not run";
 	const advice = status.journal === UNKNOWN_FORMAT ? NEWER_OR_OLD : adviceOf(status.journal);
-	return { name, members: [id], isOfCluster: false, text: `member ${id} ${state}: ${advice}` };
+	return { name, members: [id], isClusterWide: false, text: `member ${id} ${state}: ${advice}` };
 }
 
 function hearOldRelease(group: readonly Heard[]): Problem {
@@ -80,7 +80,7 @@ function hearOldRelease(group: readonly Heard[]): Problem {
 	return {
 		name: "OLD_RELEASE",
 		members: group.map(({ id }) => id),
-		isOfCluster: false,
+		isClusterWide: false,
 		text: `datagrams of commit de8e51d were dropped since boot (${counts}). A client or a member that runs that release gets no answer: update it (docs/migration.md)`,
 	};
 }
@@ -89,7 +89,7 @@ function twoLeaders(group: readonly Heard[]): Problem {
 	return {
 		name: "TWO_LEADERS",
 		members: group.map(({ id }) => id),
-		isOfCluster: true,
+		isClusterWide: true,
 		text: `members ${together(group)} both lead term ${group[0].status.term}: they were formatted with different members, or two nodes run from one flash. Stop one of them; compare the --peers that each was formatted with (docs/troubleshooting.md)`,
 	};
 }
@@ -99,7 +99,7 @@ function statesDiffer(group: readonly Heard[]): Problem {
 	return {
 		name: "STATES_DIFFER",
 		members: group.map(({ id }) => id),
-		isOfCluster: true,
+		isClusterWide: true,
 		text: `members ${together(group)} have applied the same ${group[0].status.appliedIndex} entries and hold different states (${hashes}). The member that differs repairs its state by itself; if this lasts for a minute, run the same version on all. A member that is replaced loses its state, so copy its flash, and then replace the members that differ from the majority (\`balsa member replace\`, docs/operate.md)`,
 	};
 }
@@ -110,7 +110,7 @@ function standsBack({ id, status }: Heard): Problem {
 	return {
 		name,
 		members: [id],
-		isOfCluster: true,
+		isClusterWide: true,
 		text: `member ${id} serves nobody: ${explanationOf(status.refusal)} (docs/troubleshooting.md)`,
 	};
 }
@@ -120,7 +120,7 @@ function repairs({ id, status }: Heard): Problem {
 	return {
 		name: "LOG_REPAIR",
 		members: [id],
-		isOfCluster: false,
+		isClusterWide: false,
 		text: `member ${id} repairs its log: entry ${status.faultyIndex} has rotted on its flash, so it fetches that entry from the other members. This normally takes less than a second. If it lasts, no running member has the entry: bring back the members that are down (docs/troubleshooting.md)`,
 	};
 }
@@ -129,7 +129,7 @@ function isWorn({ id }: Heard): Problem {
 	return {
 		name: "FLASH_WORN",
 		members: [id],
-		isOfCluster: false,
+		isClusterWide: false,
 		text: `the flash of member ${id} is worn out. The member avoids leading once a sector has failed, and stops when a second one fails: replace the board (docs/operate.md)`,
 	};
 }
@@ -139,7 +139,7 @@ function hasOtherKey({ id }: Peer): Problem {
 	return {
 		name: reasonName(OTHER_KEY),
 		members: [id],
-		isOfCluster: false,
+		isClusterWide: false,
 		text: `member ${id} has a key that this cluster does not use (any more), so no other member hears it: stop it, run \`balsa provision\` on its flash with the present key, and start it (docs/security.md)`,
 	};
 }
@@ -148,7 +148,7 @@ function noLeader(members: readonly Heard[], asked: number): Problem {
 	return {
 		name: "NO_LEADER",
 		members: members.map(({ id }) => id),
-		isOfCluster: true,
+		isClusterWide: true,
 		text: `no member that answers leads or hears a leader (${members.length} of ${asked} answer). An election takes some seconds; if this lasts, bring back a majority of the voters. If it is gone for good: docs/recovery.md`,
 	};
 }
@@ -159,7 +159,7 @@ export function silenceProblems(asked: readonly Asked[]): Problem[] {
 	const problem = {
 		name: "NO_ANSWER",
 		members: silent,
-		isOfCluster: false,
+		isClusterWide: false,
 		text: `check the power, the network and the key of member ${silent.join(" and ")} (docs/operate.md)`,
 	};
 	return silent.length > 0 ? [problem] : [];

@@ -135,7 +135,7 @@ export function allProblems({ isFull, leader, peers, programs = [], rows, spare 
 	const asked = rows.map(({ answer, member }) => ({ id: member.id, status: answer.status }));
 	const problems = [...problemsOf(asked, peers), ...programs, ...spareProblems(spare)];
 	const add = (name: string, members: number[], text: string) =>
-		problems.push({ name, members, text, isOfCluster: false });
+		problems.push({ name, members, text, isClusterWide: false });
 	for (const peer of peers.filter(takesNothing)) add("TOO_LONG_FOR_PATH", [peer["id"]], pathNotes(leader, [peer])[0]);
 	const led = asked.find(({ id }) => id === leader)?.status;
 	if (isFull && led !== undefined)

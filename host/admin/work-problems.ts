@@ -73,6 +73,6 @@ export function workProblems(reports: ReadonlyMap<number, readonly Finding[]>): 
 	return [...groups.values()].flatMap(({ finding, members }) => {
 		const [subject, detail] = [oneLine(finding.name), oneLine(finding.text)];
 		const words = Object.values(wordsOf(members, subject, detail)).filter(({ name }) => name === finding.code);
-		return words.map((one) => ({ ...one, members, isOfCluster: false, subject, detail }));
+		return words.map((one) => ({ ...one, members, isClusterWide: false, subject, detail }));
 	});
 }

@@ -63,7 +63,7 @@ async function status(client: BalsaClient, target: Target, options: JsonOptions,
 	if (!options.json) advice.push(...(await imageNotes(client, ids, options.timeout)));
 	output.out(`${options.json ? jsonOf(found, problems) : textOf(found, problems, advice)}\n`);
 	if (found.rows.every(({ answer }) => answer.reason !== DONE)) throw failureOf(UNREACHABLE);
-	const worst = problems.find(({ isOfCluster }) => isOfCluster);
+	const worst = problems.find(({ isClusterWide }) => isClusterWide);
 	if (worst !== undefined) throw refused(`${worst.name}: ${worst.text}`);
 }
 

@@ -10,7 +10,7 @@ const REST = /^pin (\d+) rests at ([01])$/;
 const CRASH = /^(application: )?stopped: unhandled exception$/;
 
 /** @returns true for a line that a board prints at each boot, on the way to the state of its node */
-export function isOfStart(line: string): boolean {
+export function isBootLine(line: string): boolean {
 	return /^(balsa on \w+, started by|the radio starts;|node starting$|joined the network as )/.test(line);
 }
 

@@ -1,6 +1,6 @@
 /** One member of the local cluster: a board that is on, off, paused or frozen, or a process of the host in its place. */
 import { Refusal } from "../../platform/node/refusal";
-import { ApplicationOutput, isOfStart } from "./application-lines";
+import { ApplicationOutput, isBootLine } from "./application-lines";
 import { BoardProcess } from "./board-process";
 import { BoundedLog } from "./bounded-log";
 import { checkFlash } from "./flash-file";
@@ -45,7 +45,7 @@ export class Member {
 		this.output = new ApplicationOutput((text) => events.say(record.id, text, true));
 		this.#board = new BoardProcess(machine, new BoundedLog(record.log, LOG_BYTES_MAX), {
 			line: (text) => {
-				if (!NOT_BOOTED.test(text) && !isOfStart(text)) this.#booted?.();
+				if (!NOT_BOOTED.test(text) && !isBootLine(text)) this.#booted?.();
 				if (!carriesPost(text, record.flash)) this.output.hear(text);
 			},
 			died: (reason) => this.#died(reason),

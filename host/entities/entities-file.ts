@@ -19,7 +19,7 @@ function fieldsOf({ children = [], type }: Node): Field[] {
 	return type === "object" ? children.map(({ children: [name, value] = [] }) => [name, value]) : [];
 }
 
-function isOfBoards([name, value]: Field): boolean {
+function isBoardsField([name, value]: Field): boolean {
 	return namesBoards(name.value, getNodeValue(value));
 }
 
@@ -51,8 +51,8 @@ function entitiesIn(text: string, prefix: string, warn: Warn): Declaration[] {
 			}
 		});
 	};
-	const entities = fields.filter((field) => !isOfBoards(field));
-	const boards = fields.filter(isOfBoards).flatMap(([, value]) => fieldsOf(value));
+	const entities = fields.filter((field) => !isBoardsField(field));
+	const boards = fields.filter(isBoardsField).flatMap(([, value]) => fieldsOf(value));
 	return [...read(entities, (key, declared) => entityOf(key, declared, prefix)), ...read(boards, boardOf)];
 }
 

@@ -31,7 +31,7 @@ export class Health {
 		const boards = found.rows.map(({ answer: { status }, member: { id } }) => ({
 			id,
 			role: status === undefined ? "silent" : roleOf(status["role"], status["memberRole"]),
-			problems: problems.filter(({ members }) => has(id, members)).map(({ isOfCluster, members, ...rest }) => rest),
+			problems: problems.filter(({ members }) => has(id, members)).map(({ isClusterWide, members, ...rest }) => rest),
 		}));
 		// Only a leader knows for certain that a member was removed.
 		const missed = found.leader === 0 ? this.#ids.filter((id) => boards.every((board) => board.id !== id)) : [];

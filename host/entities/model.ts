@@ -63,7 +63,7 @@ export interface KeysReply {
 
 export interface BoardProblem extends Explanation {
 	/** True for an alarm of the site. Each board lists it, and it says nothing about that board. */
-	readonly isOfSite?: boolean;
+	readonly isSiteWide?: boolean;
 }
 
 export interface BoardHealth {

@@ -14,7 +14,7 @@ const RECEIPT = Buffer.from("~");
 const NO_LEASES = { hasLease: () => false };
 
 /** @returns true for the keys that only `balsa page`, `balsa alerts` and the boards write, whatever their value */
-export function isOfPageOrAlerts(key: Pair["key"]): boolean {
+export function isPageOrAlertsKey(key: Pair["key"]): boolean {
 	const name = spellingOf(key);
 	return name === LINKS_KEY || name.startsWith("balsa/alerts/");
 }

@@ -5,7 +5,7 @@ import { BUSY, CONFLICT, DONE, KEY_NOT_FOUND } from "../../core/reasons";
 import type { BalsaClient, Comparison } from "../../platform/node/client/client";
 import { failureOf, refused } from "../terminal/exit";
 import { Leases } from "./jobs";
-import { isOfPageOrAlerts, isOwnKey, isRecord, mayBeRecord } from "./own-keys";
+import { isOwnKey, isPageOrAlertsKey, isRecord, mayBeRecord } from "./own-keys";
 
 const WAITING_MAX = 256;
 const CLOSE_TIMEOUT_MS = 1000;
@@ -102,7 +102,7 @@ export class Writer {
 
 	/** @throws CommandFailure if the key is one of Balsa's own, or would look like one with this value */
 	async #checkOwner({ endMs, key, value }: Write): Promise<void> {
-		if (isOfPageOrAlerts(key))
+		if (isPageOrAlertsKey(key))
 			throw refused("KEY_OF_BALSA: this key belongs to the boards' page or alerts; use `balsa page` or `balsa alerts`");
 		const leases = new Leases(this.#client);
 		await leases.learn([{ key, lease: 0, modRevision: Infinity }]);

@@ -94,7 +94,7 @@ static inline int gateTagIsGood(uint32_t crc)
 }
 
 /*
- * Says why a datagram with a good head has a wrong tag: GATE_OLD_RELEASE or GATE_TAG. As isOfOldRelease of
+ * Says why a datagram with a good head has a wrong tag: GATE_OLD_RELEASE or GATE_TAG. As isFromOldRelease of
  * core/wire/frame.ts, it looks at the start of the body first, so that junk does not cost a second CRC.
  */
 static inline int gateBadTag(const struct Gate *gate, const uint8_t *bytes, uint32_t length)

@@ -74,12 +74,12 @@ export class LocalReads {
 		this.heardMs[node.id - 1] = -Infinity;
 		network.receive = (buffer) => {
 			const length = receive(buffer);
-			if (length > TAG_BYTES && this.isOfLeader(buffer, length)) this.heardMs[node.id - 1] = this.world.nowMs;
+			if (length > TAG_BYTES && this.isFromLeader(buffer, length)) this.heardMs[node.id - 1] = this.world.nowMs;
 			return length;
 		};
 	}
 
-	private isOfLeader(bytes: Uint8Array, length: number): boolean {
+	private isFromLeader(bytes: Uint8Array, length: number): boolean {
 		// No one sees what is in a sealed frame, so each may be of a leader.
 		if (bytes[1] !== 0) return true;
 		this.message.bytes.set(bytes.subarray(0, length));

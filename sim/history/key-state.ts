@@ -53,8 +53,8 @@ export class KeyState {
 
 /** @returns true if the answer to the deletion of a range has this number of keys, and describes none */
 export function isCounted(answer: Answer, keys: number): boolean {
-	const isOfKey = answer.found || answer.value !== null || answer.createRevision > 0 || answer.modRevision > 0;
-	return !isOfKey && answer.version === keys;
+	const describesKey = answer.found || answer.value !== null || answer.createRevision > 0 || answer.modRevision > 0;
+	return !describesKey && answer.version === keys;
 }
 
 /** A key before its first write. */

@@ -128,8 +128,8 @@ export class Search {
 	/** @returns true if a write that has just taken effect got the right answer */
 	private isWriteTold(writer: Answered, effects: readonly Effect[], before: KeyState): boolean {
 		if (writer.operation === "deleteRange") return isCounted(writer.answer, effects.length);
-		const isOfBefore = writer.operation === "delete" || writer.operation === "transaction";
-		return isTold(writer, writer.answer, isOfBefore ? before : this.stateOf(writer.key));
+		const reportsStateBefore = writer.operation === "delete" || writer.operation === "transaction";
+		return isTold(writer, writer.answer, reportsStateBefore ? before : this.stateOf(writer.key));
 	}
 
 	private effectsOf(write: Operation): Effect[] {

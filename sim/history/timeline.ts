@@ -129,6 +129,6 @@ export class Timeline {
 export function violation(operation: Operation, what: string, others: readonly Operation[]): Violation {
 	const message = `${describe(operation)} ${what}${others.map((other) => ` ${describe(other)}`).join(",")}`;
 	const operations = [operation, ...others].map(({ id }) => id);
-	const isOfRange = operation.operation === "range" || operation.operation === "deleteRange";
-	return { message, key: isOfRange ? null : operation.key, operations };
+	const isRange = operation.operation === "range" || operation.operation === "deleteRange";
+	return { message, key: isRange ? null : operation.key, operations };
 }

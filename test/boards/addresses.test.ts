@@ -25,7 +25,7 @@ describe("boards", () => {
 			const flooder = await Flooder.start();
 			try {
 				writers.start();
-				const recorded = (await recordDatagrams(boards, RECORD_MS)).filter(({ isOfMember }) => isOfMember);
+				const recorded = (await recordDatagrams(boards, RECORD_MS)).filter(({ isFromMember }) => isFromMember);
 				const targets = boards.cluster.state().members.map(({ id, port }) => ({
 					port,
 					datagrams: recorded.filter(({ receiver }) => receiver === id).map(({ bytes }) => bytes),

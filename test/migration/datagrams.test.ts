@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DROP_OLD_RELEASE } from "../../core/wire/drops";
-import { CLIENT_ID, isOfOldRelease, SENDER_AT } from "../../core/wire/frame";
+import { CLIENT_ID, isFromOldRelease, SENDER_AT } from "../../core/wire/frame";
 import { dropsOf } from "../../host/admin/drops";
 import { waitFor } from "../../host/emulator/expect";
 import { makeSecretFile } from "../../platform/node/files/secret-file";
@@ -23,9 +23,9 @@ describe("datagrams of de8e51d", () => {
 	it("are recognized only if they are whole, and of this cluster", () => {
 		const frame = oldReceiver();
 		for (const bytes of OLD_DATAGRAMS) {
-			assert.ok(isOfOldRelease(bytes, bytes.length, frame.seed));
-			assert.ok(!isOfOldRelease(bytes, bytes.length, frame.seed + 1));
-			assert.ok(!isOfOldRelease(bytes, bytes.length - 1, frame.seed));
+			assert.ok(isFromOldRelease(bytes, bytes.length, frame.seed));
+			assert.ok(!isFromOldRelease(bytes, bytes.length, frame.seed + 1));
+			assert.ok(!isFromOldRelease(bytes, bytes.length - 1, frame.seed));
 			if (bytes[SENDER_AT] !== CLIENT_ID) assert.equal(frame.check(bytes, bytes.length), DROP_OLD_RELEASE);
 		}
 	});

@@ -62,13 +62,13 @@ export class RecordWatch implements Listener {
 	/** Notes what may have come and gone between two looks. */
 	onEvent(key: Uint8Array, entry: Entry | undefined): void {
 		const isRecord = compare(key, 0, key.length, this.key, 0, this.key.length) === 0;
-		if (!isRecord && !this.isOfQueue(key)) return;
+		if (!isRecord && !this.isWaiterKey(key)) return;
 		this.isOutdated = true;
 		if (!isRecord && entry) this.queue.push(entry.createRevision);
 		if (isRecord && !isOff(entry && recordOf(textOf(entry.value))?.state)) this.offSinceMs = Infinity;
 	}
 
-	private isOfQueue(key: Uint8Array): boolean {
+	private isWaiterKey(key: Uint8Array): boolean {
 		const id = spelledLease(key);
 		return id !== 0 && id <= this.leaseIdMax && isInQueueOf(this.name, key);
 	}

@@ -94,7 +94,7 @@ function onHelpersChunk(node: RaftState, message: Message): void {
 	// The entries may have come in another way since the snapshot began.
 	if (!isNeeded(node, message.fields)) return;
 	// Check for an offer first: a node with a corrupt entry never stands for election, so it never forgets a dead leader.
-	const isWanted = considerOffer(node, message, isSame) || (isSame && isOfLeader(node));
+	const isWanted = considerOffer(node, message, isSame) || (isSame && isFromLeader(node));
 	if (isWanted && hearHelper(node, message)) takeChunk(node, message);
 }
 
@@ -159,11 +159,11 @@ function begin(node: RaftState, fields: Float64Array): void {
 /** Asks the leader for the next chunk. */
 function requestNextChunk(node: RaftState): void {
 	const { index, offset, round, sender } = node.incoming;
-	if (isOfLeader(node)) requestChunk(node, sender, round, index, offset);
+	if (isFromLeader(node)) requestChunk(node, sender, round, index, offset);
 }
 
 /** True if the node still follows the leader that sends the snapshot. */
-function isOfLeader({ incoming, leader, role, term }: RaftState): boolean {
+function isFromLeader({ incoming, leader, role, term }: RaftState): boolean {
 	return role === FOLLOWER && incoming.sender === leader && incoming.leaderTerm === term;
 }
 
@@ -174,7 +174,7 @@ export function onChunkStored(node: RaftState, offset: number): void {
 	assert(offset >= 0 && offset < incoming.size, "the last chunk is followed by the installation");
 	incoming.chunkPending = false;
 	incoming.offset = offset;
-	if (!isOfLeader(node) && !isOffered(node)) return;
+	if (!isFromLeader(node) && !isOffered(node)) return;
 	if (!hasHelper(node)) requestNextChunk(node);
 	askHelper(node);
 }

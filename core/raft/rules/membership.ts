@@ -90,7 +90,7 @@ function decodeConfiguration(
 	const { draft, encoding } = node.change;
 	if (!encoding.read(bytes, offset, length, draft)) return false;
 	if (draft.index !== index || draft.level > node.build.highest + LEVELS_AHEAD) return false;
-	return draft.isSound() && !isOfOtherKind(node, draft);
+	return draft.isSound() && !changesOwnKind(node, draft);
 }
 
 /**
@@ -114,7 +114,7 @@ export function takeConfiguration(
  * others could later ask this node for commands that a witness is never sent. It stays outside until another
  * configuration comes.
  */
-function isOfOtherKind(node: RaftState, next: Configuration): boolean {
+function changesOwnKind(node: RaftState, next: Configuration): boolean {
 	const row = next.slotOfIncarnation(node.slots.ids[node.self], node.slots.incarnations[node.self]);
 	return row !== NOBODY && next.isWitnessAt(row) !== node.isWitness;
 }

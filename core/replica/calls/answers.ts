@@ -43,7 +43,7 @@ interface Users {
 	fitRead(): void;
 	mayUseLease(call: number): boolean;
 	opened(call: number): void;
-	isOfSender(call: number): boolean;
+	belongsToSender(call: number): boolean;
 	addresses(call: number): boolean;
 	screen(bytes: Uint8Array): number;
 	screenKeys(bytes: Uint8Array, user: number, sparesUsers: boolean): number;
@@ -105,7 +105,7 @@ export class Answers {
 		const fields = this.request.fields;
 		const call = this.calls.find(fields[NONCE_HIGH], fields[NONCE_LOW], fields[REQUEST_NUMBER]);
 		if (call === NO_CALL) return false;
-		if (this.admission?.isOfSender(call) === false) {
+		if (this.admission?.belongsToSender(call) === false) {
 			this.refuse(FORBIDDEN);
 			return true;
 		}

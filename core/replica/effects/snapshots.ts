@@ -21,7 +21,7 @@ import { ConfigurationCodec } from "../../wire/configuration";
 import { WORK_SNAPSHOT_BYTE, type Work } from "../../work";
 import { HEADER_BYTES_MAX, isStateWithheld } from "../snapshot/head";
 import { understood } from "../snapshot/intake";
-import { isOfLaterBuild } from "../snapshot/level-check";
+import { isFromLaterBuild } from "../snapshot/level-check";
 import { readConfiguration, StateLoader } from "../snapshot/load";
 import { SnapshotReader } from "../snapshot/reader";
 import { SnapshotWriter } from "../snapshot/writer";
@@ -418,7 +418,7 @@ export class Snapshots {
 		// The bytes are intact, but the snapshot may be from a newer build. Then the node stops, and keeps its present
 		// state.
 		const length = this.journal.readBegunSnapshot(0, window);
-		const isNewer = isOfLaterBuild(window, 0, length, raft.limits, raft.build);
+		const isNewer = isFromLaterBuild(window, 0, length, raft.limits, raft.build);
 		assert(!isNewer, "a snapshot is of a level that this build does not speak");
 		const configuration = reader === null ? null : understood(reader, raft, hello.first);
 		if (reader === null || configuration === null) return this.refuse();

@@ -213,7 +213,7 @@ export class Admission {
 		else this.answers.calls.limits[call] = user;
 	}
 
-	isOfSender(call: number): boolean {
+	belongsToSender(call: number): boolean {
 		return this.userOf(call) === this.visitors.user;
 	}
 

@@ -8,8 +8,8 @@ import type { Store } from "../../store/store";
 import { isUserKey, WITHOUT_USERS } from "../../user-keys";
 import {
 	isLeaderRead,
+	isLeaseOperation,
 	isNodeRead,
-	isOfLeases,
 	isPaged,
 	OPERATION_LEASE,
 	OPERATION_WATCH,
@@ -81,7 +81,7 @@ export class Reads extends Queries {
 	/** Queues only the reads that look at keys, so that a long command does not delay a keep-alive. */
 	override serve(call: number): void {
 		const operation = this.answers.calls.operations[call];
-		if (isOfLeases(operation) && operation !== OPERATION_LEASE) this.leaseReads.serve(call);
+		if (isLeaseOperation(operation) && operation !== OPERATION_LEASE) this.leaseReads.serve(call);
 		else super.serve(call);
 	}
 

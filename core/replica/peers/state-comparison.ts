@@ -119,8 +119,8 @@ export class StateComparison {
 		if (raft.incoming.replacesState) {
 			// If a new state did not help, the fault may be in this node's log, and only a snapshot that covers the marked
 			// entry helps. Ask for only one such snapshot, because two builds may differ forever.
-			const isOfLog = this.refusals > 1 && this.snapshots.installed === this.installedBefore;
-			raft.askForState(isOfLog ? applier.markIndex : 0);
+			const suspectsLog = this.refusals > 1 && this.snapshots.installed === this.installedBefore;
+			raft.askForState(suspectsLog ? applier.markIndex : 0);
 		}
 		if (raft.refusal.ofState !== 0) this.endVainRefusal();
 		if (raft.role === LEADER) this.lead();
@@ -255,13 +255,13 @@ export class StateComparison {
 
 	/**
 	 * Decides whether this node must rebuild its state.
-	 * @param isOfMost true if most members have this node's state. Then it waits until the next comparison, so that the
+	 * @param isInMajority true if most members have this node's state. Then it waits until the next comparison, so that the
 	 * others rebuild first
 	 */
-	private mustRebuild(isOfMost: boolean): boolean {
+	private mustRebuild(isInMajority: boolean): boolean {
 		const { differsMs, periodMs, rebuiltMs } = this;
 		const { nowMs } = this.raft;
-		if (!this.isRebuilt) return !isOfMost || nowMs - differsMs > periodMs / 2;
+		if (!this.isRebuilt) return !isInMajority || nowMs - differsMs > periodMs / 2;
 		// Rebuild again later, because RAM may be corrupted again. But two builds may differ forever, so double the
 		// interval.
 		return nowMs - rebuiltMs > Math.max(REBUILD_PERIODS * periodMs, rebuiltMs - differsMs);

@@ -48,7 +48,7 @@ export function judgeJournal(journal: Journal, keepsLog: boolean, limits: Limits
  * @param bytes as in `judgeSnapshot`
  * @returns false also for bytes that no build has written
  */
-export function isOfLaterBuild(
+export function isFromLaterBuild(
 	bytes: Uint8Array,
 	offset: number,
 	length: number,

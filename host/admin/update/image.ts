@@ -20,8 +20,8 @@ export function imageOf(file: Buffer): Image | undefined {
 	try {
 		if (file[0] === ESP32.magic && file.readUInt32LE(ESP32.descriptionAt) === ESP32.descriptionMagic)
 			return { id: file.readUInt32BE(ESP32.hashAt), bytes: file };
-		const isOfBoard = file.readUInt32BE(0) === ELF.magic && file.readUInt16LE(ELF.machineAt) === ELF.arm;
-		return isOfBoard ? boardImage(file) : undefined;
+		const isBoardFile = file.readUInt32BE(0) === ELF.magic && file.readUInt16LE(ELF.machineAt) === ELF.arm;
+		return isBoardFile ? boardImage(file) : undefined;
 	} catch (error) {
 		// The file ends too early.
 		if (error instanceof RangeError) return undefined;

@@ -69,9 +69,9 @@ function limitsText({ limits, name }: Profile): string {
 }
 
 /** Without a wish it is M if that has room; else F for boards, and L for hosts, whose keys and values may be as long as before. */
-function profileFor(state: StoreState, wanted: string | undefined, isOfBoards: boolean): Profile {
+function profileFor(state: StoreState, wanted: string | undefined, isForBoards: boolean): Profile {
 	const roomy = PROFILES.filter((profile) => storeOf(state, profile) !== undefined);
-	const tried = wanted === undefined ? ["M", isOfBoards ? "F" : HOSTS_ONLY] : [wanted];
+	const tried = wanted === undefined ? ["M", isForBoards ? "F" : HOSTS_ONLY] : [wanted];
 	const profile = tried.map(profileNamed).find((one) => roomy.includes(one));
 	if (profile !== undefined) return profile;
 	const choices = roomy.map(({ name }) => `--profile ${name}${name === HOSTS_ONLY ? " (for `balsa serve` only)" : ""}`);

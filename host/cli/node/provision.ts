@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { Medium } from "../../../core/journal/medium/medium";
 import { changeSecrets, type Secret } from "../../../core/journal/secret";
-import { isOfAnotherVersion, READY, statusName } from "../../../core/journal/status";
+import { isFromAnotherVersion, READY, statusName } from "../../../core/journal/status";
 import { Superblock } from "../../../core/journal/superblock";
 import { openSurvivor } from "../../../core/replica/recover";
 import { NodeFlash } from "../../../platform/node/drivers/flash";
@@ -24,7 +24,7 @@ function open(path: string): NodeFlash {
 	const copy = new ImageFlash(undefined, partitionBytes);
 	flash.read(0, copy.bytes, 0, partitionBytes);
 	const status = openSurvivor(copy, limits);
-	if (typeof status !== "number" || !isOfAnotherVersion(status)) return flash;
+	if (typeof status !== "number" || !isFromAnotherVersion(status)) return flash;
 	flash.close();
 	throw refused(`${statusName(status)}: ${path}: ${adviceAbout(copy, status)}`);
 }

@@ -167,8 +167,8 @@ function oldImage({ bytes }: OpenFile, path: string): WholeFile[] {
 
 /** @returns what replaces the flash. The file of an emulated board keeps its size */
 function newImage({ bytes, path }: OpenFile, image: Uint8Array): WholeFile {
-	const isOfBoard = bytes.length === FLASH_FILE_BYTES && image.length < FLASH_FILE_BYTES;
-	const write = isOfBoard ? (file: number) => writePartition(file, image) : bytesWriter(image);
+	const isBoardFile = bytes.length === FLASH_FILE_BYTES && image.length < FLASH_FILE_BYTES;
+	const write = isBoardFile ? (file: number) => writePartition(file, image) : bytesWriter(image);
 	return { path, write, mayReplace: true, isLocked: true };
 }
 

@@ -9,7 +9,7 @@ import { isIP } from "node:net";
  * The gateway serves no page, so each origin is another one. A browser names the origin in each POST, also after the
  * page's name has been pointed at the gateway (DNS rebinding). It says "none" for an address that its user has typed.
  */
-function isOfPage({ origin, "sec-fetch-site": site = "none" }: IncomingHttpHeaders): boolean {
+function isFromPage({ origin, "sec-fetch-site": site = "none" }: IncomingHttpHeaders): boolean {
 	return origin !== undefined || site !== "none";
 }
 
@@ -37,7 +37,7 @@ export function refusalOf(
 	headers: IncomingHttpHeaders,
 	names: readonly string[] | undefined,
 ): [code: number, text: string] | undefined {
-	if (isOfPage(headers)) return [403, "FROM_A_PAGE: pages in a browser may not use the gateway"];
+	if (isFromPage(headers)) return [403, "FROM_A_PAGE: pages in a browser may not use the gateway"];
 	if (names === undefined || !isStrangeHost(headers, names)) return undefined;
 	return [421, "UNKNOWN_HOST: use localhost, or name this host in --advertise-client-urls"];
 }

@@ -1,5 +1,5 @@
 /** The boards' console lines, shortened for people who do not know Raft. */
-import { isOfStart } from "../../emulator/application-lines";
+import { isBootLine } from "../../emulator/application-lines";
 
 /** Events (core/text/event-text.ts) that other events explain better, or that matter only to experts. */
 const UNTOLD: readonly RegExp[] = [
@@ -29,6 +29,6 @@ export function inPlainWords(line: string): string | undefined {
 	}
 	// A line of a stack ends with its file.
 	if (line.startsWith("at ")) return line;
-	if (isOfStart(line) || UNTOLD.some((event) => event.test(line))) return undefined;
+	if (isBootLine(line) || UNTOLD.some((event) => event.test(line))) return undefined;
 	return line.replace(/ \([^()]*\)$/, "").replace(/\bnode (?=\d+\b)/g, "board ");
 }

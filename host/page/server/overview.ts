@@ -19,7 +19,7 @@ import {
 	type KeyRow,
 	type KeysReply,
 } from "../../entities/model";
-import { isOfPageOrAlerts, isOwnKey, isRecord } from "../../entities/own-keys";
+import { isOwnKey, isPageOrAlertsKey, isRecord } from "../../entities/own-keys";
 import { type PutOptions, Writer } from "../../entities/writer";
 import { failureOf, refused } from "../../terminal/exit";
 import { textOf } from "../../terminal/parse";
@@ -49,7 +49,7 @@ function shown(bytes: Uint8Array): string {
 function rowOf({ key, lease, modRevision, value }: Pair): KeyRow {
 	const unfit = plainText(value) === undefined ? "not plain text" : "";
 	const owned = isOwnKey(key, value, modRevision) ? "belongs to a queue" : "";
-	const reserved = isOfPageOrAlerts(key) || isRecord(key, value) ? "belongs to Balsa" : "";
+	const reserved = isPageOrAlertsKey(key) || isRecord(key, value) ? "belongs to Balsa" : "";
 	return {
 		hex: hexOf(key),
 		key: shown(key),

@@ -44,7 +44,7 @@ function hasToken(query: URLSearchParams, token: string | undefined): boolean {
 }
 
 /** A browser names the origin of each POST. A proxy may change the host, but then the browser's own verdict counts. */
-function isOfOtherPage({ headers }: IncomingMessage): boolean {
+function isCrossOrigin({ headers }: IncomingMessage): boolean {
 	const { host, origin } = headers;
 	return origin !== undefined && origin !== `http://${host}` && headers["sec-fetch-site"] !== "same-origin";
 }
@@ -141,7 +141,7 @@ export class ViewServer {
 			return this.setInput ? [200, await this.setInput(query)] : [403, "Only emulated boards have inputs to set."];
 		if (method === "POST" && !mayWrite)
 			return [403, "This link changes no value. Open the first link of `balsa view --allow-writes`."];
-		if (method === "POST" && isOfOtherPage(request)) return [403, "Only the page of `balsa view` may change a value."];
+		if (method === "POST" && isCrossOrigin(request)) return [403, "Only the page of `balsa view` may change a value."];
 		if (this.overview === undefined) return [503, "No board has been found yet."];
 		if (path === "/keys") return json({ ...(await this.overview.keys()), mayWrite } satisfies KeysReply);
 		if (path === "/boards") return json(await this.overview.boards());

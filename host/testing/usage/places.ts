@@ -30,8 +30,8 @@ function reporting<Target>(target: Target, onCall: OnCall, ...verbs: string[]): 
 		const real = Object(target)[verb];
 		function value(this: unknown, ...given: unknown[]) {
 			const { timeoutMs, ttlSeconds } = Object(given.at(-1));
-			const isOfRecipe = verb === "transaction" && "program" in Object(given[0]);
-			if (!isOfRecipe) onCall(Number(timeoutMs ?? (verb === "push" && 1000 * ttlSeconds)) || TIMEOUT_MS);
+			const isFromRecipe = verb === "transaction" && "program" in Object(given[0]);
+			if (!isFromRecipe) onCall(Number(timeoutMs ?? (verb === "push" && 1000 * ttlSeconds)) || TIMEOUT_MS);
 			return real.apply(this, given);
 		}
 		Object.defineProperty(target, verb, { value, writable: true });

@@ -27,7 +27,7 @@ import {
 	FRAME_BYTES,
 	FRAME_VERSION,
 	HELLO_FLAG,
-	isOfOldRelease,
+	isFromOldRelease,
 	KNOWN_FLAGS,
 } from "../../../core/wire/frame";
 
@@ -71,10 +71,10 @@ export class Gate {
 		if (bytes[4] === CLIENT_ID && (bytes[0] & HELLO_FLAG) !== 0) return DROP_VERSION;
 		if ((bytes[0] & ~HELLO_FLAG) !== heads[0] || bytes[1] !== heads[1]) return DROP_KEY;
 		if (bytes[2] !== heads[2] || bytes[3] !== heads[3]) return DROP_CLUSTER;
-		const isOfCluster = bytes[4] === CLIENT_ID || (bytes[0] & HELLO_FLAG) !== 0;
-		const seed = isOfCluster ? this.seed : this.memberSeed;
+		const usesClusterSeed = bytes[4] === CLIENT_ID || (bytes[0] & HELLO_FLAG) !== 0;
+		const seed = usesClusterSeed ? this.seed : this.memberSeed;
 		if (crc32c(seed, bytes, 0, bytes.length) !== CRC32C_RESIDUE)
-			return isOfOldRelease(bytes, bytes.length, this.seed) ? DROP_OLD_RELEASE : DROP_TAG;
+			return isFromOldRelease(bytes, bytes.length, this.seed) ? DROP_OLD_RELEASE : DROP_TAG;
 		return this.isKnown(bytes) ? KNOWN : this.admit(milliseconds);
 	}
 
@@ -82,8 +82,8 @@ export class Gate {
 		const { heads } = this;
 		for (let at = 0; at < heads.length; at += BODY_OFFSET)
 			if (compare(bytes, 1, BODY_OFFSET - 1, heads, at + 1, BODY_OFFSET - 1) === 0) return true;
-		const isOfClient = compare(bytes, 1, CLIENT_HEAD_BYTES - 1, heads, 1, CLIENT_HEAD_BYTES - 1) === 0;
-		return isOfClient && bytes[CLIENT_HEAD_BYTES] === 0 && bytes[CLIENT_HEAD_BYTES + 1] === 0;
+		const isFromClient = compare(bytes, 1, CLIENT_HEAD_BYTES - 1, heads, 1, CLIENT_HEAD_BYTES - 1) === 0;
+		return isFromClient && bytes[CLIENT_HEAD_BYTES] === 0 && bytes[CLIENT_HEAD_BYTES + 1] === 0;
 	}
 
 	private admit(milliseconds: number): number {

@@ -93,7 +93,7 @@ function clusterErrorCodes(): string {
 export function errorsPage(): string {
 	const messages = messagesIn(["host", "platform/node"]);
 	const isProblem = ({ path }: Message) => /^host\/admin\/(status-|.*-problems)/.test(path);
-	const isOfGateway = ({ path }: Message) => path.startsWith("host/gateway/");
+	const isFromGateway = ({ path }: Message) => path.startsWith("host/gateway/");
 	return page(
 		"Error reference",
 		"Every error has a name in capitals, such as `NO_LEADER`. Search this page for that name. " +
@@ -131,9 +131,9 @@ export function errorsPage(): string {
 		messageTable(messagesIn(["core/lsm"])),
 		"## Other errors of the command and of Node.js programs",
 		"In a Node.js program, the name is the `code` of a `Refusal`.",
-		messageTable(messages.filter((message) => !isProblem(message) && !isOfGateway(message))),
+		messageTable(messages.filter((message) => !isProblem(message) && !isFromGateway(message))),
 		"## Errors of the gateway",
 		"[The gateway](../gateway.md) uses etcd's own error where etcd has one. Its other errors are these.",
-		messageTable(messages.filter(isOfGateway)),
+		messageTable(messages.filter(isFromGateway)),
 	);
 }

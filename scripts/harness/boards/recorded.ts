@@ -9,7 +9,7 @@ import type { Boards } from "./boards";
 export interface Recorded {
 	/** Id of the member that the datagram is for. */
 	readonly receiver: number;
-	readonly isOfMember: boolean;
+	readonly isFromMember: boolean;
 	readonly bytes: Uint8Array;
 }
 
@@ -22,7 +22,7 @@ export async function recordDatagrams(boards: Boards, milliseconds: number): Pro
 	const found: Recorded[] = [];
 	for (const { payload } of datagramsOf(readFileSync(path))) {
 		if (payload[RECEIVER_AT] === CLIENT_ID) continue;
-		found.push({ receiver: payload[RECEIVER_AT], isOfMember: payload[SENDER_AT] !== CLIENT_ID, bytes: payload });
+		found.push({ receiver: payload[RECEIVER_AT], isFromMember: payload[SENDER_AT] !== CLIENT_ID, bytes: payload });
 	}
 	rmSync(path);
 	return found;

@@ -77,10 +77,10 @@ describe("each command", () => {
 			assert.ok(level >= 1 && level <= HIGHEST_LEVEL, "raise HIGHEST_LEVEL in core/level.ts");
 			assert.ok(operation <= KNOWN_AT_LEVEL_3 || level > OPENINGS_LEVEL, "old builds would stop: give it a new level");
 			const { bytes, store } = new Trial(operation);
-			const isOfLeader = has(operation, commands.OF_LEADER);
-			assert.equal(store.check(bytes, 0, bytes.length), isOfLeader ? BAD_REQUEST : DONE);
+			const isLeaderOnly = has(operation, commands.OF_LEADER);
+			assert.equal(store.check(bytes, 0, bytes.length), isLeaderOnly ? BAD_REQUEST : DONE);
 			store.level = level - 1;
-			assert.equal(store.check(bytes, 0, bytes.length), isOfLeader ? BAD_REQUEST : LEVEL_NOT_SPOKEN);
+			assert.equal(store.check(bytes, 0, bytes.length), isLeaderOnly ? BAD_REQUEST : LEVEL_NOT_SPOKEN);
 		});
 
 		it(`${name} does what the model does, in both engines`, () => {

@@ -5,7 +5,7 @@ import { NO_ROOM } from "../../../core/bytes";
 import { ENTRY_HEADER_BYTES } from "../../../core/entry";
 import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES, PROFILE_M, PROFILE_S } from "../../../core/limits";
 import { APPEND_REQUEST, Message, SNAPSHOT_REQUEST } from "../../../core/raft/data/messages";
-import { ClientMessage, isOfMembers, REQUEST, RESPONSE } from "../../../core/wire/client-messages";
+import { ClientMessage, isPeerMessage, REQUEST, RESPONSE } from "../../../core/wire/client-messages";
 import { Codec } from "../../../core/wire/codec";
 import { DROP_CBOR, DROP_KIND, DROP_RANGE } from "../../../core/wire/drops";
 import { BODY_LIMIT, BODY_OFFSET, FRAME_BYTES } from "../../../core/wire/frame";
@@ -136,11 +136,11 @@ describe("core/wire/codec", () => {
 			bytes.set(body, BODY_OFFSET);
 			const end = BODY_OFFSET + body.length;
 			const kind = integers[0];
-			assert.equal(codec.decodeMember(new Message(bytes), end) === kind, isOfMembers(kind));
+			assert.equal(codec.decodeMember(new Message(bytes), end) === kind, isPeerMessage(kind));
 			assert.equal(codec.decodeRequest(bytes, end, new ClientMessage()) === kind, isRequest(kind));
 			assert.equal(
 				codec.decodeResponse(bytes, end, new ClientMessage()) === kind,
-				!isOfMembers(kind) && !isRequest(kind),
+				!isPeerMessage(kind) && !isRequest(kind),
 			);
 		}
 	});
@@ -172,7 +172,7 @@ describe("core/wire/codec", () => {
 		assert.equal(codec.encode(target, 5, row, 0, room + 1), NO_ROOM);
 	});
 
-	for (const sample of SAMPLES.filter(({ integers }) => !isOfMembers(integers[0])))
+	for (const sample of SAMPLES.filter(({ integers }) => !isPeerMessage(integers[0])))
 		it(`writes the strings of ${sample.name} as the schema has them`, () => {
 			const target = new Uint8Array(1472);
 			const [first, second] = sample.strings;

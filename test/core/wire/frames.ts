@@ -6,7 +6,7 @@ import { writeStringHeader } from "../../../core/byte-string";
 import { compare, copy, crc32c, fill } from "../../../core/bytes";
 import { Configuration, NOBODY, ROLE_VOTER } from "../../../core/configuration";
 import { Message } from "../../../core/raft/data/messages";
-import { ClientMessage, isOfMembers } from "../../../core/wire/client-messages";
+import { ClientMessage, isPeerMessage } from "../../../core/wire/client-messages";
 import { Codec } from "../../../core/wire/codec";
 import { ACCEPTED, DROP_COUNTERS } from "../../../core/wire/drops";
 import { BODY_LIMIT, BODY_OFFSET, CLIENT_ID, FRAME_BYTES, Frame } from "../../../core/wire/frame";
@@ -41,7 +41,7 @@ class Receiver {
 
 	/** The numbers of the decoded message. */
 	fields(kind: number): Float64Array {
-		return isOfMembers(kind) ? this.message.fields : this.clientMessage.fields;
+		return isPeerMessage(kind) ? this.message.fields : this.clientMessage.fields;
 	}
 
 	/** @returns the kind of an accepted message, or the reason why it was dropped */
@@ -66,7 +66,7 @@ function goodFrames(toNode: boolean): Uint8Array[] {
 	const good: Uint8Array[] = [];
 	for (const sample of SAMPLES) {
 		const kind = sample.integers[0];
-		if ((isOfMembers(kind) || isRequest(kind)) !== toNode) continue;
+		if ((isPeerMessage(kind) || isRequest(kind)) !== toNode) continue;
 		if (isRequest(kind)) client.beginTo(target, 2, 0);
 		else SENDER.begin(target, toNode ? 1 : NOBODY);
 		good.push(target.slice(0, SENDER.seal(target, writeBody(target, sample))));
@@ -98,7 +98,7 @@ function nextFrame(random: Random, good: readonly Uint8Array[], bytes: Uint8Arra
 /** Encodes an accepted message again: the bytes must be the same, because there is only one valid encoding. */
 function writeAgain(receiver: Receiver, kind: number, target: Uint8Array): number {
 	const { codec, bytes, message, clientMessage: request } = receiver;
-	if (isOfMembers(kind)) {
+	if (isPeerMessage(kind)) {
 		const at = codec.encode(target, kind, message.row, 0, message.length);
 		copy(target, at, bytes, message.offset, message.length);
 		return at + message.length;

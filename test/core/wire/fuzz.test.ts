@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isOfMembers } from "../../../core/wire/client-messages";
+import { isPeerMessage } from "../../../core/wire/client-messages";
 import { DROP_REPLAY } from "../../../core/wire/drops";
 import { LAYOUTS } from "../../../core/wire/schema";
 import { cases } from "../../cases";
@@ -20,7 +20,7 @@ describe("a million frames, random and mutated", () => {
 				assert.ok(dropped[reason] > 0, `no frame was dropped for reason ${-reason}`);
 			const expected = Object.keys(LAYOUTS)
 				.map(Number)
-				.filter((kind) => (isOfMembers(kind) || isRequest(kind)) === toNode);
+				.filter((kind) => (isPeerMessage(kind) || isRequest(kind)) === toNode);
 			assert.deepEqual(
 				[...accepted.keys()].sort((a, b) => a - b),
 				expected,

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { FETCH_REQUEST, Message } from "../../../core/raft/data/messages";
-import { isOfMembers } from "../../../core/wire/client-messages";
+import { isPeerMessage } from "../../../core/wire/client-messages";
 import { Codec } from "../../../core/wire/codec";
 import { DROP_CBOR, DROP_KIND } from "../../../core/wire/drops";
 import { BODY_LIMIT, BODY_OFFSET } from "../../../core/wire/frame";
@@ -25,7 +25,7 @@ function decode(codec: Codec, body: readonly number[]): number {
 
 describe("messages of two levels", () => {
 	it("of level 1 are understood by a build of level 2, byte for byte", () => {
-		for (const sample of SAMPLES.filter(({ integers: [kind] }) => isOfMembers(kind) && kind !== NEW_KIND)) {
+		for (const sample of SAMPLES.filter(({ integers: [kind] }) => isPeerMessage(kind) && kind !== NEW_KIND)) {
 			const target = new Uint8Array(1472);
 			const body = [...target.slice(BODY_OFFSET, writeBody(target, sample))];
 			assert.equal(decode(first, body), sample.integers[0], sample.name);

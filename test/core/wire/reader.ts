@@ -1,6 +1,6 @@
 /** Decodes a body of any kind into a sample, for tests. */
 import { Message } from "../../../core/raft/data/messages";
-import { ClientMessage, isOfMembers } from "../../../core/wire/client-messages";
+import { ClientMessage, isPeerMessage } from "../../../core/wire/client-messages";
 import { Codec } from "../../../core/wire/codec";
 import { BODY_OFFSET } from "../../../core/wire/frame";
 import { LAYOUTS } from "../../../core/wire/schema";
@@ -13,7 +13,7 @@ export function readBody(body: Uint8Array): Sample | number {
 	const bytes = new Uint8Array(BODY_OFFSET + body.length + 4);
 	bytes.set(body, BODY_OFFSET);
 	const end = BODY_OFFSET + body.length;
-	if (isOfMembers(body[1])) {
+	if (isPeerMessage(body[1])) {
 		const message = new Message(bytes);
 		const kind = codec.decodeMember(message, end);
 		if (kind < 0) return kind;

@@ -54,8 +54,8 @@ describe("the problems of a cluster, found in the statuses of its members", () =
 	it("include a member that stands back, with its reason and what to do", () => {
 		const problems = problemsOf([LED, member(2), member(3, { refusal: STATE_DIFFERS })]);
 		assert.deepEqual(
-			problems.map(({ isOfCluster, members, name }) => ({ isOfCluster, members, name })),
-			[{ isOfCluster: true, members: [3], name: "STATE_DIFFERS" }],
+			problems.map(({ isClusterWide, members, name }) => ({ isClusterWide, members, name })),
+			[{ isClusterWide: true, members: [3], name: "STATE_DIFFERS" }],
 		);
 		assert.match(problems[0].text, /member 3 serves nobody: .*differs from that of most/);
 	});
@@ -63,8 +63,8 @@ describe("the problems of a cluster, found in the statuses of its members", () =
 	it("include a member that repairs its log; the cluster continues", () => {
 		const problems = problemsOf([LED, member(2), member(3, { faultyIndex: 7 })]);
 		assert.deepEqual(
-			problems.map(({ isOfCluster, members, name }) => ({ isOfCluster, members, name })),
-			[{ isOfCluster: false, members: [3], name: "LOG_REPAIR" }],
+			problems.map(({ isClusterWide, members, name }) => ({ isClusterWide, members, name })),
+			[{ isClusterWide: false, members: [3], name: "LOG_REPAIR" }],
 		);
 		assert.match(problems[0].text, /member 3 repairs its log: entry 7 has rotted/);
 	});
@@ -79,8 +79,8 @@ describe("the problems of a cluster, found in the statuses of its members", () =
 	it("include a node that does not run, with its reason and what to do; the cluster continues", () => {
 		const problems = problemsOf([LED, { id: 2, status: { journal: RECORD_DAMAGED, role: FOLLOWER } }]);
 		assert.deepEqual(
-			problems.map(({ isOfCluster, members, name }) => ({ isOfCluster, members, name })),
-			[{ isOfCluster: false, members: [2], name: "RECORD_DAMAGED" }],
+			problems.map(({ isClusterWide, members, name }) => ({ isClusterWide, members, name })),
+			[{ isClusterWide: false, members: [2], name: "RECORD_DAMAGED" }],
 		);
 		assert.match(problems[0].text, /member 2 does not run: .*`balsa member replace`/);
 	});

@@ -36,8 +36,8 @@ function sealed(sender: Frame, receiver: number, incarnation: number, random: Ra
 	sender.setShared(5, random.chance(960) ? 6 : 7);
 	const isHello = sender.id !== CLIENT_ID && random.chance(400);
 	if (isHello) bytes[0] += HELLO_FLAG;
-	const isOfMember = sender.id !== CLIENT_ID && !isHello;
-	return bytes.slice(0, sender.seal(bytes, 10 + bodyBytes, isOfMember ? sender.memberSeed : sender.seed));
+	const isFromMember = sender.id !== CLIENT_ID && !isHello;
+	return bytes.slice(0, sender.seal(bytes, 10 + bodyBytes, isFromMember ? sender.memberSeed : sender.seed));
 }
 
 /** Datagrams of all sorts: valid ones, and ones from unknown peers, from other clusters, damaged and random. */

@@ -33,7 +33,7 @@ import {
 import { SectorHeader, sectorSeed } from "../../../../core/journal/medium/sector";
 import { movesMax } from "../../../../core/journal/slot-moves";
 import { SnapshotSlots } from "../../../../core/journal/snapshot-slots";
-import { isOfAnotherVersion, READY, SNAPSHOT_DAMAGED, statusName } from "../../../../core/journal/status";
+import { isFromAnotherVersion, READY, SNAPSHOT_DAMAGED, statusName } from "../../../../core/journal/status";
 import { NO_COPY, Superblock } from "../../../../core/journal/superblock";
 import { windowErases } from "../../../../core/journal/wear";
 import type { Limits } from "../../../../core/limits";
@@ -274,7 +274,7 @@ function decide(image: ImageFlash, limits: Limits): Decision {
 		used = [log.ring.tailSequence, log.ring.headSequence];
 		const judged = judgeJournal(journal, keepsLog, limits, BUILD);
 		// The tree of another version would look damaged.
-		if (limits.treeSectors !== undefined && !isOfAnotherVersion(judged)) tree = treeOf(journal, limits);
+		if (limits.treeSectors !== undefined && !isFromAnotherVersion(judged)) tree = treeOf(journal, limits);
 		return tree?.isWhole === false ? SNAPSHOT_DAMAGED : judged;
 	};
 	const opened = openJournal(copy, limits, null, check, true);

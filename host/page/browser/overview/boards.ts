@@ -27,7 +27,7 @@ function keysOf({ entities, events, mayWrite }: State): KeysReply {
 export function problemOf({ board, code, isLastKnown, name, text }: State["problems"][number]): BoardProblem {
 	const detail = isLastKnown ? `${text} (last known)`.trim() : text;
 	const words = code.startsWith("PROGRAM_") ? { error: text } : name && { subject: name, detail };
-	return { name: code, text: `${code} ${name}`, ...words, ...(board === THE_SITE && { isOfSite: true }) };
+	return { name: code, text: `${code} ${name}`, ...words, ...(board === THE_SITE && { isSiteWide: true }) };
 }
 
 function boardsOf({ members, problems, reminds }: State): BoardsReply {

@@ -83,7 +83,7 @@ function Reminders({ keys, reminds }: { keys: KeysReply; reminds: boolean | unde
 
 /** The headline has room for only a few. */
 function SiteAlarms({ boards = [] }: { boards: readonly BoardHealth[] | undefined }) {
-	const alarms = problemsAmong(boards).filter(({ isOfSite, subject }) => isOfSite && subject);
+	const alarms = problemsAmong(boards).filter(({ isSiteWide, subject }) => isSiteWide && subject);
 	if (alarms.length <= ALSO_MAX) return null;
 	return (
 		<Card title="Alarms">
@@ -139,7 +139,7 @@ function Jobs({ boards, keys }: { keys: KeysReply; boards: readonly BoardHealth[
 }
 
 function Boards({ boards, isCurrent, outputs }: BoardsReply & { isCurrent: boolean }) {
-	const each = boards.map((board) => ({ ...board, problems: board.problems.filter(({ isOfSite }) => !isOfSite) }));
+	const each = boards.map((board) => ({ ...board, problems: board.problems.filter(({ isSiteWide }) => !isSiteWide) }));
 	return (
 		<ul>
 			{each.map((board) => (

@@ -41,7 +41,7 @@ export const ALSO_MAX = 4;
 
 const listed = (words: readonly string[]) => new Intl.ListFormat("en-GB").format(words);
 const has = (things: readonly unknown[]) => (things.length === 1 ? "has" : "have");
-const isOfWork = ({ subject }: BoardProblem) => subject !== undefined;
+const isWorkProblem = ({ subject }: BoardProblem) => subject !== undefined;
 const isSilent = ({ role }: BoardHealth) => role === "silent";
 
 export function named(boards: readonly BoardHealth[]): string {
@@ -156,7 +156,7 @@ function lineOf({ boards, detail, name, subject = "" }: ListedProblem, keys: Key
 
 /** Puts the program's alarms, the sensors that report trouble, and the problems of the work before the rest. */
 export function withAlarms(rest: Summary, keys: KeysReply | undefined, boards: readonly BoardHealth[] = []): Summary {
-	const problems = problemsAmong(boards).filter(isOfWork);
+	const problems = problemsAmong(boards).filter(isWorkProblem);
 	const [alarms, others] = [problems.filter(isAlarm), problems.filter((problem) => !isAlarm(problem))];
 	const sensors = keys?.isCurrent ? keys.entities.filter(isInTrouble) : [];
 	const [title, ...more] = [
@@ -170,14 +170,14 @@ export function withAlarms(rest: Summary, keys: KeysReply | undefined, boards: r
 	const also =
 		more.length > ALSO_MAX ? [...more.slice(0, ALSO_MAX - 1), `and ${more.length - ALSO_MAX + 1} more`] : more;
 	if (rest.tone !== "well") return { tone, title, also: [...also, rest.title], advice: rest.advice };
-	const reporters = boards.filter((board) => board.problems.some((one) => isAlarm(one) && !one.isOfSite));
+	const reporters = boards.filter((board) => board.problems.some((one) => isAlarm(one) && !one.isSiteWide));
 	const source = reporters.length > 0 ? `The alarm comes from ${named(reporters)}.` : rest.advice;
 	return { tone, title, also, advice: others.length > 0 ? ASK_FOR_HELP : source };
 }
 
 /** @param boards their present health */
 export function summaryOf(keys: KeysReply | undefined, boards: readonly BoardHealth[]): Summary {
-	const machines = boards.map((board) => ({ ...board, problems: board.problems.filter((one) => !isOfWork(one)) }));
+	const machines = boards.map((board) => ({ ...board, problems: board.problems.filter((one) => !isWorkProblem(one)) }));
 	const work = workOf(keys).filter(({ job }) => jobProblem(job, boards) === undefined);
 	const isAnyAlone = boards.some(({ problems }) => problems.some(({ name }) => name === "JOB_WITHOUT_MAJORITY"));
 	const rest = keys?.isCurrent ? service(keys, work, machines) : outage(work, machines, isAnyAlone);

@@ -13,9 +13,9 @@ function stateOf({ isComplete, ms, timeline }: Player, lamp: Lamp): [keyof typeo
 	if (checks === undefined) return ["unknown", "not checked here"];
 	if (checks === 0) return ["unknown", "nothing to check"];
 	// A run's history is judged at its end. Each beginning of a linearizable history is linearizable too.
-	const isOfCalls = lamp === "Linearizable so far";
-	if (isOfCalls && (!isComplete || violations.length > 0)) return ["unknown", "not judged"];
-	return ["holds", `${count(checks)} ${isOfCalls ? "call" : "check"}${checks === 1 ? "" : "s"}`];
+	const countsCalls = lamp === "Linearizable so far";
+	if (countsCalls && (!isComplete || violations.length > 0)) return ["unknown", "not judged"];
+	return ["holds", `${count(checks)} ${countsCalls ? "call" : "check"}${checks === 1 ? "" : "s"}`];
 }
 
 export function Lamps({ player }: Props) {

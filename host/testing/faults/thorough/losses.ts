@@ -13,21 +13,21 @@ import { OPERATION_WRITE } from "../../../../core/wire/client-messages";
 export type Loss = "request" | "answer";
 
 /** The boards have their own copy of each class, so `instanceof Promised` would not work. */
-function isOfProgram(request: Request): boolean {
+function isFromProgram(request: Request): boolean {
 	// The test itself adopts the client boards.
 	return "resolve" in request && !Object(request).subject.startsWith("the adoption");
 }
 
 /** A `Step` of a recipe and the grant of a lease only prepare the write. */
 function isWrite(request: Request, { command, operation }: Call): boolean {
-	return isOfProgram(request) && operation === OPERATION_WRITE && !("once" in request || command === GRANT);
+	return isFromProgram(request) && operation === OPERATION_WRITE && !("once" in request || command === GRANT);
 }
 
 /** It acts below the recipes, so they repeat their requests or give up exactly as in an outage. */
 export function loseCalls({ calls }: Runtime, loss: Loss, lasts: () => boolean): void {
 	const [begin, end] = [calls["begin"].bind(calls), calls["end"].bind(calls)];
 	const unanswered = new Map<Request, Call>();
-	const isHeld = (request: Request) => lasts() && isOfProgram(request) && (loss === "request" || unanswered.size > 0);
+	const isHeld = (request: Request) => lasts() && isFromProgram(request) && (loss === "request" || unanswered.size > 0);
 	calls["begin"] = (request, client) => {
 		if (isHeld(request)) return false;
 		if (!unanswered.has(request)) return begin(request, client);

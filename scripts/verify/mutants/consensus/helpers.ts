@@ -9,7 +9,7 @@ export const HELPER_MUTANTS: readonly Mutant[] = [
 		why: "it may lead by now, and the snapshot replaces its log",
 		edits: [
 			{
-				in: "isOfLeader",
+				in: "isFromLeader",
 				find: "role === FOLLOWER && incoming.sender === leader && incoming.leaderTerm === term",
 				replace: "true",
 			},
@@ -55,7 +55,7 @@ export const HELPER_MUTANTS: readonly Mutant[] = [
 		name: "a node waits for the rest of a dead leader's snapshot",
 		oracle: "L",
 		why: "it takes no other member's, and no node can lead if it has the longest log",
-		edits: [{ in: "considerOffer", find: "hearsLeader(node)", replace: "(hearsLeader(node) || isOfLeader(node))" }],
+		edits: [{ in: "considerOffer", find: "hearsLeader(node)", replace: "(hearsLeader(node) || isFromLeader(node))" }],
 	},
 	{
 		id: "158f",

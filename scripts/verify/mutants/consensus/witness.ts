@@ -71,8 +71,8 @@ export const WITNESS_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "decodeConfiguration",
-				find: "isOfOtherKind(node, draft)",
-				replace: "isOfOtherKind(node, node.configuration)",
+				find: "changesOwnKind(node, draft)",
+				replace: "changesOwnKind(node, node.configuration)",
 			},
 		],
 	},

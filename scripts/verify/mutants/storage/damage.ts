@@ -27,7 +27,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
 		name: "a node takes in the leader's snapshot although the mistake is in its own log",
 		oracle: "S4",
 		why: "it applies the wrong entry again after the snapshot, and never serves again",
-		edits: [{ in: "StateComparison.upkeep", find: "isOfLog ? applier.markIndex : 0", replace: "0" }],
+		edits: [{ in: "StateComparison.upkeep", find: "suspectsLog ? applier.markIndex : 0", replace: "0" }],
 	},
 	{
 		id: "129",
