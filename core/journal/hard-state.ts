@@ -335,7 +335,7 @@ export class HardState {
 			}
 			copy.run = run;
 		}
-		const flashOffset = this.placeOf(copy, this.sequence);
+		const flashOffset = this.offsetOf(copy, this.sequence);
 		this.view.setUint32(CRC_AT, this.checksum(this.stage, flashOffset), true);
 		return medium.write(flashOffset, this.stage, 0, SLOT_BYTES);
 	}
@@ -367,12 +367,12 @@ export class HardState {
 		return Math.floor(sequence / this.slots);
 	}
 
-	private placeOf(copy: Copy, sequence: number): number {
+	private offsetOf(copy: Copy, sequence: number): number {
 		return copy.start + (sequence % (2 * this.slots)) * SLOT_BYTES;
 	}
 
 	private isBlank(copy: Copy, sequence: number): boolean {
-		return this.medium.isBlank(this.placeOf(copy, sequence), SLOT_BYTES);
+		return this.medium.isBlank(this.offsetOf(copy, sequence), SLOT_BYTES);
 	}
 
 	/**

@@ -157,7 +157,7 @@ export class Scrubber {
 			this.crc = 0;
 		}
 		const length = Math.min(snapshot.size - this.at, STEP_BYTES, medium.scratch.length);
-		medium.load(snapshots.placeOf(this.slot) + SNAPSHOT_HEADER_BYTES + this.at, length);
+		medium.load(snapshots.offsetOf(this.slot) + SNAPSHOT_HEADER_BYTES + this.at, length);
 		this.crc = crc32c(this.crc, medium.scratch, 0, length);
 		this.at += length;
 		this.bytes += length;

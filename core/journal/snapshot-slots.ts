@@ -239,7 +239,7 @@ export class SnapshotSlots {
 		) {
 			const number = this.preparedSectors++;
 			if (this.erased[this.writing * this.sectors + number] === 1) continue;
-			this.medium.erase(this.placeOf(this.writing) + number * size, REGION_SNAPSHOT);
+			this.medium.erase(this.offsetOf(this.writing) + number * size, REGION_SNAPSHOT);
 			this.erased[this.writing * this.sectors + number] = 1;
 			return true;
 		}
@@ -293,7 +293,7 @@ export class SnapshotSlots {
 		const first = this.writing * this.sectors + Math.floor(at / size);
 		const last = this.writing * this.sectors + Math.floor((at + length - 1) / size);
 		fill(this.erased, first, last - first + 1, 0);
-		this.medium.programPage(this.placeOf(this.writing) + at, this.page, from, length);
+		this.medium.programPage(this.offsetOf(this.writing) + at, this.page, from, length);
 	}
 
 	/** As `Journal.finishSnapshot`. */
@@ -341,7 +341,7 @@ export class SnapshotSlots {
 		const part = Math.max(0, Math.min(length, this.size - at));
 		if (!this.isWhole) return 0;
 		if (part > 0)
-			this.medium.flash.read(this.placeOf(this.newest) + SNAPSHOT_HEADER_BYTES + at, target, targetOffset, part);
+			this.medium.flash.read(this.offsetOf(this.newest) + SNAPSHOT_HEADER_BYTES + at, target, targetOffset, part);
 		return part;
 	}
 
@@ -351,7 +351,7 @@ export class SnapshotSlots {
 		const length = Math.min(target.length, this.written - at);
 		const onFlash = this.pageAt - SNAPSHOT_HEADER_BYTES;
 		const programmed = Math.max(0, Math.min(length, onFlash - at));
-		const flashOffset = this.placeOf(this.writing) + SNAPSHOT_HEADER_BYTES + at;
+		const flashOffset = this.offsetOf(this.writing) + SNAPSHOT_HEADER_BYTES + at;
 		if (programmed > 0) this.medium.flash.read(flashOffset, target, 0, programmed);
 		const inPage = (this.pageAt % this.page.length) + at + programmed - onFlash;
 		if (length > programmed) copy(target, programmed, this.page, inPage, length - programmed);
@@ -359,14 +359,14 @@ export class SnapshotSlots {
 	}
 
 	/** @returns the flash offset of a slot */
-	placeOf(slot: number): number {
-		return this.layout.placeOfSlot(slot);
+	offsetOf(slot: number): number {
+		return this.layout.offsetOfSlot(slot);
 	}
 
 	streamMatches(slot: number): boolean {
 		const { medium } = this;
 		const { size, streamCrc } = this.slots[slot];
-		const flashOffset = this.placeOf(slot) + SNAPSHOT_HEADER_BYTES;
+		const flashOffset = this.offsetOf(slot) + SNAPSHOT_HEADER_BYTES;
 		let crc = 0;
 		let at = 0;
 		while (at < size) {
@@ -384,7 +384,7 @@ export class SnapshotSlots {
 	 */
 	private readHeader(number: number): boolean {
 		const slot = this.slots[number];
-		const flashOffset = this.placeOf(number);
+		const flashOffset = this.offsetOf(number);
 		this.medium.load(flashOffset, SNAPSHOT_HEADER_BYTES);
 		const view = this.medium.scratchView;
 		if (view.getUint32(CRC_AT, true) !== this.checksum(this.medium.scratch, flashOffset)) return true;
@@ -403,7 +403,7 @@ export class SnapshotSlots {
 
 	private writeHeader(number: number): boolean {
 		const slot = this.slots[number];
-		const flashOffset = this.placeOf(number);
+		const flashOffset = this.offsetOf(number);
 		const view = this.pageView;
 		const low = slot.index % U32;
 		fill(this.page, 0, HEADER_BYTES, BLANK);

@@ -93,7 +93,7 @@ export class TableWriter {
 	private closeBlock(flag: number): void {
 		const { block, buffer, tables } = this;
 		const length = this.end - block + CRC_BYTES;
-		const flashOffset = tables.placeOf(this.sector) + this.offset;
+		const flashOffset = tables.offsetOf(this.sector) + this.offset;
 		copy(this.lastKey, 0, buffer, this.key, this.lastKeyLength);
 		buffer[block] = length;
 		buffer[block + 1] = (length | flag) >> 8;
@@ -144,7 +144,7 @@ export class TableWriter {
 	finish(): number {
 		const { filter, footer, sector, tables } = this;
 		this.closeBlock(LAST_BLOCK);
-		const flashOffset = tables.placeOf(sector) + tables.dataBytes;
+		const flashOffset = tables.offsetOf(sector) + tables.dataBytes;
 		appendCrc32c(tables.footerSeedOf(flashOffset), footer, 0, filter - CRC_BYTES);
 		for (let line = filter; line < footer.length; line += LINE_BYTES)
 			appendCrc32c(tables.footerSeedOf(flashOffset + line), footer, line, LINE_BYTES - CRC_BYTES);

@@ -92,7 +92,7 @@ export class Tables {
 	}
 
 	/** @returns offset in the flash of a sector */
-	placeOf(sector: number): number {
+	offsetOf(sector: number): number {
 		return this.start + sector * this.flash.sectorSize;
 	}
 
@@ -116,7 +116,7 @@ export class Tables {
 	 */
 	readBlock(sector: number, offset: number, target: Uint8Array, at: number): number {
 		const { flash } = this;
-		// `placeOf` and `seedOf` are inlined here and in `load`, because the calls would cost a sixth of the work.
+		// `offsetOf` and `seedOf` are inlined here and in `load`, because the calls would cost a sixth of the work.
 		const flashOffset = this.start + sector * flash.sectorSize + offset;
 		const room = this.dataBytes - offset;
 		this.work.left -= WORK_BLOCK;
@@ -169,7 +169,7 @@ export class Tables {
 	 */
 	check(sector: number, buffer: Uint8Array): number {
 		const { blockBytesMax, seed, work } = this;
-		let flashOffset = this.placeOf(sector);
+		let flashOffset = this.offsetOf(sector);
 		const end = flashOffset + this.dataBytes;
 		let checksum = 0;
 		for (let at = 0, filled = 0, head = 0; head < LAST_BLOCK; ) {
@@ -204,7 +204,7 @@ export class Tables {
 	 */
 	erase(sector: number): boolean {
 		const { flash, index } = this;
-		const flashOffset = this.placeOf(sector);
+		const flashOffset = this.offsetOf(sector);
 		flash.erase(flashOffset);
 		for (let at = 0; at < flash.sectorSize; at += index.length) {
 			flash.read(flashOffset + at, index, 0, index.length);

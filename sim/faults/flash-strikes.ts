@@ -28,7 +28,7 @@ export class FlashStrikes {
 	/** @returns true if a running node programs the header of a snapshot there, which it does last */
 	isFinishing(node: SimulatedNode, offset: number): boolean {
 		const snapshots = node.replica?.member?.journal.snapshots;
-		return snapshots !== undefined && (offset === snapshots.placeOf(0) || offset === snapshots.placeOf(1));
+		return snapshots !== undefined && (offset === snapshots.offsetOf(0) || offset === snapshots.offsetOf(1));
 	}
 
 	/** Makes every operation slow for a while. */

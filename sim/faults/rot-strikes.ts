@@ -124,7 +124,7 @@ function isWhole({ flash }: SimulatedNode, journal: Journal, slot: number): bool
 	const { snapshots } = journal;
 	const { size, streamCrc, whole } = snapshots.slots[slot];
 	if (!whole) return false;
-	const start = snapshots.placeOf(slot) + SNAPSHOT_HEADER_BYTES;
+	const start = snapshots.offsetOf(slot) + SNAPSHOT_HEADER_BYTES;
 	let crc = 0;
 	for (let at = 0; at < size; at += PROGRAM_UNIT)
 		crc = crc32c(crc, flash.bytes, locate(journal, start + at), Math.min(PROGRAM_UNIT, size - at));
@@ -233,7 +233,7 @@ export class RotStrikes {
 		node.lostSnapshot ||= slot === snapshots.newestSlot;
 		return this.flip(
 			node,
-			locate(journal, snapshots.placeOf(slot) + SNAPSHOT_HEADER_BYTES + this.world.random.below(size)),
+			locate(journal, snapshots.offsetOf(slot) + SNAPSHOT_HEADER_BYTES + this.world.random.below(size)),
 		);
 	}
 

@@ -20,7 +20,7 @@ export function drawTableByte({ replica }: SimulatedNode, random: Random, isFoot
 	const stack = SNAPSHOTS + member.journal.snapshots.newestSlot;
 	if (runs.heights[stack] === 0 || random.chance(500)) return -1;
 	const run = runs.stacks[stack * RUNS_MAX + random.below(runs.heights[stack])];
-	const table = tables.placeOf(runs.sectorOf(run, random.below(runs.counts[run])));
+	const table = tables.offsetOf(runs.sectorOf(run, random.below(runs.counts[run])));
 	if (!isFooter) return table + random.below(BLOCK_BYTES_MIN);
 	return table + random.between(tables.dataBytes, tables.flash.sectorSize - 1);
 }

@@ -37,7 +37,7 @@ export function placesOf({ hardState, log, medium, snapshots }: Journal): Omit<F
 		log: layout.log,
 		snapshots: layout.snapshots,
 		spare: layout.spare,
-		...(layout.moves > 0 ? { slots: [0, 1].map((slot) => layout.placeOfSlot(slot) / layout.sectorSize) } : {}),
+		...(layout.moves > 0 ? { slots: [0, 1].map((slot) => layout.offsetOfSlot(slot) / layout.sectorSize) } : {}),
 		head: layout.placeInLog(log.ring.headSequence) / layout.sectorSize,
 		retired: medium.isWorn ? layout.log + hardState.wornSector : -1,
 	};

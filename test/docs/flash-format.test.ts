@@ -104,7 +104,7 @@ class Reader {
 		return this.superblock["sector bytes"];
 	}
 
-	placeOf(region: string): number {
+	offsetOf(region: string): number {
 		const found = this.regions.find(({ name }) => name === region) ?? assert.fail(region);
 		return found.sector * this.sectorBytes;
 	}
@@ -112,7 +112,7 @@ class Reader {
 	hardState(copy: string): Values {
 		let newest: Values | null = null;
 		for (let slot = 0; slot < (2 * this.sectorBytes) / SLOT_BYTES; slot++) {
-			const found = this.atPlace(HARD_STATE, this.placeOf(copy) + slot * SLOT_BYTES);
+			const found = this.atPlace(HARD_STATE, this.offsetOf(copy) + slot * SLOT_BYTES);
 			if (found !== null && found["sequence"] > (newest?.["sequence"] ?? 0)) newest = found;
 		}
 		return newest ?? assert.fail("no hard state");
@@ -131,14 +131,15 @@ class Reader {
 		for (const slot of [0, 1]) {
 			const within = at - (this.windowOf(slot) ?? Infinity);
 			if (within >= 0 && within < this.superblock["slot size"])
-				return this.placeOf(`snapshot ${slot}`) + within * this.sectorBytes;
+				return this.offsetOf(`snapshot ${slot}`) + within * this.sectorBytes;
 		}
-		return this.placeOf("log") + at * this.sectorBytes;
+		return this.offsetOf("log") + at * this.sectorBytes;
 	}
 
 	snapshot(slot: number): Values {
 		const window = this.windowOf(slot);
-		const place = window === null ? this.placeOf(`snapshot ${slot}`) : this.placeOf("log") + window * this.sectorBytes;
+		const place =
+			window === null ? this.offsetOf(`snapshot ${slot}`) : this.offsetOf("log") + window * this.sectorBytes;
 		const found = this.atPlace(SNAPSHOT, place) ?? assert.fail("no snapshot");
 		assert.equal(crc32c(0, this.bytes, place + STREAM_OFFSET, found["size"]), found["stream checksum"]);
 		return found;

@@ -60,7 +60,7 @@ const LATER: { readonly [words: string]: (image: Buffer) => void } = {
 	"LSM tables of version 2": (image) => {
 		const { layout, seed } = journalOf(image);
 		image.fill(0x5a, layout.tree * SECTOR_BYTES, layout.snapshots * SECTOR_BYTES);
-		rewrite(image, layout.placeOfSlot(0), 60, 5, 1, seed ^ layout.placeOfSlot(0));
+		rewrite(image, layout.offsetOfSlot(0), 60, 5, 1, seed ^ layout.offsetOfSlot(0));
 	},
 };
 
@@ -110,7 +110,7 @@ describe("a flash of a newer Balsa", () => {
 			return JSON.parse(out).status;
 		};
 		const { layout } = journalOf(golden.bytes("rotated.flash.gz"));
-		for (const place of [4, KEY_RECORD, KEY_RECORD + 3, layout.placeOfSlot(0) + 5])
+		for (const place of [4, KEY_RECORD, KEY_RECORD + 3, layout.offsetOfSlot(0) + 5])
 			assert.equal(await statusAfter(place), "READY");
 		assert.equal(await statusAfter(KEY_RECORD, SECTOR_BYTES + KEY_RECORD), "READY");
 		assert.equal(await statusAfter(4, SECTOR_BYTES + 20), "SUPERBLOCK_DAMAGED");

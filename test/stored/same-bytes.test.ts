@@ -66,7 +66,7 @@ describe("this version writes the same bytes as the first release:", () => {
 		const places = Array.from({ length: tree.runs.heights[stack] }, (_, at) => stack * RUNS_MAX + at);
 		const sectors = places.flatMap((place) => copyRun(tree, place, target));
 		assert.ok(sectors.length > 5);
-		for (const at of sectors.map((sector) => tree.tables.placeOf(sector)))
+		for (const at of sectors.map((sector) => tree.tables.offsetOf(sector)))
 			assert.equal(hex(blank.bytes, at, at + SECTOR_BYTES), hex(image, at, at + SECTOR_BYTES));
 	});
 

@@ -141,7 +141,7 @@ export class Layout {
 	}
 
 	/** @returns the flash offset of a snapshot slot */
-	placeOfSlot(slot: number): number {
+	offsetOfSlot(slot: number): number {
 		const window = this.windowOf(slot, this.moves);
 		return (window < this.logSectors ? this.log + window : this.homeOf(slot)) * this.sectorSize;
 	}

@@ -25,7 +25,7 @@ const NO_PEER = -1;
 export function readSlotEnd({ medium, snapshots }: Journal, slot: number, target: Uint8Array): number {
 	const { size } = snapshots.slots[slot];
 	const length = Math.min(size, target.length);
-	medium.flash.read(snapshots.placeOf(slot) + SNAPSHOT_HEADER_BYTES + size - length, target, 0, length);
+	medium.flash.read(snapshots.offsetOf(slot) + SNAPSHOT_HEADER_BYTES + size - length, target, 0, length);
 	return length;
 }
 

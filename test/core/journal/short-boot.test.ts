@@ -73,7 +73,7 @@ describe("a boot with a wrapped ring", () => {
 			older.append(journal.lastIndex + 1, next);
 			append(journal, journal.lastIndex + 1, next);
 		}
-		flash.bytes[journal.snapshots.placeOf(journal.snapshots.newestSlot) + SNAPSHOT_HEADER_BYTES] ^= 1;
+		flash.bytes[journal.snapshots.offsetOf(journal.snapshots.newestSlot) + SNAPSHOT_HEADER_BYTES] ^= 1;
 		assert.equal(older.difference(opened(flash)), "");
 	});
 

@@ -91,7 +91,7 @@ describe("snapshot slots that move", () => {
 			const mover = new Mover(seed);
 			const places = new Set<number>();
 			mover.goRound(() => {
-				places.add(mover.journal.snapshots.placeOf(0)).add(mover.journal.snapshots.placeOf(1));
+				places.add(mover.journal.snapshots.offsetOf(0)).add(mover.journal.snapshots.offsetOf(1));
 				assert.equal(mover.model.difference(opened(mover.flash.copy())), "");
 				if (mover.model.lastIndex % (40 * seed) === 0) mover.boot();
 			});

@@ -49,7 +49,7 @@ function restarted({ flash }: Shelf, manifest: Uint8Array): Shelf | null {
 }
 
 function lastTableOf({ tree }: Shelf): number {
-	return tree.tables.placeOf(tree.runs.sectorAt(tree.runs.tablesOf(PRESENT) - 1));
+	return tree.tables.offsetOf(tree.runs.sectorAt(tree.runs.tablesOf(PRESENT) - 1));
 }
 
 describe("core/lsm", () => {
@@ -312,7 +312,7 @@ describe("core/lsm on a flash that fails", () => {
 
 	it("does not believe the table of another sector", () => {
 		const shelf = filled();
-		const first = shelf.tree.tables.placeOf(shelf.tree.runs.sectorAt(0));
+		const first = shelf.tree.tables.offsetOf(shelf.tree.runs.sectorAt(0));
 		shelf.flash.bytes.copyWithin(lastTableOf(shelf), first, first + SECTOR_BYTES);
 		assert.throws(() => shelf.scan(), /TABLE_DAMAGED/);
 	});

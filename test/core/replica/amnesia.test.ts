@@ -123,7 +123,7 @@ describe("a node that may have forgotten a promise", () => {
 		const { lastIndex, snapshots } = node.replica!.member!.journal;
 		assert.ok(lastIndex > 0 && snapshots.index === 0);
 		cluster.world.crash(node);
-		node.flash.bytes[snapshots.placeOf(snapshots.newestSlot) + SNAPSHOT_HEADER_BYTES + 20] ^= 1;
+		node.flash.bytes[snapshots.offsetOf(snapshots.newestSlot) + SNAPSHOT_HEADER_BYTES + 20] ^= 1;
 		cluster.world.boot(node);
 		assert.equal(node.replica!.journalStatus, SNAPSHOT_DAMAGED);
 		cluster.await(() => cluster.members() === "1.1 2.3 3.1", "node 2 does not return again");

@@ -337,7 +337,7 @@ describe("core/replica/lsm", () => {
 			const older = SNAPSHOTS + 1 - newestSlot;
 			assert.equal(treeOf(node).runs.tablesOf(older), before.runs.tablesOf(older));
 			cluster.world.crash(node);
-			node.flash.bytes[journal.snapshots.placeOf(newestSlot) + 100] ^= 1;
+			node.flash.bytes[journal.snapshots.offsetOf(newestSlot) + 100] ^= 1;
 			cluster.world.boot(node);
 			assert.equal(memberOf(node).journal.snapshots.newestSlot, 1 - newestSlot);
 			cluster.check();
@@ -356,7 +356,7 @@ describe("core/replica/lsm", () => {
 		cluster.until(() => snapshots.taken > taken, "no snapshot");
 		const { runs, tables } = treeOf(node);
 		assert.ok(runs.tablesOf(SNAPSHOTS + journal.snapshots.newestSlot) > 10);
-		node.flash.bytes[tables.placeOf(runs.sectorAt(runs.tablesOf(0) - 1)) + 9] ^= 1;
+		node.flash.bytes[tables.offsetOf(runs.sectorAt(runs.tablesOf(0) - 1)) + 9] ^= 1;
 		assert.throws(() => world.run(world.nowMs + 300_000), /TABLE_DAMAGED/);
 		world.crash(node);
 		world.boot(node);

@@ -45,7 +45,7 @@ function withSnapshots(): { world: Compared; node: SimulatedNode } {
 function rotSnapshot(node: SimulatedNode, isNewest: boolean): void {
 	const { snapshots } = memberOf(node).journal;
 	const slot = isNewest ? snapshots.newestSlot : 1 - snapshots.newestSlot;
-	node.flash.bytes[snapshots.placeOf(slot) + SNAPSHOT_HEADER_BYTES + (snapshots.slots[slot].size >> 1)] ^= 0x20;
+	node.flash.bytes[snapshots.offsetOf(slot) + SNAPSHOT_HEADER_BYTES + (snapshots.slots[slot].size >> 1)] ^= 0x20;
 }
 
 function restart(world: Compared, node: SimulatedNode): void {

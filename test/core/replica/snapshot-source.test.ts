@@ -69,7 +69,7 @@ describe("a member that is behind", () => {
 		const { journal } = memberOf(world.helper);
 		const { flash } = world.helper;
 		const { snapshots } = journal;
-		const at = snapshots.placeOf(snapshots.newestSlot) + SNAPSHOT_HEADER_BYTES + journal.snapshotSize / 2;
+		const at = snapshots.offsetOf(snapshots.newestSlot) + SNAPSHOT_HEADER_BYTES + journal.snapshotSize / 2;
 		flash.bytes[Math.floor(at)] ^= 4;
 		world.catchUp();
 		assert.ok(world.chunks[world.helper.id] >= 10);

@@ -55,7 +55,7 @@ describe("a follower with a worn sector in a snapshot slot", () => {
 		const world = started(new World({ ...OPTIONS, nodes: 3 }));
 		const client = new SimulatedClient(world, 1, 1);
 		const node = followerOf(world);
-		node.flash.stuck.add(memberOf(node).journal.snapshots.placeOf(1) / node.flash.sectorSize);
+		node.flash.stuck.add(memberOf(node).journal.snapshots.offsetOf(1) / node.flash.sectorSize);
 		world.crash(node);
 		while (memberOf(leaderOf(world)).journal.firstIndex < 10)
 			ask(world, (answered) => client.put("key", "x".repeat(300), answered));

@@ -44,7 +44,7 @@ function flashWithKeys(): { bytes: Uint8Array; table: number } {
 	const { runs, tables } = engine.tree;
 	return {
 		bytes: node.flash.bytes,
-		table: tables.placeOf(runs.sectorOf(runs.stacks[(SNAPSHOTS + member.journal.snapshots.newestSlot) * RUNS_MAX], 0)),
+		table: tables.offsetOf(runs.sectorOf(runs.stacks[(SNAPSHOTS + member.journal.snapshots.newestSlot) * RUNS_MAX], 0)),
 	};
 }
 

@@ -157,7 +157,7 @@ export interface FlashContent {
 /** A slot that has moved lies within the log, which has the slot's home in return. */
 function slotRegions(layout: Layout, slot: number): Region[] {
 	const { sectorSize, snapshotSectors: sectors } = layout;
-	const [sector, home] = [layout.placeOfSlot(slot) / sectorSize, layout.homeOf(slot)];
+	const [sector, home] = [layout.offsetOfSlot(slot) / sectorSize, layout.homeOf(slot)];
 	const region = { name: `snapshot ${slot}`, sector, sectors };
 	return sector === home ? [region] : [region, { name: "more log", sector: home, sectors }];
 }
@@ -191,7 +191,7 @@ function hardStateOf(medium: Medium, copy: "A" | "B", sector: number): HardState
 function snapshotsOf(slots: SnapshotSlots, head: number): SnapshotReport[] {
 	const { layout } = slots;
 	return slots.slots.map(({ finished, index, sequence, size, term, whole }, slot) => {
-		const isHome = layout.placeOfSlot(slot) === layout.homeOf(slot) * layout.sectorSize;
+		const isHome = layout.offsetOfSlot(slot) === layout.homeOf(slot) * layout.sectorSize;
 		const erases = Math.ceil(isHome ? sequence / 2 : windowErases(layout, head / layout.logSectors, sequence));
 		if (!finished) return { slot, number: 0, index: 0, term: 0, bytes: 0, isWhole: false, erases };
 		return { slot, number: sequence, index, term, bytes: size, isWhole: whole, erases };

@@ -49,7 +49,7 @@ export const CUT_MUTANTS: readonly Mutant[] = [
 				in: "SnapshotSlots.prepare",
 				find: "this.erased[this.writing * this.sectors + number] === 1",
 				replace:
-					"this.medium.isBlank(this.placeOf(this.writing) + number * this.medium.sectorSize, this.medium.sectorSize)",
+					"this.medium.isBlank(this.offsetOf(this.writing) + number * this.medium.sectorSize, this.medium.sectorSize)",
 			},
 		],
 	},
