@@ -115,9 +115,9 @@ export function withPowerCuts(events: readonly SiteEvent[], boards: BoardNames):
 	});
 }
 
-/** @returns undefined if none of the keys is a sheet */
+/** @returns undefined if none of the keys is a shard */
 export function eventLinesAmong(pairs: readonly Pair[]): string | undefined {
 	const decoder = new TextDecoder();
-	const sheets = pairs.filter(({ key }) => decoder.decode(key).startsWith(EVENTS));
-	return sheets.map(({ value }) => decoder.decode(value)).join("\n") || undefined;
+	const shards = pairs.filter(({ key }) => decoder.decode(key).startsWith(EVENTS));
+	return shards.map(({ value }) => decoder.decode(value)).join("\n") || undefined;
 }

@@ -54,7 +54,7 @@ for (const golden of Golden.having("well.json"))
 			);
 		});
 
-		it("posts none of the alarms in its six sheets again", async () => {
+		it("posts none of the alarms in its six shards again", async () => {
 			const { board, boards, posts } = await boot(golden, "crowded");
 			await boards.advance(90_000);
 			assert.ok(board.cluster.get("balsa/alerts/posted/5"));

@@ -56,8 +56,8 @@ export function serveWell(kit: Kit): void {
 
 /** @returns the stored events, without their wording */
 export function eventsOf({ cluster }: Board): object[] {
-	const sheets = [0, 1, 2, 3].map((at) => cluster.get(EVENTS + at));
-	return eventsIn(sheets.join("\n")).map((event) => ({ ...event, message: "" }));
+	const shards = [0, 1, 2, 3].map((at) => cluster.get(EVENTS + at));
+	return eventsIn(shards.join("\n")).map((event) => ({ ...event, message: "" }));
 }
 
 /** Types a checked line on member 1. @returns the words of its response that have a name, as in "channel 6" */

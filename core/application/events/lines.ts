@@ -1,6 +1,6 @@
 /**
- * The list of events in the store. It has four keys, the sheets, whose values are padded to a fixed size, so that a full
- * store can overwrite them. Any line may be in any sheet. Its fields are separated by tabs:
+ * The list of events in the store. It has four keys, the shards, whose values are padded to a fixed size, so that a full
+ * store can overwrite them. Any line may be in any shard. Its fields are separated by tabs:
  *
  *   kind  board  begin      end            name       text
  *   1     0      7.tnq3c0   9.tnq4k0       pit        too high    a problem, by its position in PROBLEM_CODES
@@ -18,8 +18,8 @@ import { PROBLEM_CODES } from "../../wire/problems";
 import { OWN_ALARM } from "../problems/reporting";
 
 export const EVENTS = "balsa/alerts/events/";
-export const SHEETS = 4;
-export const SHEET_BYTES = 208;
+export const SHARDS = 4;
+export const SHARD_BYTES = 208;
 
 export const RESTART = "R";
 export const TAKEOVER = "T";
@@ -81,9 +81,9 @@ export function textOfLine({ begin, board, end, kind, name, text }: Line): strin
 }
 
 /** Skips the padding, and whatever else somebody has put there. */
-export function linesIn(sheet: string): Line[] {
+export function linesIn(shard: string): Line[] {
 	const lines: Line[] = [];
-	for (const row of sheet.split("\n")) {
+	for (const row of shard.split("\n")) {
 		// An array pattern would make XS run an iterator.
 		const { 0: kind, 1: board, 2: begin, 3: end, 4: name, 5: text } = row.split("\t");
 		if (text !== undefined && serialOf(begin) > 0 && +board >= 0 && begin.length + end.length <= 2 * STANDING.length)

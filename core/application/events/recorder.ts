@@ -1,5 +1,5 @@
 /**
- * Writes a board's notices into the list of events. Each write holds only if no sheet has changed since the board has read
+ * Writes a board's notices into the list of events. Each write holds only if no shard has changed since the board has read
  * them. So no event is listed twice, whether two boards notice it or an answer is lost.
  */
 import type { Call } from "../../client/call";
@@ -27,8 +27,8 @@ import {
 	isSameCause,
 	linesIn,
 	RESTART,
-	SHEET_BYTES,
-	SHEETS,
+	SHARD_BYTES,
+	SHARDS,
 	STANDING,
 	stampOf,
 } from "./lines";
@@ -69,7 +69,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	private term = 0;
 	/** How long the board leaves a write to those with lower ids, to avoid conflicts. */
 	private waitMs = 0;
-	/** A sheet whose key is missing, or -1, and when to create it. */
+	/** A shard whose key is missing, or -1, and when to create it. */
 	private missing = -1;
 	private createMs = 0;
 	/** The transaction under way, and the revision in the last answer. */
@@ -96,7 +96,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	}
 
 	get text(): string {
-		return this.sheetsIn(this.runtime.side.local()).join("\n");
+		return this.shardsIn(this.runtime.side.local()).join("\n");
 	}
 
 	/** It is written at once, because the change may crash the program. */
@@ -127,12 +127,12 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		return lookedMs + LOOK_MS + (this.isCrowded ? LOOK_MS / 2 - (lookedMs % LOOK_MS) : 0);
 	}
 
-	/** Reads the sheets or else the problems. @returns false if neither has changed */
+	/** Reads the shards or else the problems. @returns false if neither has changed */
 	private readNext(view: View | undefined, nowMs: number): boolean {
 		const { revision } = this;
 		this.notices.hasPriorities ||= levelOf(this.runtime.host) >= OPERATIONS_LEVEL;
 		if (view) this.revision = view.revision;
-		if (view && view.revision !== revision && !view.isUnchanged?.(this.prefix, revision)) this.readSheets(view, nowMs);
+		if (view && view.revision !== revision && !view.isUnchanged?.(this.prefix, revision)) this.readShards(view, nowMs);
 		else if (this.list.problems !== this.problems) this.readProblems(nowMs);
 		else return false;
 		return true;
@@ -154,23 +154,23 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		if (view?.reach(this.answered) && !this.isUnderWay && nowMs >= freeMs) this.writeNext(view, nowMs);
 	}
 
-	private sheetsIn(view: View | undefined): (string | undefined)[] {
-		return Array.from({ length: SHEETS }, (_, sheet) => {
-			const entry = view?.get(this.keyOf(sheet));
-			return entry && textOf(entry.value.subarray(0, SHEET_BYTES));
+	private shardsIn(view: View | undefined): (string | undefined)[] {
+		return Array.from({ length: SHARDS }, (_, shard) => {
+			const entry = view?.get(this.keyOf(shard));
+			return entry && textOf(entry.value.subarray(0, SHARD_BYTES));
 		});
 	}
 
-	private keyOf(sheet: number): Uint8Array {
-		return keyOf(this.prefix, String(sheet));
+	private keyOf(shard: number): Uint8Array {
+		return keyOf(this.prefix, String(shard));
 	}
 
-	private readSheets(view: View, nowMs: number): void {
+	private readShards(view: View, nowMs: number): void {
 		const { host } = this.runtime;
-		const [sheets, members] = [this.sheetsIn(view), memberIdsOf(host)];
-		this.missing = sheets.indexOf(undefined);
+		const [shards, members] = [this.shardsIn(view), memberIdsOf(host)];
+		this.missing = shards.indexOf(undefined);
 		this.waitMs = LOOK_MS * members.filter((id) => id < host.id).length;
-		this.notices.readLines(linesIn(sheets.join("\n")), members, nowMs);
+		this.notices.readLines(linesIn(shards.join("\n")), members, nowMs);
 		this.problems = undefined;
 	}
 
@@ -186,7 +186,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		const { all, hasPriorities } = this.notices;
 		this.payer = this.writes;
 		if (missing >= 0 && nowMs >= Math.max(this.createMs, this.payer.freeMs(BURST)))
-			return this.write(view, { sheet: missing, lines: [] }, nowMs);
+			return this.write(view, { shard: missing, lines: [] }, nowMs);
 		for (let at = 0; at < all.length; at++) {
 			if (nowMs < all[at].dueMs(steadyMs) + (all[at].isShared ? waitMs : 0)) continue;
 			if (all[at].isListed && this.mayLast(all[at])) continue;
@@ -205,38 +205,38 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		// A field tells the keeper, so that a program without `timeOfDay` does not get its code.
 		const utcMs = (this.runtime.activities as Keeper[]).find((one) => one.utcMs)?.utcMs();
 		if (utcMs === 0 && nowMs < this.steadyMs + CLOCK_MS) return;
-		const sheets = this.sheetsIn(view).map((text) => (text === undefined ? text : linesIn(text)));
-		const lines = linesOf(sheets);
+		const shards = this.shardsIn(view).map((text) => (text === undefined ? text : linesIn(text)));
+		const lines = linesOf(shards);
 		const repeats = lines.filter((line) => isSameCause(line, notice));
 		const standing = repeats.find(({ end }) => end === STANDING);
 		const serial = 1 + lines.reduce((last, line) => Math.max(last, lastSerialOf(line)), 0);
 		const stamp = stampOf(serial, utcMs ? utcMs - (nowMs - notice.eventMs(this.steadyMs)) : 0);
 		// A line without its text says that the meter is no longer watched.
 		const ending = this.list.isUnwatched(notice) ? { end: stamp, text: "" } : { end: stamp };
-		if (standing) return this.write(view, withChange(sheets, standing, ending), nowMs);
+		if (standing) return this.write(view, withChange(shards, standing, ending), nowMs);
 		if (notice.isListed) return notices.forget(notice);
 		const twin = lines.find(
 			(line) => line.end === STANDING && line.text === notice.text && notices.haveOneCause(line, notice),
 		);
-		if (twin) return this.write(view, withChange(sheets, twin, { board: THE_SITE }), nowMs);
+		if (twin) return this.write(view, withChange(shards, twin, { board: THE_SITE }), nowMs);
 		const freeMs = repeats.length < REPEATS ? 0 : this.payer.freeMs(BURST / 2);
 		const line = { ...notice, begin: stamp, end: notice.isProblem ? STANDING : "" };
-		const edit = nowMs >= freeMs && withLine(sheets, line, notices.hasPriorities);
+		const edit = nowMs >= freeMs && withLine(shards, line, notices.hasPriorities);
 		if (edit) {
 			notice.serial = serial;
 			this.write(view, edit, nowMs);
 		} else notice.heldMs = Math.max(freeMs, nowMs + NO_ROOM_MS);
 	}
 
-	private write(view: View, { lines, sheet }: Edit, nowMs: number): void {
+	private write(view: View, { lines, shard }: Edit, nowMs: number): void {
 		const draft = new Draft(this.runtime.host.limits);
-		for (let each = 0; each < SHEETS; each++) {
+		for (let each = 0; each < SHARDS; each++) {
 			const key = this.keyOf(each);
 			draft.expect(key, TARGET_MOD_REVISION, view.find(key)?.modRevision ?? 0);
 		}
-		const value = new Uint8Array(SHEET_BYTES).fill(SPACE);
-		value.set(bytesOfLines(lines).subarray(0, SHEET_BYTES));
-		this.program = new Uint8Array(draft.set(this.keyOf(sheet), value).program);
+		const value = new Uint8Array(SHARD_BYTES).fill(SPACE);
+		value.set(bytesOfLines(lines).subarray(0, SHARD_BYTES));
+		this.program = new Uint8Array(draft.set(this.keyOf(shard), value).program);
 		this.attempt(nowMs);
 	}
 
@@ -251,7 +251,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		if (call !== null) this.payer.spend(nowMs);
 		if (call !== null && reason === DONE) this.answered = call.revision;
 		if (this.refusal === DONE) return;
-		// A refusal is no problem of the work, and the sheets that exist are used meanwhile.
+		// A refusal is no problem of the work, and the shards that exist are used meanwhile.
 		this.refusal = DONE;
 		this.createMs = nowMs + 2 * PAUSE_MS;
 		this.dueMs = nowMs + NO_ROOM_MS;

@@ -5,7 +5,7 @@
  *   2. other past events                   5. the other active alarms
  *   3. Balsa's own active problems         6. the newest four alarms
  *
- * Any two lines fit into a sheet, so the last class never has to give way.
+ * Any two lines fit into a shard, so the last class never has to give way.
  */
 import { bytesOf } from "../../client/recipes/names";
 import {
@@ -13,8 +13,8 @@ import {
 	isSameSubject,
 	type Line,
 	repeatIn,
-	SHEET_BYTES,
-	SHEETS,
+	SHARD_BYTES,
+	SHARDS,
 	STANDING,
 	serialOf,
 	textOfLine,
@@ -24,19 +24,19 @@ import {
 export const REPEATS = 3;
 const RECENT_ALARMS = 4;
 /** Below level 7, active problems never give way, because older boards would list them again. So they get only this room. */
-const STANDING_BYTES_MAX = (SHEETS * SHEET_BYTES) / 2;
+const STANDING_BYTES_MAX = (SHARDS * SHARD_BYTES) / 2;
 
-/** The lines of each sheet; undefined for one whose key is missing. */
-export type Sheets = readonly (readonly Line[] | undefined)[];
+/** The lines of each shard; undefined for one whose key is missing. */
+export type Shards = readonly (readonly Line[] | undefined)[];
 
-/** The new content of one sheet. */
+/** The new content of one shard. */
 export interface Edit {
-	readonly sheet: number;
+	readonly shard: number;
 	readonly lines: readonly Line[];
 }
 
-export function linesOf(sheets: Sheets): Line[] {
-	return sheets.flatMap((lines) => lines ?? []);
+export function linesOf(shards: Shards): Line[] {
+	return shards.flatMap((lines) => lines ?? []);
 }
 
 export function bytesOfLines(lines: readonly Line[]): Uint8Array {
@@ -78,27 +78,27 @@ function victimsAmong(lines: readonly Line[]): Line[] {
 	return newest.concat(active, copies, faults, past, surplus).reverse();
 }
 
-/** Only the first sheet that gets enough room really loses its lines. @returns undefined if none does */
-export function withLine(sheets: Sheets, added: Line, mayDropActive = false): Edit | undefined {
-	const all = linesOf(sheets);
+/** Only the first shard that gets enough room really loses its lines. @returns undefined if none does */
+export function withLine(shards: Shards, added: Line, mayDropActive = false): Edit | undefined {
+	const all = linesOf(shards);
 	const standing = all.concat(added).filter(({ end }) => end === STANDING);
 	if (!mayDropActive && added.end === STANDING && bytesOfLines(standing).length > STANDING_BYTES_MAX) return undefined;
-	const edits = sheets.flatMap((lines, sheet) => (lines ? { sheet, lines: lines.concat(added) } : []));
+	const edits = shards.flatMap((lines, shard) => (lines ? { shard, lines: lines.concat(added) } : []));
 	const sizes = edits.map(({ lines }) => bytesOfLines(lines).length);
-	const roomy = edits.find((_, at) => sizes[at] <= SHEET_BYTES);
+	const roomy = edits.find((_, at) => sizes[at] <= SHARD_BYTES);
 	if (roomy) return roomy;
 	for (const victim of victimsAmong(all.concat(added))) {
 		if (victim === added || (victim.end === STANDING && !mayDropActive)) continue;
 		const at = edits.findIndex(({ lines }) => lines.includes(victim));
 		const { lines } = edits[at];
 		sizes[at] -= bytesOfLines(lines.splice(lines.indexOf(victim), 1)).length;
-		if (sizes[at] <= SHEET_BYTES) return edits[at];
+		if (sizes[at] <= SHARD_BYTES) return edits[at];
 	}
 	return undefined;
 }
 
-/** @param line a standing problem, which one of the sheets has */
-export function withChange(sheets: Sheets, line: Line, change: Partial<Line>): Edit {
-	const sheet = sheets.findIndex((lines) => lines?.includes(line));
-	return { sheet, lines: (sheets[sheet] ?? []).map((one) => (one === line ? { ...line, ...change } : one)) };
+/** @param line a standing problem, which one of the shards has */
+export function withChange(shards: Shards, line: Line, change: Partial<Line>): Edit {
+	const shard = shards.findIndex((lines) => lines?.includes(line));
+	return { shard, lines: (shards[shard] ?? []).map((one) => (one === line ? { ...line, ...change } : one)) };
 }

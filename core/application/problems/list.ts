@@ -47,7 +47,7 @@ export interface Reminders {
 
 /** What the page needs of `keepEvents`. */
 export interface EventList {
-	/** The lines of all sheets. */
+	/** The lines of all shards. */
 	readonly text: string;
 	noteChange(key: string, value: string): void;
 }

@@ -5,8 +5,8 @@ import { Cluster } from "../../../core/application/cluster";
 import {
 	CHANGE,
 	EVENTS,
-	SHEET_BYTES,
-	SHEETS,
+	SHARD_BYTES,
+	SHARDS,
 	STANDING,
 	stampOf,
 	textOfLine,
@@ -76,11 +76,11 @@ export async function alerts(meter: Meter, cluster: Cluster, suffix = ""): Promi
 
 /** Fills the list of events with as many lines as fit, each of another cause. */
 async function fillEvents(cluster: Cluster): Promise<void> {
-	for (let sheet = 0, serial = 1; sheet < SHEETS; sheet++) {
+	for (let shard = 0, serial = 1; shard < SHARDS; shard++) {
 		let text = "";
-		for (; text.length + 15 <= SHEET_BYTES; serial++)
+		for (; text.length + 15 <= SHARD_BYTES; serial++)
 			text += textOfLine({ kind: CHANGE, board: 1, begin: stampOf(serial, 0), end: "", name: `${serial}`, text: "1" });
-		await cluster.put(EVENTS + sheet, text.padEnd(SHEET_BYTES));
+		await cluster.put(EVENTS + shard, text.padEnd(SHARD_BYTES));
 	}
 }
 

@@ -1,6 +1,6 @@
 /** The list of events on simulated boards. test/site/events.ts has it under random faults. */
 import assert from "node:assert/strict";
-import { EVENTS, type Line, SHEET_BYTES, STANDING, stampOf } from "../../../core/application/events/lines";
+import { EVENTS, type Line, SHARD_BYTES, STANDING, stampOf } from "../../../core/application/events/lines";
 import { bytesOfLines, linesOf, withLine } from "../../../core/application/events/room";
 import { eventsIn, withPowerCuts } from "../../../host/entities/events";
 import type { Board } from "../../../host/testing/board";
@@ -133,12 +133,12 @@ describe("the list of events", function () {
 		assert.deepEqual(await listed("ended"), ["a"]);
 	});
 
-	it("uses the one sheet for which the store has room, whatever stood there", async () => {
+	it("uses the one shard for which the store has room, whatever stood there", async () => {
 		let isKept = false;
 		const { boards, fill, put, words } = await site({ isKept: () => isKept });
 		await put(
 			`${EVENTS}2`,
-			Uint8Array.from({ length: SHEET_BYTES }, (_, at) => 7 * at),
+			Uint8Array.from({ length: SHARD_BYTES }, (_, at) => 7 * at),
 		);
 		await fill();
 		isKept = true;
@@ -148,15 +148,15 @@ describe("the list of events", function () {
 	});
 
 	it("loses no more to the thousandth repeat than to the first ones, and no standing problem at all", () => {
-		const sheets: (readonly Line[])[] = [[], [], [], []];
+		const shards: (readonly Line[])[] = [[], [], [], []];
 		let serial = 2000;
 		const add = (name: string, text: string, end = "") => {
-			const edit = withLine(sheets, { kind: "1", board: 1, name, text, begin: stampOf(++serial, 1.8e12), end });
-			if (edit) sheets[edit.sheet] = edit.lines;
-			assert.ok(sheets.every((lines) => bytesOfLines(lines).length <= SHEET_BYTES));
+			const edit = withLine(shards, { kind: "1", board: 1, name, text, begin: stampOf(++serial, 1.8e12), end });
+			if (edit) shards[edit.shard] = edit.lines;
+			assert.ok(shards.every((lines) => bytesOfLines(lines).length <= SHARD_BYTES));
 			return edit;
 		};
-		const names = (start: string) => linesOf(sheets).filter(({ name }) => name.startsWith(start));
+		const names = (start: string) => linesOf(shards).filter(({ name }) => name.startsWith(start));
 		add("standing", "", STANDING);
 		for (let at = 0; at < 100; at++) add(`other ${at}`, "");
 		const { length } = names("other");
@@ -205,17 +205,17 @@ describe("the list of events", function () {
 	});
 
 	it("takes any line at level 7, and always keeps the newest four alarms", () => {
-		const sheets: (readonly Line[])[] = [[], [], [], []];
+		const shards: (readonly Line[])[] = [[], [], [], []];
 		const random = new Random(1);
 		const alarms: Line[] = [];
 		for (let serial = 50_000; serial < 52_000; serial++) {
 			const begin = stampOf(serial, 1.8e12);
 			const [kind, end] = [random.below(4) ? "11" : "1", random.below(4) ? begin : STANDING];
 			const line = { kind, board: 1, name: `${serial}`, text: "x".repeat(Math.min(64, random.below(99))), begin, end };
-			const { lines, sheet } = withLine(sheets, line, true) ?? assert.fail();
-			sheets[sheet] = lines;
+			const { lines, shard } = withLine(shards, line, true) ?? assert.fail();
+			shards[shard] = lines;
 			if (kind === "1") alarms.push(line);
-			assert.ok([line, ...alarms.slice(-4)].every((one) => linesOf(sheets).includes(one)));
+			assert.ok([line, ...alarms.slice(-4)].every((one) => linesOf(shards).includes(one)));
 		}
 	});
 

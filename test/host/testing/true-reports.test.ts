@@ -67,8 +67,8 @@ describe("the meters of a fair share", () => {
 				Timer.repeat(() => (car.isThere ? car.isMeasured && mine.confirm(0) : mine.close()), 500);
 			},
 		});
-		const sheets = () => [0, 1, 2, 3].map((at) => site.boards.all[0].cluster.get(EVENTS + at)).join("\n");
-		const events = () => eventsIn(sheets()).flatMap(({ code, message }) => (code ? message : []));
+		const shards = () => [0, 1, 2, 3].map((at) => site.boards.all[0].cluster.get(EVENTS + at)).join("\n");
+		const events = () => eventsIn(shards()).flatMap(({ code, message }) => (code ? message : []));
 		return { ...site, car, events };
 	}
 	const STALE = "fuse has no recent reading of its meter (board 3)";
