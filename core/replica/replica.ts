@@ -372,7 +372,7 @@ export class Replica {
 		}
 		if (leaseClock.dueMs < deadlineMs) deadlineMs = leaseClock.dueMs;
 		if (repair.dueMs < deadlineMs) deadlineMs = repair.dueMs;
-		if (placementMs < deadlineMs) deadlineMs = placementMs;
+		if (placement !== null && placementMs < deadlineMs) deadlineMs = placementMs;
 		const idleMs = deadlineMs - endMs;
 		if (idleMs <= 0) return 0;
 		if (idleMs > IDLE_MS_MAX) return IDLE_MS_MAX;

@@ -90,18 +90,6 @@ static int operateOnDoubles(int operator, double a, double b, txSlot* result)
 	return compactSetNumber(result, a), 1;
 }
 
-void compactOperate(txMachine* the, int operator, const txSlot* a, const txSlot* b, txSlot* result)
-{
-	/* That is how the core splits an index into two words. */
-	if (a->kind == XS_INTEGER_KIND && a->value.integer >= 0 && isLarge(b)) {
-		if (operator == OP_MODULO) return setInteger(result, a->value.integer);
-		if (operator == OP_QUOTIENT || (operator == OP_DIVIDE && a->value.integer == 0)) return setInteger(result, 0);
-	}
-	if (isNumber(a) && isNumber(b))
-		if (operateOnWords(operator, a, b, result) || operateOnDoubles(operator, compactNumberIn(a), compactNumberIn(b), result)) return;
-	compactAsk(the, operator, a, b, b, result);
-}
-
 /* Finds an integer that orders as the value does. The bits of large numbers do so. Returns 0 for a rare value. */
 ALWAYS_INLINE int findRank(const txSlot* slot, txS8* rank)
 {
@@ -109,6 +97,24 @@ ALWAYS_INLINE int findRank(const txSlot* slot, txS8* rank)
 	if (slot->kind != XS_NUMBER_KIND) return 0;
 	Double in = { slot->value.number };
 	return (*rank = isLarge(slot) ? in.bits : naturalOf(in)) >= 0;
+}
+
+void compactOperate(txMachine* the, int operator, const txSlot* a, const txSlot* b, txSlot* result)
+{
+	/* That is how the core splits an index into two words. */
+	if (a->kind == XS_INTEGER_KIND && a->value.integer >= 0 && isLarge(b)) {
+		if (operator == OP_MODULO) return setInteger(result, a->value.integer);
+		if (operator == OP_QUOTIENT || (operator == OP_DIVIDE && a->value.integer == 0)) return setInteger(result, 0);
+	}
+	/* Most deadlines are Infinity. */
+	txS8 x, y;
+	if ((operator == OP_MIN || operator == OP_MAX) && findRank(a, &x) && findRank(b, &y)) {
+		if ((x < y) != (operator == OP_MIN)) a = b, x = y;
+		return x <= INT32_MAX ? setInteger(result, (txInteger)x) : setValue(result, a);
+	}
+	if (isNumber(a) && isNumber(b))
+		if (operateOnWords(operator, a, b, result) || operateOnDoubles(operator, compactNumberIn(a), compactNumberIn(b), result)) return;
+	compactAsk(the, operator, a, b, b, result);
 }
 
 static __attribute__((noinline)) int compareAny(txMachine* the, int instruction, const txSlot* a, const txSlot* b)

@@ -1,4 +1,4 @@
-/* The properties and elements that run.c leaves. The engine handles all but lengths, own values and plain arrays. */
+/* The properties and elements that run.c leaves. The engine handles all but lengths, the values of ordinary objects, and plain arrays. */
 #include "elements.h"
 
 /* Returns the internal slot that makes an object exotic, unless the object has a copy in RAM. */
@@ -24,8 +24,9 @@ void compactGet(txMachine* the, const txSlot* object, txID id, txSlot* result)
 	if (array && array->kind == XS_TYPED_ARRAY_KIND && !array->next->next->next && bytesOf(array, 0) && isBuiltIn(the, object))
 		return setInteger(result, (txInteger)lengthOf(array));
 	if (object->kind == XS_REFERENCE_KIND && !(object->value.reference->flag & XS_EXOTIC_FLAG)) {
-		const txSlot* property = fxOrdinaryGetProperty(the, object->value.reference, id, 0, XS_OWN);
-		if (property && property->kind != XS_ACCESSOR_KIND) return setValue(result, property);
+		const txSlot* property = fxOrdinaryGetProperty(the, object->value.reference, id, 0, XS_ANY);
+		if (!property) return (void)(result->kind = XS_UNDEFINED_KIND);
+		if (property->kind != XS_ACCESSOR_KIND) return setValue(result, property);
 	}
 	push(the, object);
 	fxGetID(the, id);
@@ -49,11 +50,24 @@ ALWAYS_INLINE txSlot* itemAt(txMachine* the, const txSlot* object, const txSlot*
 	return item && item->kind != XS_ACCESSOR_KIND ? item : C_NULL;
 }
 
-void compactGetAt(txMachine* the, const txSlot* object, const txSlot* key, txSlot* result)
+/* It stands apart, so that the usual case needs no frame on the machine stack. */
+static __attribute__((noinline)) void getAnyAt(txMachine* the, const txSlot* object, const txSlot* key, txSlot* result)
 {
 	const txSlot* item = itemAt(the, object, key);
 	if (item) setValue(result, item);
 	else compactAsk(the, OP_GET_AT, object, key, key, result);
+}
+
+/* As in fxGetIndexProperty, an array has no holes if its chunk has as many slots as its length says. */
+void compactGetAt(txMachine* the, const txSlot* object, const txSlot* key, txSlot* result)
+{
+	const txSlot* array = key->kind == XS_INTEGER_KIND ? internalOf(object) : C_NULL;
+	const txSlot* items = array && array->ID == XS_ARRAY_BEHAVIOR ? array->value.array.address : C_NULL;
+	if (RARELY(!items)) return getAnyAt(the, object, key, result);
+	txIndex index = (txIndex)key->value.integer, count = ((const txChunk*)items - 1)->size / sizeof(txSlot);
+	if (RARELY(count != array->value.array.length || index >= count || items[index].kind == XS_ACCESSOR_KIND))
+		return getAnyAt(the, object, key, result);
+	setValue(result, items + index);
 }
 
 void compactSetAt(txMachine* the, const txSlot* object, const txSlot* key, const txSlot* value)

@@ -162,8 +162,11 @@ UNLESS_MORE_EQUAL: COMPARISON(IF_LESS, <);
 UNLESS_MORE: COMPARISON(IF_LESS_EQUAL, <=);
 UNLESS_LESS_EQUAL: COMPARISON(IF_MORE, >);
 UNLESS_LESS: COMPARISON(IF_MORE_EQUAL, >=);
-	COMPARISON(IF_EQUAL, ==);
-	COMPARISON(UNLESS_EQUAL, !=);
+IF_EQUAL: BRANCH(INTEGER_IN(REGISTER(1), equate) == INTEGER_IN(VALUE(2), compare));
+UNLESS_EQUAL: BRANCH(INTEGER_IN(REGISTER(1), equate) != INTEGER_IN(VALUE(2), compare));
+equate:
+	if (RARELY(!isNullish(b = VALUE(2)))) goto compare;
+	BRANCH((REGISTER(1)->kind == b->kind) == (*pc == OP_IF_EQUAL));
 UNLESS_MORE_EQUAL_BYTE: BYTE_COMPARISON(IF_LESS_BYTE, <);
 UNLESS_MORE_BYTE: BYTE_COMPARISON(IF_LESS_EQUAL_BYTE, <=);
 UNLESS_LESS_EQUAL_BYTE: BYTE_COMPARISON(IF_MORE_BYTE, >);
@@ -184,8 +187,8 @@ UNLESS_TRUE:
 	if (RARELY(REGISTER(1)->kind != XS_BOOLEAN_KIND)) goto convert;
 	BRANCH(!REGISTER(1)->value.boolean);
 convert:
-	scratch = *REGISTER(1);
-	z = scratch.kind == XS_REFERENCE_KIND || fxToBoolean(the, &scratch);
+	setValue(&scratch, REGISTER(1));
+	z = scratch.kind == XS_REFERENCE_KIND || (!isNullish(&scratch) && fxToBoolean(the, &scratch));
 	RESET();
 	BRANCH(z == (*pc == OP_IF_TRUE));
 IF_NULLISH: UNLESS_NULLISH:

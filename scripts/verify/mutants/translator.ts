@@ -39,7 +39,7 @@ const NATIVES = [
 	nativesRuntime("surplus arguments are copied", "run.c", "*words < function[0] ? *words : function[0]", "*words"),
 	nativesRuntime("NaN is a large number", "numbers.c", " && in.bits <= (txS8)2047 << 52"),
 	nativesRuntime("a quotient by a large number is 0", "numbers.c", " && a->value.integer == 0"),
-	nativesRuntime("null equals undefined", "numbers.c", "a->kind == b->kind", "isNullish(a)"),
+	nativesRuntime("null equals undefined", "run.c", "REGISTER(1)->kind == b->kind", "isNullish(REGISTER(1))"),
 	nativesRuntime("a negative integer is written as a natural one", "run.c", " && z >= 0"),
 	natives("a first parameter never changes", "statements.ts", "!assignedNames(node).has(first.name)", "true"),
 	natives("a method is found after its arguments", "expressions.ts", "this.isInert(word)", "word"),
