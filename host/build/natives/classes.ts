@@ -84,9 +84,9 @@ export function ownersIn(classes: readonly Class[]): Owners {
 
 /** An object is of a class that has all the properties which the function uses of it. */
 export function guessIn(node: t.FunctionDeclaration | t.ClassMethod, owners: Owners): Guess {
-	const used = new Map<string | undefined, string[]>();
+	const used = new Map<string | undefined, Set<string>>();
 	const note = (object: t.Node, key: t.Node) => {
-		if (isIdentifier(key)) used.set(pathOf(object), [...(used.get(pathOf(object)) ?? []), key.name]);
+		if (isIdentifier(key)) used.set(pathOf(object), (used.get(pathOf(object)) ?? new Set<string>()).add(key.name));
 	};
 	traverseFast(node, (inner) => {
 		if (isMember(inner) && !inner.computed) note(inner.object, inner.property);
@@ -94,10 +94,13 @@ export function guessIn(node: t.FunctionDeclaration | t.ClassMethod, owners: Own
 			for (const property of inner.id.properties) if ("key" in property) note(inner.init, property.key);
 	});
 	used.delete(undefined);
+	const ownersOfAll = ([first, ...others]: Set<string>) =>
+		owners.get(first)?.filter((each) => others.every((other) => owners.get(other)?.includes(each)));
+	const fittingByPath = new Map(Array.from(used, ([path, names]) => [path, ownersOfAll(names)]));
 	return (object, name) => {
-		const [named, others] = [owners.get(name) ?? [], used.get(pathOf(object))];
-		const fitting = named.filter((each) => others?.every((other) => owners.get(other)?.includes(each)));
-		const own = fitting.filter(({ methods }) => [...methods.values()].some((method) => method === node));
+		const named = owners.get(name) ?? [];
+		const fitting = fittingByPath.get(pathOf(object))?.filter((each) => named.includes(each)) ?? [];
+		const own = fitting.filter(({ methods }) => "key" in node && methods.get(pathOf(node.key) ?? "") === node);
 		const possible = [object.type === "ThisExpression" ? own : [], fitting].find(({ length }) => length > 0) ?? named;
 		const likely = possible.filter(({ holders }) => holders.has(lastNameOf(object)));
 		return { possible, likely: likely.length > 0 ? likely : possible };

@@ -1,7 +1,7 @@
 /** Bundles TypeScript to one ES module for the bytecode compiler. Modules with native functions stay separate. */
 import { existsSync } from "node:fs";
 import { SourceMap, type SourceMapPayload } from "node:module";
-import { join, relative, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { build, type Plugin } from "esbuild";
 import { ROOT } from "../../paths";
 import { inlineFormulas } from "./formulas";
@@ -48,10 +48,13 @@ export const NATIVE_MODULES: readonly NativeModule[] = [
 ];
 
 export function nativeModules(modules: readonly NativeModule[], used = new Set<string>()): Plugin {
+	// Each import that passes the filter takes a round trip from the bundler's process.
+	const names = modules.flatMap(({ replaces }) => replaces.map((path) => basename(path).replace(/\W/g, ".")));
+	const filter = new RegExp(names.join("|"));
 	return {
 		name: "native-modules",
 		setup(builder) {
-			builder.onResolve({ filter: /./ }, ({ path, resolveDir }) => {
+			builder.onResolve({ filter }, ({ path, resolveDir }) => {
 				const target = path.startsWith(".") ? resolve(resolveDir, path).replace(/\.(d\.)?[jt]s$/, "") : path;
 				const found = modules.find(({ replaces }) => replaces.includes(target));
 				if (found === undefined || !existsSync(found.javascript)) return undefined;
@@ -112,10 +115,11 @@ export async function bundle(
 export function originsOf(code: string, sourceMap: string, folder: string): Bundle["origin"] {
 	const map = new SourceMap(JSON.parse(sourceMap) as SourceMapPayload);
 	const lines = code.split("\n");
+	const files = new Map(map.payload.sources.map((source) => [source, relative(folder, resolve(folder, source))]));
 	return (line) => {
 		const text = lines[line - 1] ?? "";
 		const entry = map.findEntry(line - 1, Math.max(0, text.search(/\S/)));
 		if (!("originalSource" in entry)) return undefined;
-		return { file: relative(folder, resolve(folder, entry.originalSource)), line: entry.originalLine + 1 };
+		return { file: files.get(entry.originalSource) as string, line: entry.originalLine + 1 };
 	};
 }

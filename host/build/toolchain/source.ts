@@ -18,7 +18,7 @@ export interface Edit {
 }
 
 export function programOf(code: string): Program {
-	return parse(code, { sourceType: "module", allowReturnOutsideFunction: true }).program;
+	return parse(code, { sourceType: "module", allowReturnOutsideFunction: true, attachComment: false }).program;
 }
 
 /** @param edits must not overlap */
