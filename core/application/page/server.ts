@@ -14,7 +14,10 @@ export const ENDED = -2;
 export const TAKEN = -1;
 
 const STEP_MS = 10;
-const IDLE_MS = 100;
+/** An idle server looks for clients in the turns that the heartbeats bring anyway. Only without those does it wake the board. */
+const IDLE_MS_MIN = 50;
+const IDLE_MS_MAX = 200;
+const NO_SLOT = -1;
 /** The time for a request's first line, and for the whole connection. */
 const LINE_MS = 2000;
 const CONNECTION_MS = 10_000;
@@ -79,7 +82,8 @@ export class Server implements Activity {
 	private readonly site: Site;
 	private readonly line = new Uint8Array(LINE_BYTES);
 	private readonly connections = new Array<Connection | undefined>(CONNECTIONS).fill(undefined);
-	private lastSlot = 0;
+	/** The slot of the last step; NO_SLOT if all were free. */
+	private lastSlot = NO_SLOT;
 	private dueMs = 0;
 	private lookMs = 0;
 
@@ -98,24 +102,30 @@ export class Server implements Activity {
 	}
 
 	turn(nowMs: number): number {
-		if (this.isOver || nowMs < this.dueMs) return this.dueMs;
+		if (this.isOver || nowMs < this.dueMs) return this.wakeMs;
 		if (nowMs >= this.lookMs) {
 			this.lookMs = nowMs + LOOK_MS;
 			this.site.turn?.(nowMs);
 		}
-		let isBusy = false;
-		for (let tries = 0; tries < CONNECTIONS && !isBusy; tries++) {
+		for (let tries = 0; tries < CONNECTIONS; tries++) {
 			this.lastSlot = (this.lastSlot + 1) % CONNECTIONS;
-			isBusy = this.step(this.lastSlot, nowMs);
+			const length = this.port.read(this.lastSlot, this.line);
+			if (length === FREE) continue;
+			this.step(this.lastSlot, length, nowMs);
+			this.dueMs = this.runtime.nowMs + STEP_MS;
+			return this.dueMs;
 		}
-		this.dueMs = this.runtime.nowMs + (isBusy ? STEP_MS : IDLE_MS);
-		return this.dueMs;
+		this.lastSlot = NO_SLOT;
+		this.dueMs = nowMs + IDLE_MS_MIN;
+		return this.wakeMs;
 	}
 
-	/** @returns false if the slot is free */
-	private step(slot: number, nowMs: number): boolean {
-		const length = this.port.read(slot, this.line);
-		if (length === FREE) return false;
+	private get wakeMs(): number {
+		return this.lastSlot === NO_SLOT ? this.dueMs + IDLE_MS_MAX - IDLE_MS_MIN : this.dueMs;
+	}
+
+	/** @param length what `Port.read` has returned */
+	private step(slot: number, length: number, nowMs: number): void {
 		this.connections[slot] ??= { startMs: nowMs, reply: undefined, piece: "", offset: TAKEN };
 		const connection = this.connections[slot];
 		if (length === ENDED || nowMs >= connection.startMs + (connection.reply ? CONNECTION_MS : LINE_MS)) {
@@ -125,7 +135,6 @@ export class Server implements Activity {
 			const request = parseRequest(this.line, length);
 			connection.reply = request && replyTo(request, this.site);
 		} else this.send(slot, connection, connection.reply);
-		return true;
 	}
 
 	private send(slot: number, connection: Connection, reply: Reply): void {
