@@ -1,5 +1,5 @@
 /** How a user's program finds its modules, on an emulated board, in the test harness and in `balsa serve`. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { BuildOptions, Plugin } from "esbuild";
 import * as recipes from "../../core/application/recipes/all";
@@ -7,6 +7,7 @@ import { ANY_CHIP, CHIP_MODELS } from "../../platform/simulated/chips";
 import { provided } from "../../platform/simulated/provided";
 import { ROOT } from "../paths";
 import { readJsonModule } from "../system/text-file";
+import { type Drivers, driversOf, isInSdk, needsC } from "./moddable/drivers";
 import { targetIn } from "./project";
 
 /** By name of a module that the host provides: the names of its exports. */
@@ -32,9 +33,12 @@ export const SIMULATED: Readonly<Record<string, string>> = Object.freeze({
 	sntp: "sntp",
 	"embedded:provider/builtin": "provider",
 	...Object.fromEntries(
-		["analog", "digital", "i2c", "pwm", "serial", "smbus"].map((name) => [`embedded:io/${name}`, name]),
+		["analog", "digital", "i2c", "pulsecount", "pwm", "serial", "smbus"].map((name) => [`embedded:io/${name}`, name]),
 	),
 });
+
+/** The SDK's modules in C below its drivers. Each is simulated by the file of its name, and has these exports. */
+export const BELOW_DRIVERS: Exported = Object.freeze({ crc: ["default", "CRC8", "CRC16"], onewire: ["default"] });
 
 /** A module of its own, so that the devices are connected before the top level of the program runs. */
 const DEVICES = "./connect-devices";
@@ -96,6 +100,40 @@ function providing(exported: Exported, hardware: string, mainFile: string): Plug
 	};
 }
 
+export function driversBeside(mainFile: string): Drivers {
+	const folder = dirname(mainFile);
+	return driversOf(join(folder, "manifest.json"), targetIn(folder)?.target);
+}
+
+/** Looks in the manifest for each module that is found nowhere else. So a program without drivers needs no SDK. */
+function loadingDrivers(hardware: string, mainFile: string): Plugin {
+	const namespace = "sdk";
+	let drivers: Drivers | undefined;
+	return {
+		name: namespace,
+		setup(builder) {
+			builder.onResolve({ filter: /^[^./]/ }, async ({ kind, path: name, pluginData, resolveDir }) => {
+				if (pluginData === namespace) return undefined;
+				const { errors } = await builder.resolve(name, { kind, resolveDir, pluginData: namespace });
+				if (errors.length === 0) return undefined;
+				drivers ??= driversBeside(mainFile);
+				const path = drivers.modules.get(name);
+				if (path !== undefined && !needsC(path)) return isInSdk(path) ? { namespace, path } : { path };
+				if (Object.hasOwn(BELOW_DRIVERS, name)) return { path: join(hardware, `${name}.ts`) };
+				// A program may catch the failure of `import()`.
+				if (path === undefined || kind === "dynamic-import") return undefined;
+				const text = `${name} has functions in C, which run only on a chip. In a test, give it a stand-in with the option modules`;
+				return { errors: [{ text }] };
+			});
+			builder.onLoad({ filter: /./, namespace }, ({ path }) => ({
+				contents: readFileSync(path),
+				loader: "default",
+				resolveDir: dirname(path),
+			}));
+		},
+	};
+}
+
 /**
  * @param others further modules that the host provides; they replace those of the same name
  * @returns options of esbuild. The bundle takes the host's modules, and "./wiring", from a variable `$provided`
@@ -110,6 +148,6 @@ export function resolving(
 		inject: [join(hardware, "globals")],
 		// A manifest of Moddable names a module by its file, without "./".
 		nodePaths: [dirname(mainFile)],
-		plugins: [providing({ ...PROVIDED, ...others }, hardware, mainFile)],
+		plugins: [providing({ ...PROVIDED, ...others }, hardware, mainFile), loadingDrivers(hardware, mainFile)],
 	};
 }

@@ -6,7 +6,7 @@
  * already drives the pump. `assert` is that of `node:assert/strict`.
  */
 export type { Post } from "../../core/application/alerts/post";
-export type { Connections, I2CDevice, SerialDevice } from "../../platform/simulated/wiring";
+export type { Connections, DS18B20, I2CDevice, SerialDevice } from "../../platform/simulated/wiring";
 export { checkStateMachine } from "../conformance/check";
 export type { StateMachineOptions } from "../conformance/trial";
 export type { Board, Link } from "../testing/board";

@@ -8,7 +8,7 @@ import { consolePinNote } from "../../firmware/application/console-pins";
 import type { Supervisor } from "../../firmware/application/supervisor";
 import { SimulatedOutputs } from "../../platform/simulated/outputs";
 import { provided } from "../../platform/simulated/provided";
-import { type Connections, type I2CDevice, type SerialDevice, Wiring } from "../../platform/simulated/wiring";
+import type { Connections, DS18B20, I2CDevice, SerialDevice } from "../../platform/simulated/wiring";
 import type { Random } from "../../sim/random";
 import { TICK_MS } from "./esp32/air";
 import type { Chip } from "./esp32/chip";
@@ -19,6 +19,7 @@ import { AMBIGUOUS_DATE, noteAt } from "./language/differences";
 import { boardScope, explainGlobals } from "./language/globals";
 import { Flash } from "./language/preloading";
 import { type Boot, enter, type LibraryName, libraryOf, on } from "./library";
+import { LooseWiring, type Mishap, type OnDevice } from "./loose-wiring";
 import { checkingEntities, type Observer, observed, observedRecipes, shortened } from "./observed";
 import type { Program } from "./program";
 import { Monitor } from "./usage/monitor";
@@ -77,6 +78,9 @@ export interface Bench {
 	onWrite(board: Board, outcome: string): void;
 	/** In a thorough test: the program is about to write. */
 	onPlace(board: Board, place: Place, timeoutMs: number): void;
+	onDevice(board: Board, ...exchange: Parameters<OnDevice>): Mishap | undefined;
+	/** A board is about to start a job. */
+	onStart(job: string): void;
 	/** A callback of the program has thrown. A real board prints that, and goes on. */
 	onThrown(where: string, thrown: unknown): void;
 	/** The program has thrown an exception that would restart a real board, or has misused the hardware. */
@@ -107,7 +111,7 @@ export class Board implements Connections {
 	 */
 	sources: string | undefined = undefined;
 	readonly #bench: Bench;
-	readonly #wiring: Wiring;
+	readonly #wiring: LooseWiring;
 	/** By name of each job that the program leads: its lease in milliseconds. */
 	readonly #jobs = new Map<string, number>();
 	/** By pin: the level as the test sees it. A write after `Timer.delay` waits in `#writes` until that time has come. */
@@ -119,6 +123,7 @@ export class Board implements Connections {
 	#begin: (() => void) | null = null;
 	#monitor: Monitor | null = null;
 	#boots = 0;
+	#hungBoot = -1;
 	#poweredMs = 0;
 	#blockedMs = 0;
 	#readings = 0;
@@ -130,7 +135,8 @@ export class Board implements Connections {
 		this.id = id;
 		this.chip = chip;
 		this.#bench = bench;
-		this.#wiring = new Wiring({
+		this.#wiring = new LooseWiring({
+			onDevice: (device, part) => bench.onDevice(this, device, part),
 			get timers() {
 				return chip.timers;
 			},
@@ -166,6 +172,14 @@ export class Board implements Connections {
 	/** Whether the board has power and is awake. The `rule` sees `false` at least once in each restart. */
 	get isOn(): boolean {
 		return this.chip.isOn;
+	}
+
+	/**
+	 * True while a test with `thorough: "all"` lets the board's program hang, until the watchdog restarts the board. Plain
+	 * pins and PWM outputs keep their levels meanwhile, and `isCutOff` is true.
+	 */
+	get isHanging(): boolean {
+		return this.isOn && this.#hungBoot === this.#boots;
 	}
 
 	/** True while a board that is only a client is in deep sleep. `isOn` is false then. */
@@ -219,6 +233,11 @@ export class Board implements Connections {
 	/** @internal */
 	get program(): Program {
 		return this.#bench.program;
+	}
+
+	/** @internal */
+	get devices(): ReadonlySet<string> {
+		return this.#wiring.devices;
 	}
 
 	/** @internal */
@@ -300,6 +319,17 @@ export class Board implements Connections {
 		this.#wiring.attachSerial(port, device);
 	}
 
+	/**
+	 * Connects simulated DS18B20 thermometers to the 1-Wire bus at a pin. They stay connected through power cuts.
+	 * @param sensors all that the bus has from now on. `null` stands for one that is disconnected
+	 * @example
+	 * boards.all[0].attachOneWire(2, [{ celsius: 21.5 }]);
+	 */
+	attachOneWire(pin: number, sensors: readonly (DS18B20 | null)[]): void {
+		this.#wiring.attachOneWire(pin, sensors);
+		this.#showInput(`input at 1-Wire pin ${pin}`, sensors.some(Boolean) ? "connected" : "disconnected");
+	}
+
 	/** Sends bytes or ASCII text to a serial port of the board. They are lost unless the program has opened the port. */
 	sendSerial(port: number, data: ArrayLike<number> | string): void {
 		const what = typeof data === "string" ? shortened(data) : `${data.length} bytes`;
@@ -325,6 +355,24 @@ export class Board implements Connections {
 	/** Stalls the board's program and its member for a time, as a long computation would. Plain pins keep their levels. */
 	pause(milliseconds: number): void {
 		this.chip.pause(milliseconds);
+	}
+
+	/**
+	 * Stalls the board until its next boot, and silences its link until `Boards.heal`.
+	 * @internal
+	 */
+	hang(): void {
+		this.#hungBoot = this.#boots;
+		this.setLink({ isDeaf: true, isMute: true });
+		this.pause(Infinity);
+	}
+
+	/**
+	 * A board that hangs cannot call `onStop`, but it no longer holds a job that another board starts.
+	 * @internal
+	 */
+	loseIfHanging(job: string): void {
+		if (this.isHanging) this.#jobs.delete(job);
 	}
 
 	/**
@@ -490,6 +538,7 @@ export class Board implements Connections {
 			onTimeOfDay: () => (bench.usage.clock.shared = true),
 			onThrown: (callback, thrown) => bench.onThrown(`board ${this.id}: ${callback} has thrown`, thrown),
 			onLead: (name, leaseMs) => {
+				if (leaseMs > 0) bench.onStart(name);
 				if (leaseMs > 0) this.#monitor?.noteStart(name, this.id);
 				if (leaseMs > 0) this.#jobs.set(name, leaseMs);
 				else this.#jobs.delete(name);

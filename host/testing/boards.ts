@@ -13,7 +13,7 @@ import { TICK_MS } from "./esp32/air";
 import { Chip } from "./esp32/chip";
 import { REALISTIC } from "./esp32/timing";
 import { explainGlobals, renamedGlobals } from "./language/globals";
-import { checkingIncludes, misplacedSettings } from "./language/manifest";
+import { checkingIncludes, lowLevel, misplacedSettings } from "./language/manifest";
 import { preloading } from "./language/preloading";
 import { probed } from "./language/probes";
 import type { LibraryName, ProfileName } from "./library";
@@ -205,7 +205,8 @@ export class Boards {
 	 * Lets `tryFaults` observe the programs.
 	 * @internal
 	 */
-	readonly hooks: Pick<Bench, "onEvent" | "onPlace" | "onWrite"> & { onWarning(text: string): void } = {
+	readonly hooks: Pick<Bench, "onDevice" | "onEvent" | "onPlace" | "onWrite"> & { onWarning(text: string): void } = {
+		onDevice: () => undefined,
 		onEvent() {},
 		onPlace() {},
 		onWrite() {},
@@ -263,6 +264,7 @@ export class Boards {
 		);
 		for (const { notes = [], path } of [program, clientProgram])
 			for (const text of [...misplacedSettings(path), ...notes]) this.usage.note(text);
+		for (const text of lowLevel(program)) this.usage.note(text);
 		const bench: Bench = {
 			...firmwareOf(program, profile, options),
 			usage: this.usage,
@@ -276,6 +278,10 @@ export class Boards {
 			onEvent: (board, text) => this.hooks.onEvent(board, text),
 			onWrite: (board, outcome) => this.hooks.onWrite(board, outcome),
 			onPlace: (...given) => this.hooks.onPlace(...given),
+			onDevice: (...given) => this.hooks.onDevice(...given),
+			onStart(job) {
+				for (const board of network.members) board.loseIfHanging(job);
+			},
 			onThrown: (where, thrown) => this.#onThrown(where, thrown),
 			onLine: ({ id }, line) => log?.(`${(this.nowMs / 1000).toFixed(2)} s, board ${id}: ${line}`),
 			onPin: () => this.#askRule(),

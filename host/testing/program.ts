@@ -5,7 +5,7 @@ import { dirname, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
 import { type BuildOptions, build } from "esbuild";
-import { BOARD_MODULES, bootOf, type Exported, resolving } from "../build/board-modules";
+import { BOARD_MODULES, bootOf, driversBeside, type Exported, resolving } from "../build/board-modules";
 import type { Probed, probed } from "./language/probes";
 
 /** By name: the modules that the board provides, as namespaces. */
@@ -13,6 +13,8 @@ type Provided = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
 export interface Program extends Omit<Probed, "code"> {
 	readonly path: string;
+	/** The paths of the user's modules. */
+	readonly files: readonly string[];
 	/**
 	 * Evaluates the program, and calls its default export as Moddable does.
 	 * @param scope has variables that hide the globals of Node.js
@@ -35,7 +37,7 @@ interface Language extends Pick<BuildOptions, "define" | "plugins"> {
 /** The name of the bundle in a stack trace. */
 const BUNDLE = "balsa-program";
 /** The parts of a bundle that a chip does not get from the user. */
-const SIMULATION = /^(boot$|board:|devices:)|\.devices\.[jt]s$|simulated\/modules\/[\w-]+\.ts$/;
+const SIMULATION = /^(boot$|board:|devices:|sdk:)|\.devices\.[jt]s$|simulated\/modules\/[\w-]+\.ts$/;
 /** Each bundle has a number in its name, because the members and the clients of a test have different programs. */
 let bundles = 0;
 
@@ -74,7 +76,9 @@ export async function compileProgram(
 		plugins: [...resolution.plugins, ...plugins],
 	}).catch((error: Error) => {
 		const help = `a simulated board has ${[...BOARD_MODULES, ...Object.keys(others)].join(", ")}; ${advice}`;
-		throw new Error(`${error.message}${error.message.includes("Could not resolve") ? `\n${help}` : ""}`);
+		throw new Error(
+			`${error.message}${error.message.includes("Could not resolve") ? `\n${driversBeside(path).advice}\n${help}` : ""}`,
+		);
 	});
 	const [code, mapText] = [BUNDLE, ".map"].map(
 		(end) => outputFiles.find((file) => file.path.endsWith(end))?.text ?? "",
@@ -84,7 +88,7 @@ export async function compileProgram(
 
 function loaded(path: string, bundle: string, map: SourceMap, probing: Language["probing"]): Program {
 	const folder = dirname(path);
-	const pathOf = (source: string) => resolve(folder, decodeURIComponent(source));
+	const pathOf = (source: string) => resolve(folder, decodeURIComponent(source).replace(/^sdk:/, ""));
 	const files = map.payload.sources.filter((source) => !SIMULATION.test(source)).map(pathOf);
 	const originOf = (position: string, line: string, column: string) => {
 		const entry = map.findEntry(Number(line) - 1, Number(column) - 1);
@@ -110,5 +114,5 @@ function loaded(path: string, bundle: string, map: SourceMap, probing: Language[
 		return relative(folder, fileOf(frame) ?? path) + (frame.match(/(:\d+):\d+\)?$/)?.[1] ?? "");
 	};
 	const run = compileFunction(code, ["$provided", "$scope"], { filename }) as Program["run"];
-	return { ...own, path, run, locate, frameIn, lineIn };
+	return { ...own, path, files, run, locate, frameIn, lineIn };
 }

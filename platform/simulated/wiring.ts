@@ -24,6 +24,16 @@ export interface SerialDevice {
 	write(bytes: Uint8Array): void;
 }
 
+/** A simulated DS18B20 thermometer on a 1-Wire bus. */
+export interface DS18B20 {
+	/** The temperature. It is read at each conversion, so it may be a getter. */
+	readonly celsius: number;
+	/** The 48 bits of its id between the checksum and the family. By default its position in the list, counted from 1. */
+	readonly serial?: number;
+	/** While this is true, the line is shorted to ground: each reset and each read blocks for a second, and reads zeros. */
+	readonly holdsBus?: boolean;
+}
+
 /** What runs the program. */
 export interface Platform {
 	/** The timers of this boot. */
@@ -62,6 +72,8 @@ export interface Connections {
 	attachI2C(address: number, device: I2CDevice | null): void;
 	/** Connects a device to a serial port. @param device null disconnects it */
 	attachSerial(port: number, device: SerialDevice | null): void;
+	/** Connects thermometers to the 1-Wire bus at a pin. @param sensors all that the bus has; null is a missing one */
+	attachOneWire(pin: number, sensors: readonly (DS18B20 | null)[]): void;
 	/** Sends bytes, or a text of ASCII, to a serial port. They are lost unless the program has opened it. */
 	sendSerial(port: number, data: ArrayLike<number> | string): void;
 	/** Drives a digital input. */
@@ -84,11 +96,12 @@ export class Wiring implements Connections {
 	readonly #outputs = new Map<number, number>();
 	readonly #i2cDevices = new Map<number, I2CDevice | null>();
 	readonly #serialDevices = new Map<number, SerialDevice | null>();
+	readonly #oneWireSensors = new Map<number, readonly (DS18B20 | null)[]>();
 	/** By port: what takes the bytes for the program. */
 	readonly #receivers = new Map<number, ((bytes: Uint8Array) => void) | null>();
 	/** They are called after each change of a digital input. */
 	readonly listeners = new Set<() => void>();
-	/** How many timers only simulate hardware, and never call the program. */
+	/** How many timers and listeners only simulate hardware, and never call the program. */
 	quietTimers = 0;
 	readonly #levels = new Map<number, number>();
 	readonly #volts = new Map<number, number>();
@@ -139,9 +152,18 @@ export class Wiring implements Connections {
 		this.#serialDevices.set(port, device);
 	}
 
+	attachOneWire(pin: number, sensors: readonly (DS18B20 | null)[]): void {
+		if (!Array.isArray(sensors)) throw new TypeError("attachOneWire takes a list, such as [{ celsius: 20 }]");
+		this.#oneWireSensors.set(pin, sensors);
+	}
+
 	sendSerial(port: number, data: ArrayLike<number> | string): void {
 		const bytes = typeof data === "string" ? Array.from(data, (letter) => letter.charCodeAt(0)) : data;
-		this.#receivers.get(port)?.(Uint8Array.from(bytes));
+		this.receive(port, Uint8Array.from(bytes));
+	}
+
+	protected receive(port: number, bytes: Uint8Array): void {
+		this.#receivers.get(port)?.(bytes);
 	}
 
 	/** @returns the level of a digital input */
@@ -192,6 +214,15 @@ export class Wiring implements Connections {
 		return [...this.#i2cDevices.values()].some((device) => device?.holdsBus);
 	}
 
+	oneWireSensors(pin: number): readonly (DS18B20 | null)[] {
+		return this.#oneWireSensors.get(pin) ?? [];
+	}
+
+	hasI2CDevice(address: number): boolean {
+		return Boolean(this.#i2cDevices.get(address));
+	}
+
+	/** @returns null if no device answers this call */
 	i2cDevice(address: number): I2CDevice | null {
 		return this.#i2cDevices.get(address) ?? null;
 	}

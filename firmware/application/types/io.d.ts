@@ -57,6 +57,24 @@ declare module "embedded:io/analog" {
 	}
 }
 
+declare module "embedded:io/pulsecount" {
+	import type { IO, Options } from "balsa:io";
+	export interface PulseCountOptions extends Options<"number"> {
+		/** The two pins of a quadrature encoder. */
+		signal: number | string;
+		control: number | string;
+		/** Shorter glitches are ignored, in nanoseconds. */
+		filter?: number;
+		onReadable?(this: PulseCount): void;
+		onError?(this: PulseCount): void;
+	}
+	export default class PulseCount extends IO<"number"> {
+		constructor(options: PulseCountOptions);
+		read(): number;
+		write(count: number): void;
+	}
+}
+
 declare module "embedded:io/pwm" {
 	import type { IO, Options } from "balsa:io";
 	export interface PWMOptions extends Options<"number"> {

@@ -5,12 +5,12 @@
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Plugin } from "esbuild";
-import { Refusal } from "../../../platform/node/refusal";
 import type { Plan } from "../../../platform/qemu/chip/plan";
 import { CHIP_MODELS } from "../../../platform/simulated/chips";
 import { NATIVE, QEMU, ROOT } from "../../paths";
-import { devicesOf, SIMULATED } from "../board-modules";
+import { BELOW_DRIVERS, devicesOf, SIMULATED } from "../board-modules";
 import { linkBoard } from "../emulated/build";
+import { driversOf } from "../moddable/drivers";
 import { nativesOf } from "../moddable/imports";
 import { isBalsas, type Manifest } from "../moddable/manifest";
 import { type Target, targetIn } from "../project";
@@ -18,7 +18,7 @@ import { bundle, NATIVE_MODULES, type NativeModule } from "../toolchain/bundle";
 import { compileBytecode } from "../toolchain/bytecode";
 import type { Report } from "../toolchain/engine";
 import { CORTEX_M, type Processor } from "../toolchain/processors";
-import { loadedBy, type Module, translate } from "./modules";
+import { loadedBy, type Module, onlyOnChip, translate } from "./modules";
 
 const HARDWARE = join(ROOT, "platform/simulated/modules");
 const JOBS = join(QEMU, "application/natives");
@@ -75,6 +75,11 @@ function chipEntry({ first, modules }: Manifest, ofSdk: readonly string[], { rec
 		...simulated.map(
 			(name) => `export { default as ${exportOf(name)} } from ${quoted(join(HARDWARE, SIMULATED[name]))};`,
 		),
+		...ofSdk.flatMap((name) =>
+			(BELOW_DRIVERS[name] ?? []).map(
+				(each) => `export { ${each} as ${exportOf(name + each)} } from ${quoted(join(HARDWARE, name))};`,
+			),
+		),
 		devices === undefined ? "const connect = undefined;" : `import connect from ${quoted(devices)};`,
 		record === undefined ? "const ServingMember = undefined;" : `import { ServingMember } from ${own("member")};`,
 		`export default () => boot(${quoted(first)}, connect, ServingMember);`,
@@ -83,6 +88,8 @@ function chipEntry({ first, modules }: Manifest, ofSdk: readonly string[], { rec
 
 function sdkStandIn(name: string, { config }: Manifest): string {
 	if (name === "mc/config") return `export default Object.freeze(${quoted({ sntp: "pool.ntp.org", ...config })});`;
+	if (name in BELOW_DRIVERS)
+		return `export { ${BELOW_DRIVERS[name].map((each) => `${exportOf(name + each)} as ${each}`)} } from "${CHIP}";`;
 	const value = name in SIMULATED ? `chip.${exportOf(name)}` : `chip.SDK[${quoted(name)}]`;
 	const global = name === "embedded:provider/builtin" ? `globalThis.device = ${value};` : "";
 	return `import * as chip from "${CHIP}"; export default ${value}; ${global}`;
@@ -91,11 +98,7 @@ function sdkStandIn(name: string, { config }: Manifest): string {
 /** @param translated the folder with the compact code @throws Refusal BAD_PROGRAM */
 function codeOf({ code, path }: Module, translated: string): string {
 	if (nativesOf(path).length === 0 || [NATIVE, translated].includes(dirname(path))) return code;
-	if (!isBalsas(path))
-		throw new Refusal(
-			"BAD_PROGRAM",
-			`${path} has functions in C, which run only on a chip. Read the free memory there, with \`balsa status\``,
-		);
+	if (!isBalsas(path)) throw onlyOnChip(path);
 	const replaced = code.replace(/function (\w+)\(.*\) @ "\w+"/g, 'const $1 = native("$1")');
 	return `import { native } from "${CHIP}"; ${replaced}`;
 }
@@ -109,7 +112,11 @@ export async function buildChipImage(path: string, plan: Plan, folder: string, r
 	const translated = join(folder, "translated");
 	const target = targetIn(dirname(path));
 	const { manifest, natives } = await translate(path, target?.target ?? "esp32", translated);
-	const loaded = [...loadedBy(manifest)];
+	const drivers = driversOf(path, target?.target);
+	const loaded = [...loadedBy(manifest, drivers)];
+	const preloadedDrivers = loaded
+		.map(([name]) => name)
+		.filter((name) => !manifest.modules.has(name) && drivers.preload.includes(name));
 	const ofSdk = loaded.flatMap(([name, module]) => (module === undefined ? name : []));
 	writeFileSync(join(folder, "chip.js"), chipEntry(manifest, ofSdk, plan));
 	const chip = await bundle(join(folder, "chip.js"), true, NATIVES, [resolving(plan, target)], true);
@@ -125,7 +132,7 @@ export async function buildChipImage(path: string, plan: Plan, folder: string, r
 		writeFileSync(join(folder, `${at}.js`), code);
 		return { name, origin, javascript: join(folder, `${at}.js`) };
 	});
-	const imports = [...ofSdk, ...manifest.preload].map((name) => `import ${quoted(name)};`);
+	const imports = [...ofSdk, ...preloadedDrivers, ...manifest.preload].map((name) => `import ${quoted(name)};`);
 	const entry = { code: `export { default } from "${CHIP}"; ${imports.join("")}`, origin: () => undefined };
 	const bytecode = await compileBytecode(entry, [...written, ...used], folder, report);
 	const portable = manifest.sources.filter((path) => dirname(path) === NATIVE);

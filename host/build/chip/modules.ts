@@ -4,7 +4,8 @@ import { basename, dirname, join } from "node:path";
 import { transformSync } from "esbuild";
 import { Refusal } from "../../../platform/node/refusal";
 import { readJsonModule } from "../../system/text-file";
-import { SIMULATED } from "../board-modules";
+import { BELOW_DRIVERS, SIMULATED } from "../board-modules";
+import { type Drivers, needsC } from "../moddable/drivers";
 import { EXTRAS, lackOf } from "../moddable/extras";
 import { importsOf, nativesOf } from "../moddable/imports";
 import { isBalsas, type Manifest, readManifest } from "../moddable/manifest";
@@ -13,7 +14,7 @@ import { type Bundle, originsOf } from "../toolchain/bundle";
 
 /** The SDK's modules that have a stand-in. */
 const OF_SDK = [
-	...Object.keys(SIMULATED),
+	...Object.keys({ ...SIMULATED, ...BELOW_DRIVERS }),
 	...["embedded:network/interface/wifi", "embedded:storage/key-value", "mc/config", "timer"],
 ];
 
@@ -38,6 +39,13 @@ function javascriptOf(path: string): Module {
 	return { path, code, origin: (line) => ({ file, line: originOf(line)?.line ?? line }) };
 }
 
+export function onlyOnChip(path: string): Refusal {
+	return new Refusal(
+		"BAD_PROGRAM",
+		`${path} has functions in C, which run only on a chip. Read the free memory there, with \`balsa status\``,
+	);
+}
+
 function checkNatives({ modules, sources }: Manifest): void {
 	const defined = new Set(sources.flatMap((path) => readFileSync(path, "utf8").match(/(?<=\bvoid\s+)\w+(?=\s*\()/g)));
 	for (const [name, path] of modules) {
@@ -48,24 +56,25 @@ function checkNatives({ modules, sources }: Manifest): void {
 }
 
 /**
- * @returns by name, each module that the image loads; undefined for one of the SDK
+ * @returns by name, each module that the image loads; undefined for one that has a stand-in
  * @throws Refusal BAD_MANIFEST, NO_MODULE
  */
-export function loadedBy(manifest: Manifest): Map<string, Module | undefined> {
+export function loadedBy(manifest: Manifest, drivers?: Drivers): Map<string, Module | undefined> {
 	checkNatives(manifest);
 	const loaded = new Map<string, Module | undefined>();
 	const follow = (name: string, importer: string): void => {
 		if (loaded.has(name)) return;
 		loaded.set(name, undefined);
-		const path = manifest.modules.get(name);
-		if (path === undefined && OF_SDK.includes(name)) return;
+		if (!manifest.modules.has(name) && OF_SDK.includes(name)) return;
+		const path = manifest.modules.get(name) ?? drivers?.modules.get(name);
 		const extra = EXTRAS.find(({ module }) => module === name);
 		if (path === undefined && extra) throw new Refusal("NO_MODULE", lackOf(extra));
 		if (path === undefined)
 			throw new Refusal(
 				"NO_MODULE",
-				`${importer} imports ${name}, which the manifest does not name. Add a module of your own to "modules" of manifest.json. Of the SDK's modules, only these are simulated: ${OF_SDK.join(", ")}`,
+				`${importer} imports ${name}, which the manifest does not name. Add a module of your own to "modules" of manifest.json. Of the SDK's modules, only these are simulated: ${OF_SDK.join(", ")}. ${drivers?.advice ?? ""}`,
 			);
+		if (!manifest.modules.has(name) && needsC(path)) throw onlyOnChip(path);
 		let { code, origin } = javascriptOf(path);
 		const { certain, hasComputed } = importsOf(name, code);
 		for (const { end, name: imported, start } of [...certain].sort((one, other) => other.start - one.start))

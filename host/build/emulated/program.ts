@@ -9,7 +9,7 @@ import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { type BuildFailure, build, formatMessagesSync } from "esbuild";
 import { Refusal } from "../../../platform/node/refusal";
-import { BOARD_MODULES, bootOf, resolving } from "../board-modules";
+import { BOARD_MODULES, bootOf, driversBeside, resolving } from "../board-modules";
 import { type Bundle, originsOf } from "../toolchain/bundle";
 
 function refusalOf(file: string, { errors }: BuildFailure): Refusal {
@@ -18,7 +18,9 @@ function refusalOf(file: string, { errors }: BuildFailure): Refusal {
 		errors.map((error) => ({ ...error, notes: [] })),
 		{ kind: "error" },
 	).map((text) => text.replace(/^.*\[ERROR\] /, "").trimEnd());
-	const advice = errors.some(({ text }) => text.startsWith("Could not resolve"))
+	const lacksModule = errors.some(({ text }) => text.startsWith("Could not resolve"));
+	if (lacksModule) told.push(driversBeside(resolve(file)).advice);
+	const advice = lacksModule
 		? `An emulated board has the modules ${BOARD_MODULES.join(", ")}, and your own files. Import only those`
 		: "Correct the program";
 	return new Refusal("BAD_PROGRAM", `${file} does not compile.\n${told.join("\n")}\n${advice}, and repeat the command`);

@@ -32,6 +32,7 @@ type List<Item = string> = Item | readonly Item[] | undefined;
 /** A manifest's file, or its section for a platform. */
 interface Part {
 	readonly path: string;
+	readonly build?: Readonly<Record<string, string>>;
 	readonly include?: List<unknown>;
 	readonly modules?: Readonly<Record<string, List<unknown>>>;
 	readonly preload?: List;
@@ -57,10 +58,15 @@ export function contentsOf(makefile: string, sdk: string): Contents {
 	return { modules: new Map(modules), first: /^CREATION = -c [\d,]+,([^,\d][^,\n]*)/m.exec(makefile)?.[1] ?? "main" };
 }
 
-/** Only mcconfig can follow a path with a variable, such as $(MODDABLE), or an include from git. */
-function pathsIn({ path }: Part, list: List<unknown>): string[] {
-	const known = [list].flat().filter((each): each is string => typeof each === "string" && !each.includes("$("));
-	return known.map((each) => resolve(dirname(path), each));
+/** @returns the absolute form of a path in a manifest; undefined leaves it out */
+export type Locate = (part: Part, given: string) => string | undefined;
+
+/** A path with a variable, such as $(MODDABLE), needs the SDK. */
+const withoutSdk: Locate = ({ path }, given) => (given.includes("$(") ? undefined : resolve(dirname(path), given));
+
+/** Only mcconfig can follow an include from git. */
+function pathsIn(part: Part, list: List<unknown>, locate: Locate): string[] {
+	return [list].flat().flatMap((each) => (typeof each === "string" && locate(part, each)) || []);
 }
 
 function parsed(path: string): Part {
@@ -78,7 +84,7 @@ function parsed(path: string): Part {
 }
 
 /** @returns a manifest behind all that it includes, so a later part counts more @throws Refusal NO_MANIFEST, BAD_MANIFEST */
-export function partsOf(path: string, target: string, seen = new Set<string>()): Part[] {
+export function partsOf(path: string, target: string, locate = withoutSdk, seen = new Set<string>()): Part[] {
 	const advice = seen.size === 0 ? "go to the folder of a project; `balsa new` writes one" : "run `npm install`";
 	if (!existsSync(path)) throw new Refusal("NO_MANIFEST", `${path} does not exist: ${advice}`);
 	if (seen.has(realpathSync(path))) return [];
@@ -87,7 +93,8 @@ export function partsOf(path: string, target: string, seen = new Set<string>()):
 	const { platforms = {} } = whole;
 	const names = [target, ...(target.includes("/") ? ["esp32/*"] : []), "esp32", "..."];
 	const own: Part[] = [whole, { ...names.map((name) => platforms[name]).find(Boolean), path }];
-	return [...own.flatMap((part) => pathsIn(part, part.include)).flatMap((each) => partsOf(each, target, seen)), ...own];
+	const included = own.flatMap((part) => pathsIn(part, part.include, locate));
+	return [...included.flatMap((each) => partsOf(each, target, locate, seen)), ...own];
 }
 
 /** @param pattern a path that may lack its suffix, or end with "*" @returns each file, and its part of a module's name */
@@ -115,11 +122,11 @@ export function defaultCreation(profile: string, target = "esp32"): Creation {
 }
 
 /** @throws Refusal NO_MANIFEST, BAD_MANIFEST */
-export function readManifest(path: string, target = "esp32"): Manifest {
-	const parts = partsOf(path, target);
+export function readManifest(path: string, target = "esp32", locate = withoutSdk): Manifest {
+	const parts = partsOf(path, target, locate);
 	const listed = parts.flatMap((part) =>
 		Object.entries(part.modules ?? {}).flatMap(([key, list]) =>
-			pathsIn(part, list)
+			pathsIn(part, list, locate)
 				.flatMap(matches)
 				.map(({ path, stem }) => ({ name: key.replace("*", stem), path })),
 		),

@@ -16,8 +16,18 @@ export interface FaultReport extends Costs {
 	readonly writes: number;
 	/** The further writes that jobs and recipes have made by themselves. `tryFaults` always sets it. */
 	readonly recipeWrites?: number;
-	/** With the option `thorough`: the long power cuts, the places with a failed write, and the settings of entities. */
-	readonly thorough?: { readonly deaths: number; readonly writes: number; readonly settings: number };
+	/**
+	 * With the option `thorough`: the long power cuts, the places with a failed write, and the settings of entities. With
+	 * `"all"`, also the devices that have failed, the hangs, and the members that were the last one alive.
+	 */
+	readonly thorough?: {
+		readonly deaths: number;
+		readonly writes: number;
+		readonly settings: number;
+		readonly devices?: number;
+		readonly hangs?: number;
+		readonly survivors?: number;
+	};
 	/** The pins of the outputs that have never changed. */
 	readonly idleOutputs: readonly number[];
 	/** The timers of 10 s or more that have never fired, each with the file and line that sets it. */
@@ -91,8 +101,13 @@ function counted(count: number, noun: string): string {
 	return `${Math.round(count)} ${noun}${Math.round(count) === 1 ? "" : "s"}`;
 }
 
-function thoroughText({ deaths, settings, writes }: Required<FaultReport>["thorough"]): string {
-	return `further runs: ${counted(deaths, "long power cut")}, failed writes at ${counted(writes, "place")}, ${counted(settings, "setting")}`;
+function thoroughText(tried: Required<FaultReport>["thorough"]): string {
+	const { deaths, devices, hangs = 0, settings, survivors = 0, writes } = tried;
+	const ofAll =
+		devices === undefined
+			? ""
+			: `, ${counted(devices, "failing device")}, ${counted(hangs, "hang")}, ${counted(survivors, "lone survivor")}`;
+	return `further runs: ${counted(deaths, "long power cut")}, failed writes at ${counted(writes, "place")}, ${counted(settings, "setting")}${ofAll}`;
 }
 
 export function reportText(report: FaultReport): string {

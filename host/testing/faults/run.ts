@@ -23,8 +23,11 @@ export interface RunOptions extends BoardsOptions, StageOptions {
 	/**
 	 * Give `true` for further runs. They keep each member dead for longer than `goalMs`, fail a write at each place where
 	 * the program writes, and look for crashes and hangs with the limits and choices of each entity.
+	 *
+	 * `"all"` adds everything else that this release can try, so a later release may fail more programs with it. Today it
+	 * lets each simulated device fail, lets a board hang with its outputs on, and leaves each member as the last one alive.
 	 */
-	readonly thorough?: boolean;
+	readonly thorough?: boolean | "all";
 }
 
 interface Step {

@@ -85,9 +85,11 @@ export class Stage {
 	readonly places = new Map<string, Place>();
 	/** By `Place.name`: the longest time without faults that a board has taken to write there. */
 	readonly gapsMs = new Map<string, number>();
+	/** The same for the exchanges with each simulated device. */
+	readonly deviceGapsMs = new Map<string, number>();
 	onPlace: Bench["onPlace"] = () => {};
-	/** By board and `Place.name`. */
-	readonly #writtenMs = new Map<string, number>();
+	/** By board, and place or device. */
+	readonly #usedMs = new Map<string, number>();
 	#part: "steps" | "interrupted" | "sequel" = "steps";
 	readonly #options: StageOptions & BoardsOptions;
 	readonly #random: Random;
@@ -112,19 +114,20 @@ export class Stage {
 		this.states = new States(boards);
 		boards.hooks.onEvent = ({ id }, text) => this.timeline.addEvent(boards.nowMs, id, text);
 		boards.hooks.onPlace = (board, place, timeoutMs) => {
-			this.#notePlace(board, place);
+			this.places.set(place.name, place);
+			this.#noteGap(this.gapsMs, board, place.name);
 			this.onPlace(board, place, timeoutMs);
 		};
+		boards.hooks.onDevice = (board, device) => void this.#noteGap(this.deviceGapsMs, board, device);
 		for (const { id, inputs } of boards.network.boards)
 			for (const [name, level] of inputs) this.timeline.addEvent(0, id, `${name} is ${level}`);
 	}
 
-	#notePlace({ id }: Board, place: Place): void {
+	#noteGap(gapsMs: Map<string, number>, { id }: Board, name: string): void {
 		const { nowMs } = this.boards;
-		const sinceMs = Math.max(this.#recovery.disturbedMs, this.#writtenMs.get(`${id} ${place.name}`) ?? 0);
-		this.places.set(place.name, place);
-		this.gapsMs.set(place.name, Math.max(this.gapsMs.get(place.name) ?? 0, nowMs - sinceMs));
-		this.#writtenMs.set(`${id} ${place.name}`, nowMs);
+		const sinceMs = Math.max(this.#recovery.disturbedMs, this.#usedMs.get(`${id} ${name}`) ?? 0);
+		gapsMs.set(name, Math.max(gapsMs.get(name) ?? 0, nowMs - sinceMs));
+		this.#usedMs.set(`${id} ${name}`, nowMs);
 	}
 
 	/** True while a workload runs. */

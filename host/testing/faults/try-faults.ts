@@ -142,8 +142,10 @@ function check(options: FaultOptions): void {
 	checkOptions(options, {
 		...BOARDS_OPTIONS,
 		...{ seeds: "number", faults: "number", goalMs: "number", pauseMs: "number", extraMs: "number" },
-		...{ goal: "function", workload: "function", atEnd: "function", thorough: "boolean" },
+		...{ goal: "function", workload: "function", atEnd: "function", thorough: "any" },
 	});
+	if (![undefined, false, true, "all"].includes(options.thorough))
+		throw new TypeError('the option thorough must be of type boolean, or "all"');
 	checkRange(options.faults ?? 0, "faults", 0, 1e6);
 	for (const name of ["goalMs", "pauseMs", "extraMs"] as const) checkRange(options[name] ?? 0, name, 0, 1e9);
 }
@@ -156,7 +158,7 @@ export async function tryQuietly(options: FaultOptions, shrinks = true): Promise
 	check(options);
 	const [first, seeds] = seedsOf(options);
 	checkRange(seeds, "seeds", 1, 1e9);
-	const programs = await programsOf(options, options.thorough);
+	const programs = await programsOf(options, Boolean(options.thorough));
 	const totals = new Totals();
 	const warn = (seed: number, text: string) => {
 		if (isExpected(text, options)) return;

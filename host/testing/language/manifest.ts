@@ -2,10 +2,12 @@
 import { basename, dirname } from "node:path";
 import type { Plugin } from "esbuild";
 import { EXTRAS, lackOf } from "../../build/moddable/extras";
-import { manifestIn } from "../../build/project";
+import { findLowLevel } from "../../build/needed-level";
+import { clusterLevelIn, manifestIn } from "../../build/project";
+import type { Program } from "../program";
 
 /** esbuild names each file of a bundle in a comment. These stand in for the modules that manifest-io.json brings. */
-const OF_IO = /^\s*\/\/ .*simulated\/modules\/(analog|i2c|provider|pwm|serial|smbus|sntp)\.ts$/m;
+const OF_IO = /^\s*\/\/ .*simulated\/modules\/(analog|i2c|provider|pulsecount|pwm|serial|smbus|sntp)\.ts$/m;
 
 /** The settings that Balsa reads from a manifest, each with the form of its value. */
 const SETTINGS = [
@@ -43,6 +45,12 @@ export function misplacedSettings(mainFile: string): string[] {
 			`manifest.json has ${meant.path.join(".")}, which the test ignores. If you mean ${right}, write that at the top level`,
 		];
 	});
+}
+
+/** @returns a note if the program needs a higher level than its chips will get. Without a manifest, nobody knows theirs */
+export function lowLevel({ files, path }: Program): string[] {
+	const folder = dirname(path);
+	return Object.keys(manifestIn(folder)).length === 0 ? [] : findLowLevel(files, clusterLevelIn(folder));
 }
 
 /** @returns a list of the manifest beside a program; empty if there is no manifest */

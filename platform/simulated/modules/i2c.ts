@@ -86,6 +86,7 @@ export default class I2C extends Io {
 		const device = wiring.i2cDevice(this.#address);
 		const subject = `${verb} failed: the I2C address 0x${this.#address.toString(16)}`;
 		if (timesOut(this.#timeoutMs)) throw new Error(`${subject} has not answered in time, because the bus hangs`);
+		if (device === null && wiring.hasI2CDevice(this.#address)) throw new Error(`${subject} does not acknowledge`);
 		if (device === null) throw new Error(`${subject} has no simulated device; connect one with attachI2C`);
 		try {
 			return question(device);

@@ -11,10 +11,9 @@ import { type Outcome, run } from "../run";
 import { pending } from "../slow";
 import { messageOf, type Stage } from "../stage";
 import { PATIENCE } from "../tour";
-import { hasten, ROUND_MS, reasonOf, type Trials, unjudged } from "./trial";
+import { hasten, ROUND_MS, reasonOf, type Trials, unjudged, watch } from "./trial";
 import { entitiesIn, type Setting, settingsOf } from "./values";
 
-const WATCHDOG_MS = 10_000;
 const DWELL_MS_MIN = 60_000;
 /** One timer may set the next. */
 const TIMER_ROUNDS = 3;
@@ -39,14 +38,6 @@ function entitiesOf({ note, programs }: Trials, { boards }: Stage): Entity[] {
 		note(`entities.json is not tested: ${messageOf(error)} (docs/entities.md)`);
 	}
 	return [...all.values()];
-}
-
-/** Lets time pass. @throws Error if a program waits without returning */
-async function watch(stage: Stage, milliseconds: number, isOver = () => false): Promise<void> {
-	const { network } = stage.boards;
-	const blocked = () => network.boards.find(({ chip }) => chip.isOn && chip.turnMs > network.nowMs + WATCHDOG_MS);
-	await stage.pass(milliseconds, () => blocked() !== undefined || isOver());
-	if (blocked()) throw new Error(`the program hangs: it blocks board ${blocked()?.id} for more than 10 s`);
 }
 
 /** @returns the values that the keys had before */

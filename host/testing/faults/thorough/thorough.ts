@@ -1,7 +1,11 @@
 /** The further runs of the option `thorough`. */
 import type { Outcome } from "../run";
 import { tryDeaths } from "./deaths";
+import { tryDevices } from "./devices";
+import { tryHangs } from "./hangs";
 import { trySettings } from "./settings";
+import { survey } from "./survey";
+import { trySurvivors } from "./survivors";
 import type { Trials } from "./trial";
 import { Writes } from "./writes";
 
@@ -24,7 +28,19 @@ export class Thorough {
 			(await tryDeaths(this.#trials, passed)) ??
 			(await this.#writes.tryPlaces(passed)) ??
 			(await this.#writes.trySlowPlaces(passed)) ??
-			trySettings(this.#trials, passed)
+			(await trySettings(this.#trials, passed)) ??
+			(passed.options.thorough === "all" ? this.#tryRest(passed) : undefined)
+		);
+	}
+
+	/** Each new kind of fault belongs here, because a test that passes with `thorough: true` must go on passing. */
+	async #tryRest(passed: Outcome): Promise<Outcome | undefined> {
+		const trials = this.#trials;
+		const found = await survey(trials, passed);
+		return (
+			(await tryDevices(trials, passed)) ??
+			(await tryHangs(trials, passed.options, found)) ??
+			trySurvivors(trials, passed, found)
 		);
 	}
 

@@ -6,12 +6,8 @@ import { duration } from "../duration";
 import type { Fault } from "../kinds";
 import { type Outcome, run } from "../run";
 import { FailingWrite, type Target, WATCH_MS_MIN, writeAt } from "./failing-write";
-import { hasten, judged, quiet, ROUND_MS, type Trials, unjudged } from "./trial";
+import { GAPS, hasten, judged, quiet, ROUND_MS, STUCK_MS, type Trials, unjudged } from "./trial";
 
-/** The program may miss so many of its usual writes before the run ends. */
-const GAPS = 3.3;
-/** A program may back off, so it counts as stuck only after this time. */
-const STUCK_MS = 1_200_000;
 /** Enough for an hourly timer that counts to a day. */
 const HASTENED_ROUNDS = 32;
 

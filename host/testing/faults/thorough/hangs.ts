@@ -1,0 +1,33 @@
+/** Lets a board hang with an output on, until its watchdog restarts it. Only a job's output goes off meanwhile. */
+import { RESETS } from "../../../../core/text/resets";
+import type { Outcome, RunOptions } from "../run";
+import type { Stage } from "../stage";
+import type { Stint, Survey } from "./survey";
+import { type Trials, tryRule, WATCHDOG_MS } from "./trial";
+
+const ADVICE =
+	"a plain pin or a PWM output keeps its level while its program hangs, and an output of a job goes off within the lease (docs/application.md#outputs-of-a-job). If that does no harm, let the rule leave out a board while its isHanging is true";
+
+async function hang(stage: Stage, { id, work }: Stint, atMs: number): Promise<void> {
+	const board = stage.boards.all[id - 1];
+	await stage.pass(atMs - stage.boards.nowMs);
+	stage.record(`board ${id}: its program hangs while ${work}`);
+	board.hang();
+	await stage.pass(WATCHDOG_MS);
+	stage.record(`board ${id}: the watchdog restarts it`);
+	board.chip.boot(RESETS.indexOf("task watchdog"));
+}
+
+/** @returns the first run that fails the test */
+export async function tryHangs(trials: Trials, options: RunOptions, { stints }: Survey): Promise<Outcome | undefined> {
+	// A hang at the start overlaps with the next holder's work, and one at the end makes the work last longest.
+	const moments = stints.flatMap((stint) =>
+		[...new Set(stint.hasEnded ? [stint.firstMs, stint.lastMs] : [stint.firstMs])].map((atMs) => ({ stint, atMs })),
+	);
+	trials.tried.hangs = moments.length;
+	for (const { atMs, stint } of moments) {
+		const failed = await tryRule(trials, options, "a hang", ADVICE, (stage) => hang(stage, stint, atMs));
+		if (failed) return failed;
+	}
+	return undefined;
+}
