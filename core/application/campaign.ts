@@ -47,7 +47,7 @@ export interface LeadOptions {
 	/**
 	 * **Gives up the promise that only one board runs the job.** A board that has had no majority for this many
 	 * milliseconds runs the job by itself, also after a boot, and its token is 0. Use it where on is the safe state, as for
-	 * a sump pump.
+	 * a sump pump. A crash of the program still switches its outputs off.
 	 */
 	readonly allowManyHoldersAfterMs?: number;
 	/**

@@ -6,7 +6,9 @@ import { Boards, tryFaults } from "balsa/testing";
 const [SOIL, KNOB, VALVE, FAN] = [0, 1, 4, 5];
 const [MINUTE, HOUR] = [60_000, 3_600_000];
 const program = new URL("./main.ts", import.meta.url);
-const rule = (boards) => boards.high(FAN).length <= 1 && boards.high(VALVE).length <= 1;
+/** A board that hangs keeps its fan running, but must close the valve. */
+const rule = (boards) =>
+	boards.high(FAN).filter((board) => !board.isHanging).length <= 1 && boards.high(VALVE).length <= 1;
 const fan = (boards) => Math.max(...boards.all.map((board) => board.duty(FAN)));
 
 function weather(board, celsius = 30, soilVolts = 2) {
@@ -60,7 +62,7 @@ it("has one board at the valve and the fan under faults", () =>
 		program,
 		seeds: 3,
 		strict: true,
-		thorough: true,
+		thorough: "all",
 		// The watering is over by then.
 		extraMs: 15 * MINUTE,
 		date: "2026-06-01T06:00+01:00",

@@ -16,14 +16,16 @@ function isWateringTime(now: LocalTime | undefined): boolean {
 }
 
 export default function main(): void {
-	const { Analog, Digital, PWM, SMBus } = device.io;
+	const { Analog, PWM, SMBus } = device.io;
 	const thermometer = new SMBus({ data: 6, clock: 7, address: 0x48, hz: 100_000 });
 	const soil = new Analog({ pin: 0 });
 	const fan = new PWM({ pin: 5, hz: 25_000, resolution: 8 });
-	const valve = new Digital({ pin: 4, mode: Digital.Output });
 	const cluster = new Cluster();
 	const clock = timeOfDay(cluster, { zone: ZONE });
 	let isMine = false;
+	const job = cluster.lead("greenhouse", { onStart: () => drive(true), onStop: () => drive(false) });
+	// The valve closes even if the program hangs. The fan's PWM would keep its level, which does no harm.
+	const valve = job.output(4);
 
 	/** @returns 0 at the temperature of the key greenhouse/celsius, and 1 at ten degrees above it */
 	function fanShare(): number {
@@ -38,20 +40,11 @@ export default function main(): void {
 		}
 	}
 
-	function drive(): void {
+	function drive(holdsJob: boolean): void {
+		isMine = holdsJob;
 		fan.write(isMine ? Math.round(255 * fanShare()) : 0);
-		valve.write(isMine && isWateringTime(clock.now()) && soil.read() > DRY ? 1 : 0);
+		valve.write(isWateringTime(clock.now()) && soil.read() > DRY);
 	}
 
-	Timer.repeat(drive, 1000);
-	cluster.lead("greenhouse", {
-		onStart() {
-			isMine = true;
-			drive();
-		},
-		onStop() {
-			isMine = false;
-			drive();
-		},
-	});
+	Timer.repeat(() => drive(isMine), 1000);
 }

@@ -14,6 +14,9 @@ function pit({ pump, floatUp, floatDown } = {}) {
 		const { notes } = boards;
 		const pumps = boards.high(PUMP).filter(({ id }) => id !== pump).length;
 		notes.level = Math.max(0, (notes.level ?? 50) + ((1 - 4 * pumps) * stepMs) / 1000);
+		// The rule excuses only the water that has come in while no working pump had power, until it is pumped out.
+		const canPump = boards.all.some(({ id, isOn }) => isOn && id <= 2 && id !== pump);
+		notes.excused = Math.min(notes.level, (notes.excused ?? 0) + (canPump ? 0 : stepMs / 1000));
 		notes.isWet = notes.level > (notes.isWet ? FLOAT_FALLS : FLOAT_RISES);
 		for (const board of boards.all)
 			board.setPin(FLOAT, board.id === floatUp || (notes.isWet && board.id !== floatDown) ? 0 : 1);
@@ -23,7 +26,7 @@ function pit({ pump, floatUp, floatDown } = {}) {
 function rule(boards) {
 	const { all, notes, nowMs } = boards;
 	if (all.some((board) => board.isCutOff)) notes.faultMs = nowMs;
-	assert.ok((notes.level ?? 0) < FLOODED, "the cellar floods");
+	assert.ok((notes.level ?? 0) < FLOODED + (notes.excused ?? 0), "the cellar floods");
 	assert.ok(boards.high(PUMP).length <= 1 || nowMs < notes.faultMs + 15_000, "two pumps run");
 }
 
@@ -90,4 +93,7 @@ it("lets the flash last ten years with a start every five minutes", async () => 
 
 for (const broken of [{ pump: 1 }, { floatDown: 2 }, { pump: 2, floatUp: 2 }])
 	it(`keeps the cellar dry under random faults, with ${JSON.stringify(broken)} broken`, () =>
-		tryFaults({ program, seeds: 2, extraMs: 400_000, model: pit(broken), rule, strict: true, thorough: true }));
+		tryFaults({ program, seeds: 2, extraMs: 400_000, model: pit(broken), rule, strict: true, thorough: "all" }));
+
+it("keeps the cellar dry with either pump, if the other boards stay away for longer than a flood takes", () =>
+	tryFaults({ program, seeds: 1, faults: 0, extraMs: 0, goalMs: 1000 * FLOODED, model: pit(), rule, thorough: "all" }));

@@ -11,7 +11,7 @@ const OF_SITE = Object.freeze({ site: true });
 
 export default function main() {
 	const cluster = new Cluster();
-	sendAlerts(cluster, { site: "Well" });
+	sendAlerts(cluster, { site: "Well", remindMinutes: 15 });
 	servePage(cluster, "well", entities);
 	// The record tells the page whether the pump runs, and counts its hours.
 	const record = outputRecord(cluster, "pump/record");

@@ -33,4 +33,4 @@ it("stops the pump and sends a message when the well is dry", async () => {
 });
 
 it("never runs two pumps under random faults", () =>
-	tryFaults({ program, seeds: 2, rule: neverTwoPumps, goal: onePump, goalMs: 20_000, strict: true, thorough: true }));
+	tryFaults({ program, seeds: 2, rule: neverTwoPumps, goal: onePump, goalMs: 20_000, strict: true, thorough: "all" }));

@@ -27,7 +27,8 @@ import { compileForRiscv } from "../../host/build/moddable/riscv";
 import { writeSettings } from "../../host/build/moddable/sdkconfig";
 import { ROOT } from "../../host/paths";
 import { npmCommand } from "../../host/terminal/npm-command";
-import { addTools, BALSA, installPackage, PROJECTS, writeProject } from "./package/projects";
+import { loadEach, measureExamples, testExamples } from "./check-drivers";
+import { addTools, BALSA, installPackage, PROJECTS, SENSORS, writeProject } from "./package/projects";
 
 const MANIFEST = join(ROOT, "manifest.json");
 const LIBRARY = join(ROOT, "manifest-library.json");
@@ -142,7 +143,10 @@ function* casesOf(sdk: string, scratch: string, applications: boolean): Generato
 	if (!applications) return;
 	yield* firmwareCases(sdk, scratch, "firmware-f", PROFILE_F);
 	yield* firmwareCases(sdk, scratch, "hardware-check", join(ROOT, "scripts/verify/hardware/program/manifest.json"));
-	for (const name of PROJECTS) yield* projectCases(sdk, scratch, name);
+	for (const name of [...PROJECTS, SENSORS]) yield* projectCases(sdk, scratch, name);
+	yield { title: "sensors load", check: () => loadEach(sdk, join(scratch, "drivers")) };
+	yield { title: "sensors under faults", check: () => testExamples(join(scratch, "tested")) };
+	yield { title: "sensors in XS", check: () => measureExamples(join(scratch, "measured")) };
 }
 
 async function problemsOf({ check }: Case): Promise<string[]> {

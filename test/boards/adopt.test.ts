@@ -136,7 +136,6 @@ describe("balsa adopt on blank emulated boards", () => {
 			await balsa(["net", "router", "off", ...from]);
 			await launcher.until(() => FIRST.every((id, at) => count(id, /^joined the network/m) > joins[at]));
 		};
-		await balsa(["member", "set", "--level", "6"]);
 		const own = { "new network": "farm", "/dev/ttyUSB0": consolePath(folder, 2) };
 		await balsa([...commandsIn("docs/network.md", "--cable", own)[0], ...farm.slice(2, 4)]);
 		await move([], farm);

@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ROOT, VERSION } from "../../../host/paths";
+import { writeSensorProject } from "../sensors-page";
 
 /** By name: the options of `balsa new`. */
 const NEW: Readonly<Record<string, string[]>> = { "new-javascript": [], "new-typescript": ["--typescript"] };
@@ -12,6 +13,8 @@ const EXAMPLES = readdirSync(join(ROOT, "examples"), { recursive: true, encoding
 	.sort();
 
 export const PROJECTS: readonly string[] = [...Object.keys(NEW), ...EXAMPLES];
+/** The examples of docs/sensors.md, which need the SDK. */
+export const SENSORS = "sensors";
 /** What `npx balsa` runs in a project. */
 export const BALSA = "node_modules/.bin/balsa";
 
@@ -30,12 +33,13 @@ export function addTools(folder: string): void {
 		symlinkSync(join(ROOT, "node_modules", name), join(folder, "node_modules", name));
 }
 
-/** @param folder with the package and the tools @param name one of PROJECTS @returns the project's folder */
+/** @param folder with the package and the tools @param name SENSORS, or one of PROJECTS @returns the project's folder */
 export function writeProject(folder: string, name: string): string {
 	const project = join(folder, "projects", name.replace("/", "-"));
 	mkdirSync(project, { recursive: true });
 	symlinkSync(join(folder, "node_modules"), join(project, "node_modules"));
-	if (name in NEW) {
+	if (name === SENSORS) writeSensorProject(project, ["celsius", "humidity", "flow", "watts"]);
+	else if (name in NEW) {
 		writeFileSync(join(project, `balsa-${VERSION}.tgz`), "");
 		execFileSync(BALSA, ["new", ".", ...NEW[name]], { cwd: project });
 	} else {

@@ -51,6 +51,15 @@ describe("balsa new", () => {
 		const manifests = ["application", "alerts", "page"].map((name) => `./node_modules/balsa/manifest-${name}.json`);
 		assert.deepEqual([config.sparePath, include], ["1", manifests]);
 		assert.match(read("main.test.mjs"), /well is dry.*router is off/s);
+		assert.match(read("main.js"), /remindMinutes: 15/);
+	});
+
+	it("writes the manifest that the guide shows, and a test with all faults", async () => {
+		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
+		await runCommand(["new", folder]);
+		const [, shown] = /```json\n(.*?)```/s.exec(read("docs/application.md", ROOT)) ?? [];
+		assert.deepEqual({ ...JSON.parse(read("manifest.json")), build: { NAME: "pump" } }, JSON.parse(shown));
+		assert.match(read("main.test.mjs"), /thorough: "all"/);
 	});
 
 	it("lists each file of a whole site that it has written", async () => {

@@ -1,0 +1,230 @@
+/** Drivers from an SDK, and the simulated hardware below them. `npm run check:moddable` runs the real SDK's drivers. */
+import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { bundleProgram } from "../../../host/build/emulated/program";
+import { type Board, Boards, type BoardsOptions } from "../../../host/exports/testing";
+import { tryQuietly } from "../../../host/testing/faults/try-faults";
+import { readingsOf, writeSensorProject } from "../../../scripts/build/sensors-page";
+import { page } from "../../docs/references";
+import { projects } from "./project";
+
+const SAY = `const say = (...values) => trace("said " + values + "\\n");`;
+const QUICK = { boards: 1, key: false, strict: true };
+const saidBy = ({ lines }: Board) => lines.flatMap((line) => (line.startsWith("said ") ? line.slice(5) : []));
+
+function write(folder: string, files: Record<string, string>): void {
+	for (const [name, text] of Object.entries(files)) {
+		mkdirSync(dirname(join(folder, name)), { recursive: true });
+		writeFileSync(join(folder, name), text);
+	}
+}
+
+async function said(program: string, options: Partial<BoardsOptions> = {}): Promise<string[]> {
+	const boards = await Boards.start({ program, ...QUICK, ...options });
+	await boards.advance(3000);
+	return saidBy(boards.all[0]);
+}
+
+describe("a driver of the SDK", () => {
+	const project = projects();
+	const named = process.env["MODDABLE"];
+	const PROGRAM = `import sample from "embedded:sensor/Probe"; ${SAY}\nsay(sample());`;
+	const MANIFEST = { include: ["./node_modules/balsa/manifest-io.json", "$(MODULES)/drivers/probe/manifest.json"] };
+
+	function install(driver: string): void {
+		const modules = { "embedded:sensor/Probe": "$(HERE)/probe" };
+		write((process.env["MODDABLE"] = dirname(project(""))), {
+			"xs/includes/xsmc.h": "",
+			"modules/drivers/probe/manifest.json": JSON.stringify({
+				build: { HERE: "$(MODDABLE)/modules/drivers/probe" },
+				modules,
+			}),
+			"modules/drivers/probe/probe.js": driver,
+		});
+	}
+	beforeEach(() =>
+		install(`import CRC8 from "crc"; export default () => new CRC8(0x31, 0xff).checksum(Uint8Array.of(0xbe, 0xef));`),
+	);
+	after(() => (named === undefined ? delete process.env["MODDABLE"] : (process.env["MODDABLE"] = named)));
+
+	it("loads in a test and for an emulated board", async () => {
+		assert.deepEqual(await said(project(PROGRAM, MANIFEST)), [String(0x92)]);
+		assert.match((await bundleProgram(project(PROGRAM, MANIFEST))).code, /Uint8Array.of\(190, 239\)/);
+	});
+
+	it("gives way to a stand-in, with and without an SDK", async () => {
+		for (process.env["MODDABLE"] of [process.env["MODDABLE"], dirname(project(""))])
+			assert.deepEqual(
+				await said(project(PROGRAM, MANIFEST), { modules: { "embedded:sensor/Probe": () => () => 7 } }),
+				["7"],
+			);
+	});
+
+	it("gives way to a package of the same name", async () => {
+		const program = project(`import crc from "crc"; ${SAY} say(crc);`);
+		write(dirname(program), { "node_modules/crc/index.js": "export default 5;" });
+		assert.deepEqual(await said(program), ["5"]);
+	});
+
+	it("has its exception blamed on the program's line", () => {
+		install(`export default () => { throw new Error("no device"); };`);
+		return assert.rejects(
+			tryQuietly({ program: project(PROGRAM, MANIFEST), ...QUICK }, false),
+			/no device\n.*main.js:2/,
+		);
+	});
+
+	it("says what to do if it cannot load", async () => {
+		await assert.rejects(said(project(PROGRAM)), /add its manifest to "include"/);
+		await assert.rejects(
+			said(project(PROGRAM, { include: "$(MODULES)/drivers/prob/manifest.json" })),
+			/Correct that path/,
+		);
+		for (const driver of [
+			`export default function () @ "xs_probe";`,
+			`export default () => native("xs_probe").call();`,
+		]) {
+			install(driver);
+			await assert.rejects(said(project(PROGRAM, MANIFEST)), /has functions in C.*stand-in/);
+		}
+		process.env["MODDABLE"] = dirname(project(""));
+		for (const load of [said, bundleProgram]) await assert.rejects(load(project(PROGRAM, MANIFEST)), /Install the SDK/);
+	});
+});
+
+describe("simulated sensors", () => {
+	const project = projects();
+	const BUS = `import OneWire from "onewire"; ${SAY} const bus = new OneWire({ pin: 2 });
+		const send = (id, ...bytes) => (bus.select(id), bytes.forEach((byte) => bus.write(byte)));
+		const read = (id) => { send(id, 0xbe); const all = bus.read(9); return OneWire.crc(all) ? "bad" : new Int16Array(all, 0, 1)[0] / 16; };
+		const timed = (act, start = Time.ticks) => [act(), Time.delta(start)];`;
+	const onBus = (code: string, ...sensors: Parameters<Board["attachOneWire"]>[1]) =>
+		said(project(BUS + code), { wire: (board) => board.attachOneWire(2, sensors) });
+	const COUNTER = `import PulseCount from "embedded:io/pulsecount"; ${SAY} new Cluster();`;
+
+	it("have the check values of common CRCs", async () => {
+		const code = `import { CRC8, CRC16 } from "crc"; const text = ArrayBuffer.fromString("123456789");
+			const all = [new CRC8(7), new CRC8(0x31, 0, true, true), new CRC16(0x8005, 0xffff, true, true), new CRC16(0x1021, 0xffff, 0, 0, 0xffff)];
+			say(all.map((crc) => (crc.checksum(text.slice(0, 4)), crc.checksum(text.slice(4)).toString(16))), OneWire.crc(text));`;
+		assert.deepEqual(await onBus(code), ["f4,a1,4b37,d64e,161"]);
+	});
+
+	it("give 85 degrees until a DS18B20 has converted, which is quicker and coarser with 9 bits", async () => {
+		const code = `const ids = bus.search(); send(ids[0], 0x4e, 0, 0, 0x1f); bus.reset(); bus.write(0xcc); bus.write(0x44);
+			for (const ms of [0, 100, 650]) { Timer.delay(ms); say(ids.map(read)); }`;
+		assert.deepEqual(await onBus(code, { celsius: -10.125 }, { celsius: 21.8 }), ["85,85", "21.5,85", "21.5,-10.125"]);
+	});
+
+	it("block the board during a search of the 1-Wire bus, and give the ids as an ESP32 does", async () => {
+		const code =
+			"say(timed(() => bus.search().map(OneWire.hex)), bus.isPresent(bus.search()[0]), bus.isPresent(new ArrayBuffer(8)));";
+		assert.match(`${await onBus(code, { celsius: 0, serial: 0xa1b2c3d4e5f6 })}`, /^..a1b2c3d4e5f628,104,true,false$/);
+	});
+
+	it("read ones from an empty 1-Wire bus, and after two seconds zeros from a shorted one", async () => {
+		const code = "say(timed(() => read(new ArrayBuffer(8))));";
+		assert.deepEqual([await onBus(code), await onBus(code, { celsius: 9, holdsBus: true })], [["bad,7"], ["0,2000"]]);
+	});
+
+	it("count an encoder in both directions, also while the board is blocked, up to the hardware's limit", async () => {
+		const program = project(
+			`${COUNTER} new PulseCount({ signal: 2, control: 3, onReadable() { say(this.read()); } }).write(100);`,
+		);
+		const boards = await Boards.start({ program, ...QUICK });
+		const [board] = boards.all;
+		await boards.advance(1000);
+		for (const [cycles, ...pins] of [
+			[5, 2, 3],
+			[2, 3, 2],
+			[8192, 2, 3],
+			[9, 2],
+		]) {
+			board.pause(300);
+			for (let half = 1; half <= 2 * cycles; half++) for (const pin of pins) board.setPin(pin, half % 2);
+			await boards.advance(500);
+		}
+		assert.deepEqual(saidBy(board), ["120", "112", "113", "113"]);
+	});
+
+	it("warn of a PulseCount with one signal, and refuse one on a C3", async () => {
+		const code = `${COUNTER} new PulseCount({ signal: 2 });`;
+		await assert.rejects(said(project(code)), /counts each pulse up and down again/);
+		await assert.rejects(said(project(code, { balsa: { target: "esp32/esp32c3" } })), /no hardware/);
+	});
+
+	it("serve the examples of docs/sensors.md that need no SDK", async () => {
+		const program = writeSensorProject(dirname(project("")), ["flow", "watts"]);
+		const model = ({ all, notes, nowMs }: Boards) => notes["isCut"] || all[0].setPin(3, Number(nowMs % 500 > 0));
+		const goal = ({ all }: Boards) => /^(1.9|2|2.1),1500$/.test(`${readingsOf(all[0])}`);
+		const boards = await Boards.start({ program, ...QUICK, model });
+		await boards.until(goal);
+		boards.notes["isCut"] = true;
+		boards.all[0].attachSerial(1, null);
+		await boards.until(() => readingsOf(boards.all[0]) === ",", 22_000);
+		const report = await tryQuietly({
+			program,
+			...QUICK,
+			model,
+			goal,
+			seeds: 1,
+			faults: 0,
+			extraMs: 0,
+			thorough: "all",
+		});
+		assert.doesNotMatch(`${report.notes}`, /serial port/);
+	});
+});
+
+describe("the cluster level of a project", () => {
+	const project = projects();
+	const CONTACT = `import { alarm, faultContact } from "balsa/recipes"; const cluster = new Cluster(); faultContact(cluster, 2);`;
+	const OF_SITE = `alarm(cluster, "a", undefined, { site: true });`;
+	const notesOf = async (code: string, manifest: object) =>
+		`${(await tryQuietly({ program: project(code, manifest), boards: 1, key: false, seeds: 1, faults: 0, extraMs: 0 })).notes}`;
+
+	it("gets a note if the program needs a higher one", async () => {
+		const atFive = { config: { clusterLevel: "5" } };
+		assert.match(await notesOf(CONTACT, { modules: {} }), /faultContact needs cluster level 5, .* of level 3/);
+		assert.match(await notesOf(CONTACT + OF_SITE, atFive), /alarm with site: true needs cluster level 6/);
+		assert.equal(await notesOf(`${CONTACT} // ${OF_SITE}`, atFive), "");
+		assert.equal(await notesOf("new Cluster(); const problems = () => {}; problems();", { modules: {} }), "");
+	});
+});
+
+describe("the wiring of docs/application.md for a machine that must not stop", () => {
+	const project = projects();
+
+	/** A pit that floods in two minutes, under a program that throws on all boards while pin 3 is high. */
+	async function crash(hasRelay: boolean): Promise<void> {
+		const [code] = /(?<=```js\n)[^`]*faultContact[^`]*/.exec(page("application.md")) ?? [];
+		const program = project(
+			`const cluster = new Cluster(); ${code} Timer.repeat(() => (Digital.read(3) ? bug() : pump.write(Digital.read(1))), 5000);`,
+			{ config: { clusterLevel: "7" } },
+		);
+		const pit = { level: 0, bypassMs: 0 };
+		function model(boards: Boards, stepMs: number): void {
+			const isBypassed = hasRelay && boards.high(5).length === 0;
+			const pumps = boards.high(4).length > 0 || (isBypassed && pit.level > 60);
+			pit.level = Math.max(0, pit.level + ((pumps ? -3 : 1) * stepMs) / 1000);
+			pit.bypassMs += isBypassed ? stepMs : 0;
+			for (const board of boards.all) board.setPin(1, Number(pit.level > 30));
+		}
+		const boards = await Boards.start({
+			program,
+			key: false,
+			model,
+			rule: () => pit.level < 120,
+			expectedErrors: /bug/,
+		});
+		await boards.advance(150_000);
+		assert.ok(pit.bypassMs < 10_000);
+		for (const board of boards.all) board.setPin(3, 1);
+		await boards.advance(600_000);
+	}
+
+	it("is needed, because a crash stops a job that runs without a majority", () =>
+		assert.rejects(crash(false), /the rule does not hold/));
+
+	it("keeps the pit dry while the program crashes on all boards", () => crash(true));
+});
