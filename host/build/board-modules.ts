@@ -7,7 +7,7 @@ import { ANY_CHIP, CHIP_MODELS } from "../../platform/simulated/chips";
 import { provided } from "../../platform/simulated/provided";
 import { ROOT } from "../paths";
 import { readJsonModule } from "../system/text-file";
-import { type Drivers, driversOf, isInSdk, needsC } from "./moddable/drivers";
+import { type Drivers, driversOf, isInSdk, needsC } from "./drivers";
 import { targetIn } from "./project";
 
 /** By name of a module that the host provides: the names of its exports. */

@@ -264,7 +264,7 @@ export class Boards {
 		);
 		for (const { notes = [], path } of [program, clientProgram])
 			for (const text of [...misplacedSettings(path), ...notes]) this.usage.note(text);
-		for (const text of lowLevel(program)) this.usage.note(text);
+		for (const text of lowLevel(program.path, program.files)) this.usage.note(text);
 		const bench: Bench = {
 			...firmwareOf(program, profile, options),
 			usage: this.usage,

@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { measureMemory } from "../../host/build/chip/memory";
-import { driversOf, needsC } from "../../host/build/moddable/drivers";
+import { driversOf, needsC } from "../../host/build/drivers";
 import { Boards, tryFaults } from "../../host/exports/testing";
 import { ROOT } from "../../host/paths";
 import { readingsOf, writeSensorProject } from "./sensors-page";
@@ -10,7 +10,11 @@ import { readingsOf, writeSensorProject } from "./sensors-page";
 const SENSORS = "modules/drivers/sensors";
 const [HEATER, FAN] = [18, 19];
 
-const problemsOf = (work: Promise<unknown>) => work.then(() => [], (error) => [String(error)]);
+const problemsOf = (work: Promise<unknown>) =>
+	work.then(
+		() => [],
+		(error) => [String(error)],
+	);
 
 /** Imports each driver on a simulated board. Only those with parts in C may fail. */
 export async function loadEach(sdk: string, folder: string): Promise<string[]> {
@@ -30,7 +34,9 @@ export async function loadEach(sdk: string, folder: string): Promise<string[]> {
 		problems.push(...(await problemsOf(loaded)).map((problem) => `${name}: ${problem}`));
 	}
 	const count = all.length - inC.length - problems.length;
-	console.log(`  ${count} of ${all.length} drivers load; these need C: ${inC.map((name) => basename(name)).join(", ")}`);
+	console.log(
+		`  ${count} of ${all.length} drivers load; these need C: ${inC.map((name) => basename(name)).join(", ")}`,
+	);
 	return problems;
 }
 

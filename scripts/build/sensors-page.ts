@@ -35,5 +35,8 @@ export function writeSensorProject(folder: string, readings: readonly string[]):
 
 /** @returns what a board with such a program has printed last */
 export function readingsOf({ lines }: { readonly lines: readonly string[] }): string | undefined {
-	return lines.findLast((line) => line.startsWith("readings "))?.slice("readings ".length);
+	return [...lines]
+		.reverse()
+		.find((line) => line.startsWith("readings "))
+		?.slice("readings ".length);
 }

@@ -5,7 +5,7 @@ import { transformSync } from "esbuild";
 import { Refusal } from "../../../platform/node/refusal";
 import { readJsonModule } from "../../system/text-file";
 import { BELOW_DRIVERS, SIMULATED } from "../board-modules";
-import { type Drivers, needsC } from "../moddable/drivers";
+import { type Drivers, needsC } from "../drivers";
 import { EXTRAS, lackOf } from "../moddable/extras";
 import { importsOf, nativesOf } from "../moddable/imports";
 import { isBalsas, type Manifest, readManifest } from "../moddable/manifest";
@@ -61,6 +61,7 @@ function checkNatives({ modules, sources }: Manifest): void {
  */
 export function loadedBy(manifest: Manifest, drivers?: Drivers): Map<string, Module | undefined> {
 	checkNatives(manifest);
+	const advice = drivers?.advice ?? "";
 	const loaded = new Map<string, Module | undefined>();
 	const follow = (name: string, importer: string): void => {
 		if (loaded.has(name)) return;
@@ -72,7 +73,7 @@ export function loadedBy(manifest: Manifest, drivers?: Drivers): Map<string, Mod
 		if (path === undefined)
 			throw new Refusal(
 				"NO_MODULE",
-				`${importer} imports ${name}, which the manifest does not name. Add a module of your own to "modules" of manifest.json. Of the SDK's modules, only these are simulated: ${OF_SDK.join(", ")}. ${drivers?.advice ?? ""}`,
+				`${importer} imports ${name}, which the manifest does not name. Add a module of your own to "modules" of manifest.json. Of the SDK's modules, only these are simulated: ${OF_SDK.join(", ")}. ${advice}`,
 			);
 		if (!manifest.modules.has(name) && needsC(path)) throw onlyOnChip(path);
 		let { code, origin } = javascriptOf(path);

@@ -4,7 +4,6 @@ import type { Plugin } from "esbuild";
 import { EXTRAS, lackOf } from "../../build/moddable/extras";
 import { findLowLevel } from "../../build/needed-level";
 import { clusterLevelIn, manifestIn } from "../../build/project";
-import type { Program } from "../program";
 
 /** esbuild names each file of a bundle in a comment. These stand in for the modules that manifest-io.json brings. */
 const OF_IO = /^\s*\/\/ .*simulated\/modules\/(analog|i2c|provider|pulsecount|pwm|serial|smbus|sntp)\.ts$/m;
@@ -48,8 +47,8 @@ export function misplacedSettings(mainFile: string): string[] {
 }
 
 /** @returns a note if the program needs a higher level than its chips will get. Without a manifest, nobody knows theirs */
-export function lowLevel({ files, path }: Program): string[] {
-	const folder = dirname(path);
+export function lowLevel(mainFile: string, files: readonly string[]): string[] {
+	const folder = dirname(mainFile);
 	return Object.keys(manifestIn(folder)).length === 0 ? [] : findLowLevel(files, clusterLevelIn(folder));
 }
 

@@ -1,9 +1,9 @@
 /** Finds the drivers that a project's manifest takes from the user's Moddable SDK, so that they run without a chip too. */
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { Refusal } from "../../../platform/node/refusal";
-import { findSdk, whereSought } from "./installed";
-import { isBalsas, type Locate, type Manifest, readManifest } from "./manifest";
+import { Refusal } from "../../platform/node/refusal";
+import { findSdk, whereSought } from "./moddable/installed";
+import { isBalsas, type Locate, type Manifest, readManifest } from "./moddable/manifest";
 
 const SDK = "$(MODDABLE)";
 /** The folders with drivers, and with the modules that they import. The rest of the SDK is the platform below them. */
