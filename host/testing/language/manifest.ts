@@ -46,10 +46,10 @@ export function misplacedSettings(mainFile: string): string[] {
 	});
 }
 
-/** @returns a note if the program needs a higher level than its chips will get. Without a manifest, nobody knows theirs */
+/** @returns a note if the program needs a higher level than its chips will get. A manifest without includes builds none */
 export function lowLevel(mainFile: string, files: readonly string[]): string[] {
 	const folder = dirname(mainFile);
-	return Object.keys(manifestIn(folder)).length === 0 ? [] : findLowLevel(files, clusterLevelIn(folder));
+	return listedBeside(mainFile, "include").length === 0 ? [] : findLowLevel(files, clusterLevelIn(folder));
 }
 
 /** @returns a list of the manifest beside a program; empty if there is no manifest */

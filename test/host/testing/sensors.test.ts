@@ -180,15 +180,16 @@ describe("the cluster level of a project", () => {
 	const project = projects();
 	const CONTACT = `import { alarm, faultContact } from "balsa/recipes"; const cluster = new Cluster(); faultContact(cluster, 2);`;
 	const OF_SITE = `alarm(cluster, "a", undefined, { site: true });`;
+	const PLAIN = { include: ["./node_modules/balsa/manifest-application.json"] };
 	const notesOf = async (code: string, manifest: object) =>
 		`${(await tryQuietly({ program: project(code, manifest), boards: 1, key: false, seeds: 1, faults: 0, extraMs: 0 })).notes}`;
 
 	it("gets a note if the program needs a higher one", async () => {
-		const atFive = { config: { clusterLevel: "5" } };
-		assert.match(await notesOf(CONTACT, { modules: {} }), /faultContact needs cluster level 5, .* of level 3/);
+		const atFive = { ...PLAIN, config: { clusterLevel: "5" } };
+		assert.match(await notesOf(CONTACT, PLAIN), /faultContact needs cluster level 5, .* of level 3/);
 		assert.match(await notesOf(CONTACT + OF_SITE, atFive), /alarm with site: true needs cluster level 6/);
 		assert.equal(await notesOf(`${CONTACT} // ${OF_SITE}`, atFive), "");
-		assert.equal(await notesOf("new Cluster(); const problems = () => {}; problems();", { modules: {} }), "");
+		assert.equal(await notesOf("new Cluster(); const problems = () => {}; problems();", PLAIN), "");
 	});
 });
 
