@@ -51,7 +51,7 @@ export abstract class BackgroundRequest extends Request {
 	/** Names the request in a message on the console. */
 	protected abstract get subject(): string;
 
-	/** The same with the arguments, for a refusal that they may have caused. */
+	/** Names the request together with its arguments, for a message about a refusal that the arguments may have caused. */
 	protected get details(): string {
 		return this.subject;
 	}

@@ -12,7 +12,7 @@ import type { Route } from "./host";
  */
 const SESSION_PAUSE_MS = 50;
 
-/** A request that hurries waits for this fraction of the time that is left. That gives thirty tries in three seconds. */
+/** Near its deadline, a request is retried after 1/16 of the remaining time. That gives thirty tries in three seconds. */
 const TRIES_LEFT = 16;
 const HURRIED_MS_MIN = 50;
 /** A leader that has missed three heartbeats is probably dead, and more tries would only be in the way of the election. */
@@ -20,7 +20,7 @@ const LEADER_SILENCE_MS = 500;
 
 /** What the queue needs from the program's side (side.ts). */
 export interface Caller {
-	/** Is called once. The route gives the client's answers to `calls`. */
+	/** Creates the connection to the leader, which passes its answers to `calls`. It is called once. */
 	route(calls: Calls): Route;
 	/** @returns true if this board's copy shows that the store has evicted a session */
 	hasEvicted(session: number): boolean;

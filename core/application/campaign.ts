@@ -65,7 +65,7 @@ export interface LeadOptions {
 	onStop(): unknown;
 }
 
-/** The type of each option, for `checkOptions`. `share` inherits most of these options, and so it does this table. */
+/** The type of each option of `lead`, for `checkOptions`. `share` reuses most of this table. */
 export const LEAD_OPTIONS: Readonly<Record<keyof LeadOptions, string>> = Object.freeze({
 	seconds: "number",
 	exact: "boolean",
@@ -133,7 +133,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	token = 0;
 	/** When the job began to run on this board; 0 while it does not run. */
 	startedMs = 0;
-	/** Only a job that has failed pays for the field. */
+	/** The job's recent failures. To save RAM, the field is created at the first failure. */
 	declare failure?: Failure | undefined;
 	readonly place: Own;
 	readonly options: Partial<LeadOptions>;
@@ -144,7 +144,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	private stopsByMs = 0;
 	/** The backoff after the last failure; 0 if the job has started well since. */
 	private pauseMs = 0;
-	/** Only a job with outputs pays for the field. */
+	/** The job's pins. To save RAM, the field is created with the first output. */
 	declare outputs?: Outputs;
 
 	constructor(runtime: Runtime, place: Own, options: Partial<LeadOptions>) {
@@ -247,7 +247,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		return this.isRunning || (this.place.isWaiting && (this.pauseMs === 0 || nowMs >= this.place.returnsMs));
 	}
 
-	/** The lease counts the job while it has a token, and while it stops. */
+	/** Sets the fencing token, and tells the lease whether this job depends on it, so that it is not revoked too early. */
 	private setToken(token: number): void {
 		if (this.token === 0 && token > 0) this.place.lease.beginJob();
 		if (this.token > 0 && token === 0) this.place.lease.endJob();
@@ -283,7 +283,8 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		this.startedMs = Math.max(1, nowMs);
 		this.setToken(token);
 		if (this.outputs) {
-			// The remembered levels apply only in the next turn, so that `onStart` and the watches can correct them first.
+			// The pins are driven only from the next turn on, so that `onStart` and the watches can first correct their
+			// levels.
 			this.outputs.begin(this.untilMs, token > 0);
 			this.runtime.host.wake();
 		}

@@ -103,7 +103,7 @@ export function checkCall(options: CallOptions, types: Readonly<Record<string, s
 	return timeoutFrom(options);
 }
 
-/** For a second argument. A method that is passed to `Array.map` gets an index there. */
+/** Ignores a number in place of the options, because a method that is passed to `Array.map` gets an index there. */
 export function withoutIndex(options: CallOptions): CallOptions {
 	return typeof options === "number" ? {} : options;
 }

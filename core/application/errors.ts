@@ -11,7 +11,7 @@ const EVENT_PAUSE_MS = 60_000;
 
 /** Used like a reason of core/reasons.ts: the program has closed its `Cluster`. */
 export const CLOSED = -1;
-/** Likewise: the call's own timeout has passed, or its signal has cancelled it. */
+/** Two further reasons that exist only on the caller's side: the call has timed out, or its signal has cancelled it. */
 export const TIMEOUT = -2;
 export const CANCELLED = -3;
 const OWN_CODES: readonly string[] = Object.freeze(["CLOSED", "TIMEOUT", "CANCELLED"]);
@@ -130,7 +130,7 @@ export function report(runtime: Runtime, kind: number, name: string, thrown: unk
 	runtime.side.noteException(kind, errorKind, runtime.exceptions);
 }
 
-/** Not every object can become a string. */
+/** Describes a thrown value. It does not convert objects, because `String` throws for some of them. */
 function textOf(thrown: unknown): string {
 	return typeof thrown === "object" ? "an object" : String(thrown);
 }

@@ -26,18 +26,21 @@ export const TTL_SECONDS_MAX = 31_536_000;
 /** Two clocks that each err by 1 % differ by less than this factor. */
 export const DRIFT = 1.021;
 
-/** The values of the key. */
+/** The values of the key through which writers find the shared lease: it is being requested, or it has been granted. */
 const GRANTING = "?";
 const GRANTED = "~";
 /** How long a writer waits for another one that has announced a lease. */
 const PATIENCE_MS = 3000;
-/** Clients announce at random moments within this time, because each attempt takes one of the few sessions. */
+/**
+ * A client waits for a random part of this time before it asks for a lease, because each attempt takes a scarce
+ * session.
+ */
 const SPREAD_MS = 1000;
 const POLL_MS = 500;
-/** How long the grant of a lease may take, and then its record, even if the put has less time left. */
+/** The least timeout for getting a lease, and again for storing its id, even if the put itself has less time left. */
 const STEP_MS = 10_000;
 
-/** Lasts from the request for a lease until that lease is recorded. */
+/** An activity that delays a sleep or a planned restart from the request for a lease until its id is stored. */
 class Granting implements Activity {
 	isOver = false;
 
@@ -57,12 +60,12 @@ export function isGranting({ activities }: Runtime): boolean {
 	return activities.some((one) => one instanceof Granting);
 }
 
-/** The steps of such a put. Like any put, they fail in an outage, or when too many calls wait. */
+/** A put with a time to live. Like any put, it fails in an outage, or when too many calls wait. */
 export class Expiry extends Wait {
 	override async insist<Result>(request: () => Promise<Result>): Promise<Result> {
 		this.check();
 		return request().catch((error) => {
-			// A crowd of sensors may have pushed this one's session out.
+			// Try once more, because many sensors that write at once may have evicted this client's session.
 			ignoring("OUTCOME_UNKNOWN")(error);
 			this.check();
 			return request();
@@ -75,7 +78,8 @@ export class Expiry extends Wait {
 		try {
 			await new Put(this.runtime, key, value, lease).start(this.timeoutMs);
 		} catch (error) {
-			// In a crowd of sensors, an answer and its session can both get lost.
+			// With many sensors, the answer may be lost and the session evicted. Read the key to see whether the put was
+			// applied.
 			ignoring("OUTCOME_UNKNOWN")(error);
 			const found = await this.read(bytesOfKept(key)).catch(() => undefined);
 			if (found?.lease !== lease || found.value.join() !== bytesOfKept(value).join()) throw error;
@@ -99,7 +103,7 @@ export class Expiry extends Wait {
 		}
 	}
 
-	/** @returns how long this writer leaves the next lease to others. A short timeout must leave time to get one */
+	/** @returns how long to wait for another writer to get the next lease; at most half of the time that the put has left */
 	private patienceMs(found: Entry | undefined): number {
 		const { host, side } = this.runtime;
 		const isAnnounced = found !== undefined && spellingOf(found.value) === GRANTING;
@@ -123,14 +127,15 @@ export class Expiry extends Wait {
 			if (!side.isMember && side.hasViews && runtime.nowMs + 2 * roundTripMs > this.endMs) await this.pause(Infinity);
 			return true;
 		}
-		// A client board would not notice if its session were evicted while it waits, and its put would end in doubt.
+		// Drop the session before waiting. A client would not notice its eviction, and the put would end as
+		// OUTCOME_UNKNOWN.
 		const attempts = calls.link.client?.attempts;
 		if (!side.isMember && attempts?.free(true)) attempts.session.gone();
 		return false;
 	}
 
 	private leftMs(lease: number): Promise<number | undefined> {
-		// The answer lists the lease's keys from the given one on, and none is wanted.
+		// The answer would also list the lease's keys from a given key on. Start at byte 255 to get none.
 		return this.call(
 			(client, call) => timeToLive(client, call, lease, Uint8Array.of(255), 0, 1),
 			(call) => call.leaseRemainingMs,

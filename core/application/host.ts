@@ -28,9 +28,9 @@ export interface Remote {
 	readonly link: Route;
 	/** The board's client key gives access only to keys that begin with this prefix. */
 	readonly prefix: string;
-	/** The default label of its jobs. */
+	/** The default label of the client's jobs. */
 	readonly label?: string;
-	/** As `Side.view`. A client board has no views. */
+	/** Opens a view of a range of keys, like `Side.view`. A client board lacks this call. */
 	view?(from: Uint8Array, to?: Uint8Array): View;
 	/** Puts the board into deep sleep, soon after the caller has returned. */
 	sleep(milliseconds: number): void;

@@ -28,7 +28,10 @@ const MARGIN_MS = 1000;
 /** The time of a lease unless the program chooses another. */
 export const LEASE_SECONDS = 5;
 export const SECONDS_MIN = 3;
-/** Only for an exact lease, because the floor would make it a lease of 4.8 s on which the board relies for one. */
+/**
+ * The shortest lease with `exact`. Without that option, the cluster would keep it for 4.8 s, so nothing would be
+ * gained.
+ */
 export const EXACT_SECONDS_MIN = 2;
 export const SECONDS_MAX = 300;
 /** How many times the board renews the lease within the time for which it relies on one answer. */
@@ -49,16 +52,16 @@ export class Lease extends BackgroundRequest implements Activity {
 	 * How many jobs run under this lease, each until the end of its `onStop`. The lease is not revoked while one runs.
 	 */
 	private jobs = 0;
-	/** True from the decision to revoke it until it is gone. */
+	/** True from the decision to revoke the lease until the lease is gone. */
 	isEnding = false;
 	readonly seconds: number;
 	/** The Raft term of the last answer, or of the last extra chance that `givesWay` has granted. */
 	private term = 0;
 	/** Until when the board tries to renew the lease. */
 	private renewsUntilMs = 0;
-	/** True if the lease has no floor. Only such a lease pays for the field. */
+	/** True if the cluster's minimum lease time of 4.8 s does not apply. To save RAM, other leases lack the field. */
 	declare private isExact?: true;
-	/** As for `hold`. Only such a lease pays for the field. */
+	/** Extra seconds for which the cluster keeps the lease, so that a load can ramp down. To save RAM, it is missing if 0. */
 	declare private followSeconds?: number;
 
 	constructor(runtime: Runtime, seconds: number) {
@@ -114,8 +117,8 @@ export class Lease extends BackgroundRequest implements Activity {
 	}
 
 	/**
-	 * At a follower, a job with a short lease may stop during an election. Only a program that has asked for an exact lease
-	 * takes that risk for a quicker takeover.
+	 * True if the Raft leadership should move away from this board, so that its death does not also cost an election. A
+	 * follower's short lease may lapse during an election, so short leases ask for that only with the option `exact`.
 	 */
 	get holdsJob(): boolean {
 		return this.jobs > 0 && (this.isExact || this.seconds >= LEASE_SECONDS);
@@ -137,7 +140,7 @@ export class Lease extends BackgroundRequest implements Activity {
 		return "a lease";
 	}
 
-	/** How long the board relies on one answer. */
+	/** How long the board may rely on the lease after it has sent a renewal that succeeds. */
 	get reliedMs(): number {
 		return this.seconds * 1000 - MARGIN_MS;
 	}
@@ -199,8 +202,8 @@ export class Lease extends BackgroundRequest implements Activity {
 		if (this.id === 0) return grant(client, call, this.seconds + (this.followSeconds ?? 0));
 		const { holdsJob, host, nowMs, side } = this.runtime;
 		if (this.isEnding && this.jobs === 0) {
-			// To confirm the session would cost a round trip on a link that is already too slow, while the job stands still.
-			// A member sees in its own store whether its session was evicted.
+			// Skip the check that the session still exists, because the extra round trip would delay the failover. A member
+			// sees in its own store whether its session was evicted.
 			const { session } = client.attempts;
 			if (side.isMember && this.isWanted && session.offer === 0) session.used(nowMs);
 			return revoke(client, call, this.id);
@@ -220,10 +223,10 @@ export class Lease extends BackgroundRequest implements Activity {
 		if (call.command !== GRANT) return;
 		this.id = call.lease;
 		this.grantRevision = call.revision;
-		// A lease has the floor until its first renewal.
+		// Renew an exact lease at once, because the cluster's minimum lease time applies until the first renewal.
 		if (this.isExact) this.hurry();
 		const { activities, side } = this.runtime;
-		// A load that needs time to follow needs it after a restart too, so the next boot must let such a lease expire.
+		// Note the leases for the next boot to revoke, except those that must stay while a load ramps down.
 		side.noteLeases(activities.map((one) => (one instanceof Lease && !one.followSeconds ? one.id : 0)));
 	}
 }
@@ -246,7 +249,7 @@ export class LastBoot implements Activity {
 		const ids = this.isOver ? undefined : runtime.side.notedLeases();
 		if (ids === undefined) return Infinity;
 		this.isOver = true;
-		// Such a lease has no holder, and no new holder will share it, because its `seconds` is 0.
+		// A `Lease` without holders revokes itself. No new holder will share this one, because its `seconds` is 0.
 		for (const id of ids) runtime.begin(new Lease(runtime, 0)).id = id;
 		return Infinity;
 	}

@@ -18,7 +18,7 @@ import type { Runtime } from "./runtime";
 
 /** The time for the end of a lease to reach the next waiter. */
 const HANDOVER_MS = 1500;
-/** The outputs' deadline moves on this often. */
+/** How often the deadline is extended at which the outputs switch off by themselves. */
 const TURN_MS = 250;
 
 export class LoneCampaign extends Campaign {
@@ -27,13 +27,14 @@ export class LoneCampaign extends Campaign {
 	private readonly afterMs: number;
 	/** The last time at which the board is known to have had a majority. */
 	private majorityMs: number;
-	/** Since when it has a majority; Infinity while it has none. */
+	/** Since when the board has had a majority; Infinity while it has none. */
 	private backMs = Infinity;
 
 	constructor(runtime: Runtime, place: Place, options: Partial<LeadOptions>) {
 		super(runtime, place, options);
 		this.afterMs = options.allowManyHoldersAfterMs ?? 0;
-		// A program that asks for the job only when it has work must not wait each time.
+		// Count from when the board lost its leader, so that a program that calls `lead` again does not wait the whole
+		// delay again.
 		this.majorityMs = Math.min(runtime.nowMs, runtime.calls.link.leaderlessSinceMs ?? Infinity);
 	}
 
@@ -43,7 +44,7 @@ export class LoneCampaign extends Campaign {
 		place.look();
 		const hasToken = this.tokenAt(nowMs) > 0;
 		this.followMajority(nowMs, hasToken);
-		// With so short a time, a holder that loses its majority goes on without a gap.
+		// If `allowManyHoldersAfterMs` is over before the lease is, a holder that loses its majority goes on without a gap.
 		const goesOn = this.isAlone || (hasToken && afterMs <= reliedMs);
 		return Math.min(this.run(nowMs, goesOn ? nowMs + reliedMs : place.firstUntilMs, this.isAlone), nowMs + TURN_MS);
 	}

@@ -19,7 +19,7 @@ const SECONDS = 10;
 const PAUSE_MS_MIN = 250;
 const PAUSE_MS_MAX = 60_000;
 
-/** What the program has asked for. */
+/** An ephemeral key as the program has put it. */
 export interface Wish {
 	readonly key: Uint8Array;
 	readonly value: Uint8Array;

@@ -25,7 +25,7 @@ interface Order<Result> {
 	readonly subject: string;
 	readonly timeoutMs?: number | undefined;
 	readonly verb: Verb;
-	/** As `Promised.result`. */
+	/** Makes the call's result from the leader's answer. */
 	result(call: Call): Result;
 }
 
@@ -52,7 +52,7 @@ export function rejecting<Result>(begin: () => Promise<Result>): Promise<Result>
 export abstract class Promised<Result> extends Request implements Activity {
 	declare isOver: boolean;
 	protected readonly runtime: Runtime;
-	/** Gets a promise also for a result, so that results and errors reach the program in their order. */
+	/** Resolves the program's promise. Results are wrapped in a promise like errors, so that both arrive in their order. */
 	protected resolve!: (outcome: Promise<Result>) => void;
 	/**
 	 * The result and its revision. The promise resolves only when this board's copy has reached that revision, so that
@@ -71,7 +71,7 @@ export abstract class Promised<Result> extends Request implements Activity {
 	/** Makes the result from an answer that is DONE or KEY_NOT_FOUND, before the bytes of the answer are gone. */
 	protected abstract result(call: Call): Result;
 	/**
-	 * Is called if the call ends with any other reason.
+	 * Is called if the call fails.
 	 * @returns true if the board keeps trying
 	 */
 	protected failed?(reason: number): boolean;
@@ -221,7 +221,7 @@ export class Put extends KeyCall<void> {
 	}
 
 	begin(client: Client, call: number): number {
-		// A put that waits is asked in each turn, and must not encode its value each time.
+		// Return before encoding the value, because a waiting put gets here in each turn.
 		if (client.attempts.free(true) === null) return BUSY;
 		const { key } = this;
 		const value = bytesOfKept(this.value);

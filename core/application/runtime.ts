@@ -27,7 +27,10 @@ export interface Activity {
 	readonly isPassive?: boolean;
 	/** True if it tells the owner of problems, and so goes on when the program has failed. */
 	readonly outlivesProgram?: boolean;
-	/** True for a lease under which a job runs that is better off at a follower (core/replica/placement). */
+	/**
+	 * True for the lease of a running job if the Raft leadership should move away from this board
+	 * (core/replica/placement).
+	 */
 	readonly holdsJob?: boolean;
 	/**
 	 * Says what keeps its work from being done, for the cluster's list of problems. A member asks about once a second,
@@ -36,7 +39,7 @@ export interface Activity {
 	problem?(): Finding | undefined;
 	/** @returns true if it drives this pin, so that nothing else may open it */
 	usesPin?(pin: number): boolean;
-	/** Only problems/reporter.ts has it. */
+	/** @returns the board's encoded problems. Only the activity of problems/reporter.ts has this method */
 	problemReport?(): Uint8Array;
 	/**
 	 * Does the work that is due.
@@ -56,9 +59,9 @@ export class Runtime {
 	exceptionEventMs = 0;
 	/** How often `closeAll` has run. It ends the waits that have begun before. */
 	closings = 0;
-	/** Belongs to recipes/receipts.ts. Only a program with recipes pays for the field. */
+	/** The state of recipes/receipts.ts. To save RAM, the field is created when a recipe first needs it. */
 	declare receipts?: { readonly key: Uint8Array };
-	/** Belongs to problems/sources.ts. Only a board with such sources pays for the field. */
+	/** The list of problems/sources.ts. To save RAM, the field is created when it is first needed. */
 	declare problemSources?: object[];
 	readonly activities: Activity[] = [];
 
@@ -68,7 +71,7 @@ export class Runtime {
 		this.calls = new Calls(this.side);
 	}
 
-	/** Whole milliseconds. */
+	/** The time of the host's clock, in whole milliseconds. */
 	get nowMs(): number {
 		return Math.floor(this.host.clock.milliseconds());
 	}
@@ -88,17 +91,17 @@ export class Runtime {
 		return false;
 	}
 
-	/** The answer to RECORD_JOBS. */
+	/** @returns the state of this board's jobs, as the answer to the request RECORD_JOBS */
 	jobReport(): number[] {
 		return jobReport(this.activities, this.nowMs);
 	}
 
-	/** Begins the keys that this board keeps for itself. */
+	/** The prefix of the keys that Balsa stores for this board's own bookkeeping. */
 	get prefix(): string {
 		return this.side.prefix;
 	}
 
-	/** Serves RECORD_PROBLEMS, from the last look. */
+	/** @returns the problems that the last check has found, as the answer to the request RECORD_PROBLEMS */
 	problemReport(): Uint8Array | undefined {
 		return this.activities.find((one) => one.problemReport)?.problemReport?.();
 	}
@@ -166,7 +169,7 @@ export class Runtime {
 		let dueMs = Infinity;
 		for (let at = 0; at < activities.length; at++) {
 			const activity = activities[at];
-			// Each reads the clock again, because a callback before it may have taken long.
+			// Read the clock again for each activity, because an earlier callback may have taken long.
 			dueMs = Math.min(dueMs, activity.turn(this.nowMs));
 			if (activity.isOver) activities.splice(at--, 1);
 		}

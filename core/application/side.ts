@@ -18,11 +18,11 @@ export interface Side extends Caller {
 	readonly isReady: boolean;
 	/** False on a client board, which cannot open a view. */
 	readonly hasViews: boolean;
-	/** Begins the keys that this board keeps for itself. */
+	/** The prefix of the keys that Balsa stores for this board's own bookkeeping. */
 	readonly prefix: string;
 	/** The default label of this board's jobs. */
 	readonly label: string;
-	/** As `View.changes`, for the whole store. On a client it is always NO_STATE. */
+	/** A counter that rises with each change of the store's keys or leases. On a client it is always NO_STATE. */
 	readonly changes: number;
 	/** The revision that the node has applied, whether the program may see it or not; 0 on a client. */
 	readonly applied: number;

@@ -1,6 +1,6 @@
-/** A rate limit: a burst at once, and then one for each pause. */
+/** A rate limit that allows a burst, and then one action per `pauseMs`. */
 export class TokenBucket {
-	/** When the pauses of all that was spent will have passed. */
+	/** When the bucket is full again. Each token that is spent adds `pauseMs` to this time. */
 	paidMs = 0;
 	private readonly pauseMs: number;
 
@@ -8,12 +8,12 @@ export class TokenBucket {
 		this.pauseMs = pauseMs;
 	}
 
-	/** @returns from when one more fits into a burst of this size */
+	/** @returns the earliest time at which a bucket of `burst` tokens has one to spend */
 	freeMs(burst: number): number {
 		return this.paidMs - (burst - 1) * this.pauseMs;
 	}
 
-	/** @param debtMax forgives what is owed beyond so many pauses */
+	/** Takes tokens, even from an empty bucket. @param debtMax the most tokens that may be missing from a full bucket */
 	spend(nowMs: number, count = 1, debtMax = Infinity): void {
 		this.paidMs = Math.min(Math.max(this.paidMs, nowMs) + count * this.pauseMs, nowMs + debtMax * this.pauseMs);
 	}

@@ -30,7 +30,7 @@ function check(reason: number): void {
 	if (reason !== DONE) throw new ClusterError(reason, "the transaction");
 }
 
-/** A builder whose unfinished program can wait in one small array. */
+/** A builder that can save an unfinished transaction in one small array, to free its RAM while a call waits. */
 class Builder extends TransactionBuilder {
 	save(): Uint16Array {
 		const used = this.bytes.subarray(0, this.ends[HEADER_INTEGERS - 1]);
@@ -58,7 +58,7 @@ export class Draft implements Transaction {
 	readonly changed: Uint8Array[] = [];
 	private readonly limits: Limits;
 	private state: Builder | Uint16Array | undefined;
-	/** The program, until the next change. */
+	/** Caches the encoded transaction until the next change. */
 	declare private finished?: ArrayBufferLike | undefined;
 
 	constructor(limits: Limits) {
@@ -79,7 +79,10 @@ export class Draft implements Transaction {
 		if (this.state instanceof Builder) this.state = this.state.save();
 	}
 
-	/** Is made only once. Repeated attempts come in an outage, when waiting calls leave no room for a builder. */
+	/**
+	 * The encoded transaction. It is cached, because retries come in an outage, when waiting calls leave no RAM to encode
+	 * it.
+	 */
 	get program(): ArrayBufferLike {
 		if (this.finished) return this.finished;
 		const { builder } = this;

@@ -60,7 +60,7 @@ export interface View {
 	 * @returns false if the view does not remember all of those changes. Then it reports none
 	 */
 	replay(prefix: Uint8Array, revision: number, listener: Listener): boolean;
-	/** @param id that a key of the view spells (core/client/keys.ts) */
+	/** @param id of a lease, as it is written in the name of one of the view's keys (core/client/keys.ts) */
 	hasLease(id: number): boolean;
 	/**
 	 * Lets a view over the network read only its first few keys, until `covers` asks for more. Call it before `reach`.
@@ -77,12 +77,12 @@ export interface View {
 	close?(): void;
 }
 
-/** @returns an entry that outlasts the buffer */
+/** @returns an entry with copies of the key and the value, so that the buffer can be reused */
 export function entryAt(bytes: Uint8Array, at: Located): Entry {
 	return entryOf(copyOf(bytes, at.keyOffset, at.keyLength), copyOf(bytes, at.valueOffset, at.valueLength), at);
 }
 
-/** It stands apart, because a function with an object literal does not become compact code. */
+/** Makes an entry. It is separate from its caller, because the build cannot optimize a function with an object literal. */
 function entryOf(
 	key: Uint8Array,
 	value: Uint8Array,

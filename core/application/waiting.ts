@@ -21,7 +21,7 @@ import { type Entry, entryAt } from "./view";
 /** The pause before a call is repeated in an outage. */
 const PAUSE_MS = 250;
 
-/** Used instead of a count of closings, for work that a planned restart waits for. */
+/** Given as `closings`, it lets a wait go on after the `Cluster` is closed, for work that a planned restart waits for. */
 export const OUTLASTING = 0x7fffffff;
 
 export interface WaitOptions extends CallOptions {
@@ -42,8 +42,8 @@ export class Wait {
 	private readonly closings: number;
 
 	/**
-	 * @param subject empty if a subclass has its own
-	 * @param closings the wait ends when `Runtime.closings` exceeds this
+	 * @param subject names the call in its error; empty if a subclass does that
+	 * @param closings the wait ends when the `Cluster` has been closed more often than this
 	 */
 	constructor(runtime: Runtime, subject: string, options: WaitOptions = {}, closings = runtime.closings) {
 		this.runtime = runtime;
@@ -122,7 +122,7 @@ export class Wait {
 	 * @throws the error, unless its cause is temporary
 	 */
 	recover(error: unknown): Promise<void> {
-		// Closing also ends the requests of a wait that outlasts it.
+		// Retry after CLOSED too: closing the `Cluster` cancels all requests, but some waits must go on after that.
 		if (!(error instanceof ClusterError && (error.isPassing || error.code === "CLOSED"))) throw error;
 		return this.pause(PAUSE_MS);
 	}
@@ -260,7 +260,7 @@ export abstract class Step<Result> extends Promised<Result> {
 
 	override end(reason: number, call: Call | null): void {
 		super.end(reason, call);
-		// Within a turn, `wake` has no effect.
+		// Wake the runtime from a microtask, because `wake` has no effect within a turn.
 		if (this.isPaused) void Promise.resolve().then(() => this.runtime.host.wake());
 	}
 
@@ -291,7 +291,7 @@ export abstract class Step<Result> extends Promised<Result> {
 	}
 
 	protected override fail(reason: number): void {
-		// Closing also ends the requests of a wait that outlasts it.
+		// Retry after CLOSED too: closing the `Cluster` cancels all requests, but some waits must go on after that.
 		if (!this.isOnce && (isPassing(reason) || reason === CLOSED)) this.dueMs = this.runtime.nowMs + PAUSE_MS;
 		else super.fail(reason);
 	}

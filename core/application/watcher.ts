@@ -68,7 +68,8 @@ export class Watcher implements Activity, Listener {
 		let end = 0;
 		for (const entry of view.entries(this.prefix)) {
 			if (entry.modRevision <= this.revision || !this.shows(entry)) continue;
-			// The first report may have a whole store, and all of its keys are new.
+			// The first report may cover the whole store. All its keys are new, so append them without a search for
+			// duplicates.
 			if (this.revision === NO_STATE) end = this.known.append(entry.key, end, end >> 3);
 			else this.known.add(entry.key);
 			this.report(entry.key, entry);
@@ -90,7 +91,7 @@ export class Watcher implements Activity, Listener {
 	private report(key: Uint8Array, entry: Entry | undefined): void {
 		const name = textOf(key);
 		const value = entry && valueAs(entry.value, this.asBytes);
-		// `guarded` would allocate two closures and a text for each key.
+		// Catch errors here, because the helper `guarded` would allocate two closures and a string for each key.
 		try {
 			const result = this.onChange(name, value as never);
 			if (result && result instanceof Promise) result.then(undefined, this.fail.bind(this, name));

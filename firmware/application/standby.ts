@@ -40,8 +40,8 @@ function forget(crashes: Crashes, module: Module, from = 0): void {
 }
 
 /**
- * Notes a call, if the next crash would leave the program out.
- * @returns what the program gets in place of `begun`
+ * Saves a call's arguments in the settings if one more crash would start safe mode, which then repeats the call.
+ * @returns the handle for the program, whose `close` also deletes the saved call
  */
 export function noteCall(crashes: Crashes, module: Module, first: unknown[], last: object, begun: { close(): void }) {
 	if (!crashes.isLastTry) return begun;

@@ -9,16 +9,16 @@ import { doubled } from "../background-request";
 
 export const RETRY_MS_MIN = 5000;
 export const RETRY_MS_MAX = 300_000;
-/** The pause after three failures, from which on the posts count as failing. */
+/** The backoff after three failed posts. From then on, the board reports that it cannot post. */
 export const FAILING_MS = 4 * RETRY_MS_MIN;
-/** Further posts wait for a retry, so that a flapping alarm cannot flood a server that never answers. */
+/** How many new posts may skip the backoff. The limit keeps a flapping alarm from flooding a server that never answers. */
 const FIRST_TRIES_MAX = 16;
 
 export class Backoff {
 	private pauseMs = 0;
 	private retryMs = 0;
 	private firstTries = 0;
-	/** How many boards take turns, this board's index among them, and the pauses so far. */
+	/** How many boards take turns at retrying, this board's index among them, and the number of pauses so far. */
 	private boards = 1;
 	private index = 0;
 	private turn = 0;
@@ -46,7 +46,10 @@ export class Backoff {
 		this.retryMs = retryMs;
 	}
 
-	/** @param ids of the boards that reach the server in vain. If this board is none of them, it retries by itself */
+	/**
+	 * Shares the retries among the boards whose posts reach the server but fail there.
+	 * @param ids of those boards. If this board is not one of them, it retries on its own schedule
+	 */
 	takeTurns(ids: readonly number[], id: number, nowMs: number): void {
 		const boards = ids.includes(id) ? ids.length : 1;
 		this.index = Math.max(0, ids.indexOf(id));
@@ -61,7 +64,7 @@ export class Backoff {
 	private pause(nowMs: number): void {
 		this.turn++;
 		this.pauseMs = doubled(this.pauseMs, RETRY_MS_MIN, RETRY_MS_MAX);
-		// To stay in step with the others, the time of the try itself must not count.
+		// Count the pause from when the retry was due, and not from its end, so that all boards keep the same schedule.
 		const isInStep = this.boards > 1 && nowMs < this.retryMs + RETRY_MS_MAX;
 		this.retryMs = (isInStep ? this.retryMs : nowMs) + this.pauseMs;
 	}

@@ -7,7 +7,8 @@
  *   reserve   24         2 hours           news, once for each subject
  *   quotas    3 × 12     40 minutes        the begins, reminders and ends of the program's alarms
  *
- * The first two make 212 posts a day. A quota adds no tokens, but lets a post borrow from the common bucket.
+ * A begin is the first post about a problem, and it is news if no board has posted that code and name (its subject).
+ * The first two buckets allow 212 posts a day. A quota adds no tokens, but lets a post borrow from the common bucket.
  */
 import { crc32c } from "../../bytes";
 import { countedBytes } from "../../text/problem-report";
@@ -20,10 +21,13 @@ const RESERVE = 24;
 const RESERVE_PAUSE_MS = 7_200_000;
 const QUOTA = 12;
 const QUOTA_PAUSE_MS = 2_400_000;
-/** The 16 alarms of a board, and its lack of a majority. */
+/** How many problems a cut-off board must be able to post: its 16 alarms, and its lack of a majority. */
 const OWN_PROBLEMS = 17;
 
-/** The ranks of posts, the most urgent first. News is a begin whose subject the owner has not heard of. */
+/**
+ * The priorities of posts, the most urgent first. NEWS announces a problem of which the owner has not heard from any
+ * board.
+ */
 export const NEWS = 0;
 export const BEGIN = 1;
 export const REMINDER = 2;
@@ -46,11 +50,14 @@ export class Budget {
 	private readonly common = new TokenBucket(PAUSE_MS);
 	private readonly reserve = new TokenBucket(RESERVE_PAUSE_MS);
 	private readonly quotas = [BEGIN, REMINDER, END].map(() => new TokenBucket(QUOTA_PAUSE_MS));
-	/** The checksums of the subjects that have had their token of the reserve. */
+	/** Checksums of the problems (code and name) that have used the reserve bucket, which each may do only once. */
 	private reserveUsers: number[] = [];
-	/** The tokens for a post that needs a new line in the store. If the store takes none, each member sends that post. */
+	/**
+	 * The tokens that a new problem's post costs: 1, or one per member while posts cannot be recorded, as each then sends
+	 * it.
+	 */
 	cost = 1;
-	/** The posts that have paid one token, and whose lines the store has not taken yet. */
+	/** The number of posts that were charged only one token, and are not recorded in the store yet. */
 	unrecorded = 0;
 
 	get saved(): SavedBudget {
@@ -80,28 +87,34 @@ export class Budget {
 		return this.reserveUsers.length > 0 && this.reserveUsers.includes(checksumOf(subject));
 	}
 
-	/** Call it while the store takes no line. */
+	/**
+	 * Charges posts once per member. Call it while posts cannot be recorded in the store, because each member then sends
+	 * them.
+	 */
 	raiseCost(members: number, nowMs: number): void {
 		this.cost = members;
 		if (this.unrecorded > 0) this.common.spend(nowMs, this.unrecorded * (members - 1), BURST + members);
 		this.unrecorded = 0;
 	}
 
-	/** @returns from when a post of this rank is allowed */
+	/** @returns the earliest time at which the rate limit allows a post of this priority */
 	freeMs(rank: number, hasQuota = false): number {
 		const { common, cost, reserve } = this;
 		if (hasQuota) return Math.min(this.freeMs(rank), this.quotaOf(rank).freeMs(QUOTA));
 		const commonMs = common.freeMs(rank > BEGIN ? BURST_OF_REPEATS : BURST - (cost - 1));
-		// A board that is cut off can post all its own problems, at any cost.
+		// Enlarge the reserve if posts cost more, so that a board that is cut off can still post all its own problems.
 		return rank > NEWS ? commonMs : Math.min(commonMs, reserve.freeMs(Math.max(RESERVE, OWN_PROBLEMS * cost - BURST)));
 	}
 
-	/** @returns from when an alarm may begin again, without taking the tokens that are kept for other begins */
+	/**
+	 * @returns the earliest time at which a recurring alarm can be posted again without using the tokens kept for new
+	 * problems
+	 */
 	recurrenceMs(hasQuota: boolean): number {
 		return Math.min(this.freeMs(END), hasQuota ? this.quotaOf(BEGIN).freeMs(QUOTA) : Infinity);
 	}
 
-	/** Also takes the posts of other boards, for which this board may have no token yet. */
+	/** Charges a post to the token buckets. Other boards' posts are charged too, so a bucket may go into debt. */
 	spend(subject: string, rank: number, tokens: number, nowMs: number, hasQuota = false): void {
 		const { common } = this;
 		const isBorrowed = nowMs < this.freeMs(rank) && nowMs >= this.freeMs(rank, hasQuota);

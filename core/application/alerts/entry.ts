@@ -14,11 +14,12 @@
  */
 import type { Problem } from "../../wire/problems";
 
-// Each state is its mark in the store (shards.ts). Below cluster level 6 there are only the first three.
+// Each state's value is the character that marks it in the store (shards.ts). Below level 6, only the first three
+// exist.
 export const UNSENT = "";
 export const UNCERTAIN = "?";
 export const SENT = "+";
-/** Two marks take turns, so that the other boards notice each reminder. */
+/** Reminders alternate between two states, so that each one changes the store and the other boards notice it. */
 const REMINDED = "*";
 const REMINDED_AGAIN = "#";
 export const SEEN = "=";
@@ -28,7 +29,7 @@ export type State = "" | "?" | "+" | "*" | "#" | "=";
 export type Status = "active" | "cleared" | "absent" | "unknown";
 export type Kind = "begin" | "reminder" | "end";
 
-/** An occurrence is over when its problem has been gone for so long. A restart or an election hides it for less. */
+/** A problem counts as ended once it has been gone for this long. A restart or an election hides it for a shorter time. */
 export const END_MS = 30_000;
 const DAY_MS = 86_400_000;
 
@@ -36,27 +37,27 @@ export function isSent(state: State): boolean {
 	return state !== UNSENT && state !== UNCERTAIN;
 }
 
-/** A site may have a hundred entries, and each field takes an XS slot. So some exist only once they are needed. */
+/** The alert state of one problem. Optional fields are created only when needed, to save RAM with a hundred entries. */
 export class Entry {
-	/** The board, and then the subject. */
+	/** The board's id, the problem's code and its name, separated by spaces. */
 	readonly id: string;
-	/** As it was listed last. */
+	/** The problem as it last appeared in the list of problems. */
 	problem: Problem;
 	status: Status = "unknown";
 	statusMs = 0;
 	state: State = UNSENT;
-	/** What the store says, and in which of its shards. */
+	/** The state that is recorded in the store, and the index of the key (shard) that records it. */
 	recorded: State = UNSENT;
 	declare shard?: number;
-	/** When the owner has heard of it last. */
+	/** When the last post about this problem was delivered. */
 	declare sentMs?: number;
 	/** The post that waits for a retry. */
 	declare failed?: Kind;
 	/** Marks an alarm that has left the list before the owner has heard of it. */
 	declare isMissed?: true;
-	/** Marks an occurrence that the owner has seen on the page before its begin was delivered. */
+	/** True if the owner tapped "Seen" on the page before the first post about the problem was delivered. */
 	declare isSeenEarly?: true;
-	/** Marks a begin that this board has posted without a majority, of which the other boards know nothing. */
+	/** True if this board posted the problem while it had no majority, so that the other boards do not know of the post. */
 	declare isSentAlone?: true;
 
 	constructor(id: string) {
@@ -80,14 +81,17 @@ export class Entry {
 		return this.problem.code === "ALARM";
 	}
 
-	/** The post that comes next, sooner or later. */
+	/** The kind of post that this problem needs next, even if it is not due yet; undefined if it needs none. */
 	get next(): Kind | undefined {
 		const { status, state } = this;
 		if (status !== "active") return status === "cleared" && state !== UNSENT ? "end" : undefined;
 		return state === SEEN ? undefined : isSent(state) ? "reminder" : "begin";
 	}
 
-	/** @param remindMs from the begin to the first reminder; Infinity for no reminders */
+	/**
+	 * @param remindMs the delay from the first post to the first reminder; Infinity for no reminders
+	 * @returns the earliest time for a post of this kind
+	 */
 	readyMs(kind: Kind, remindMs: number): number {
 		if (kind === "end" && this.state === UNCERTAIN && isSent(this.recorded)) return Infinity;
 		if (kind !== "reminder") return this.statusMs + (kind === "end" ? END_MS : 0);
@@ -106,7 +110,7 @@ export class Entry {
 		this.statusMs = nowMs;
 	}
 
-	/** Ends the occurrence, with its reminders and its "Seen". */
+	/** Ends this occurrence of the problem: its reminders stop, and the owner's acknowledgement is forgotten. */
 	close(): void {
 		this.state = UNCERTAIN;
 	}
@@ -124,7 +128,10 @@ export class Entry {
 		this.sentMs = nowMs;
 	}
 
-	/** Its line has changed, which counts more than what this board knows. @param isPost true if a post has changed it */
+	/**
+	 * Takes over a state that has changed in the store, which overrides this board's own state.
+	 * @param isPost true if the change means that another board has delivered a post
+	 */
 	adopt(recorded: State, shard: number, isPost: boolean, nowMs: number): void {
 		if (isPost || !this.sentMs) this.sentMs = nowMs;
 		this.recorded = recorded;

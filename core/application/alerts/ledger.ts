@@ -16,9 +16,12 @@ import { isDelivered, mayHaveArrived, NO_URL, tidy } from "./post";
 
 /** Beyond so many entries, the ledger forgets those that are over and not in the store. */
 const ENTRIES_MAX = 32;
-/** Bounds the work of a turn. */
+/** The most new problems that one call adds, so that it does not block the main loop for long. */
 const ADDED_MAX = 16;
-/** After another board's success, that board gets so long for each further post that has failed. */
+/**
+ * After another board has delivered a post, this board delays its retries by this time, to let that board send the
+ * rest.
+ */
 const HANDOVER_MS = 15_000;
 /** Retries come after the first tries of all ranks. */
 const RETRY = END + 1;
@@ -31,11 +34,14 @@ export class Ledger {
 	readonly backoff = new Backoff();
 	/** The entry whose post is under way. */
 	current: Entry | undefined = undefined;
-	/** A post without an answer. It takes tokens if the board restarts, because a restart forgets the backoff. */
+	/**
+	 * The last post that got no answer. It is charged to the rate limit after a restart, because a restart resets the
+	 * backoff.
+	 */
 	unanswered: Unanswered | undefined = undefined;
-	/** From a begin to its first reminder. */
+	/** The delay from a problem's first post to its first reminder. */
 	remindMs = Infinity;
-	/** True from level 7 on. */
+	/** True from cluster level 7 on, where the program's alarms have priority over Balsa's own problems. */
 	hasPriorities = false;
 	/** When another board has posted last. */
 	othersMs = 0;
@@ -45,12 +51,15 @@ export class Ledger {
 		return entries.find((entry) => entry.id === id) ?? entries[entries.push(new Entry(id)) - 1];
 	}
 
-	/** For `indexOf`, which is quicker than a loop. To keep them, or a `Map`, would take RAM for each problem. */
+	/**
+	 * Lists the entries' ids for a quick search with `indexOf`. A permanent list or a `Map` would take RAM for each
+	 * problem.
+	 */
 	private ids(): string[] {
 		return this.entries.map((entry) => entry.id);
 	}
 
-	/** Adds the entry if it is missing. */
+	/** @returns the index of the entry with this id, which is added if it is missing */
 	private indexOf(id: string, ids: string[]): number {
 		const at = ids.indexOf(id);
 		if (at >= 0) return at;
@@ -59,8 +68,8 @@ export class Ledger {
 	}
 
 	/**
-	 * Takes the lines of a shard.
-	 * @param isFirst true if the board has not read the shard before, so that its lines tell of no recent posts
+	 * Updates the entries from one shard, which is a key that records what the boards have posted.
+	 * @param isFirst true at the first read after a boot, when the recorded posts are old and must not be charged again
 	 */
 	read(shard: number, lines: ReadonlyMap<string, State>, isFirst: boolean, nowMs: number): void {
 		this.budget.unrecorded = 0;
@@ -68,7 +77,7 @@ export class Ledger {
 		for (const id of lines.keys()) this.indexOf(id, ids);
 		for (const entry of this.entries) {
 			const state = lines.get(entry.id) ?? UNSENT;
-			// Of two lines for one problem, that in the earlier shard counts.
+			// If two shards record the same problem, the shard with the lower index wins.
 			const isHere =
 				entry.shard === shard || (state !== UNSENT && (entry.recorded === UNSENT || shard < (entry.shard ?? 0)));
 			if (!isHere || (state === entry.recorded && shard === entry.shard)) continue;
@@ -84,9 +93,9 @@ export class Ledger {
 	}
 
 	/**
-	 * Takes the list of problems.
-	 * @param statusOf says what it means that an entry's problem is not in the list
-	 * @returns false if it has left new problems to the next call
+	 * Updates the status of each entry from the list of active problems.
+	 * @param statusOf gives the status of an entry whose problem is not in the list
+	 * @returns false if there were too many new problems, so that it must be called again
 	 */
 	see(list: readonly Problem[], statusOf: (entry: Entry) => Status, nowMs: number): boolean {
 		const { entries } = this;
@@ -96,7 +105,7 @@ export class Ledger {
 			const start = `${problem.board} ${problem.code} `;
 			let at = ids.indexOf(start + problem.name);
 			if (at < 0 && entries.length === listed.length) return false;
-			// All boards must find the same id, whether the problem is their own or not.
+			// Shorten the name as it is shortened for other boards, so that all boards give the problem the same id.
 			if (at < 0) at = this.indexOf(start + tidy(problem.name), ids);
 			entries[at].problem = problem;
 			listed[at] = 1;
@@ -114,7 +123,7 @@ export class Ledger {
 		this.entries = this.entries.filter((one) => !isLeftover(one) || (excess-- <= 0 && one.state !== UNSENT));
 	}
 
-	/** Closes the occurrences whose problem has been gone for so long. */
+	/** Ends the occurrences whose problem has been gone for `goneMs`, so that a return of the problem is posted as new. */
 	closeEnded(goneMs: number, nowMs: number): void {
 		const { budget, entries } = this;
 		for (let at = 0; at < entries.length; at++) {
@@ -125,7 +134,10 @@ export class Ledger {
 		}
 	}
 
-	/** Call it when the board has lost its majority. The others may post the end of a problem whose return they have missed. */
+	/**
+	 * Call it when the board has lost its majority. The other boards may then post that a problem has ended, unaware that
+	 * it has returned here. So problems that have just ended or returned are marked to be posted again.
+	 */
 	closeUnconfirmed(id: number, nowMs: number): void {
 		for (const entry of this.entries) {
 			const { problem, sentMs = 0, state, status, statusMs } = entry;
@@ -135,7 +147,7 @@ export class Ledger {
 		}
 	}
 
-	/** True if nothing but warnings has been active lately, or may still be active unlisted. */
+	/** @returns true if every problem, apart from warnings, is known to have been cleared for at least END_MS */
 	isCalm(nowMs: number): boolean {
 		const { entries } = this;
 		return entries.every(
@@ -152,12 +164,15 @@ export class Ledger {
 		return this.hasPriorities && entry.isAlarm;
 	}
 
-	/** The death of a further board is news. */
+	/**
+	 * @returns what identifies a problem for the rate limit. From level 7 on, each silent board counts as a separate
+	 * problem
+	 */
 	private subjectOf(entry: Entry): string {
 		return this.hasPriorities && entry.problem.code === "NO_ANSWER" ? entry.id : entry.subject;
 	}
 
-	/** @returns the subjects of which the owner has heard */
+	/** @returns the problems (code and name) that have already been posted */
 	private heardSubjects(): string[] {
 		return this.entries.filter((one) => isSent(one.state)).map((one) => this.subjectOf(one));
 	}
@@ -169,7 +184,7 @@ export class Ledger {
 	}
 
 	/**
-	 * @param turns says when it is this board's turn for a post that is ready at a time
+	 * @param turns gives the time at which this board may send a post, after other boards have had their chance
 	 * @returns the most urgent entry whose post is due
 	 */
 	due(nowMs: number, turns: { turnMs(entry: Entry, readyMs: number): number }): Entry | undefined {
@@ -182,11 +197,12 @@ export class Ledger {
 			const kind = entry.next;
 			if (kind === undefined || (kind === entry.failed && !mayRetry)) continue;
 			const hasQuota = this.hasQuota(entry);
-			// The begin of an alarm goes before all news of Balsa's own.
+			// The first post about an alarm of the program has priority over all posts about Balsa's own problems.
 			const headStart = hasQuota && kind === "begin" ? BEGIN + 1 : 0;
 			if (NEWS - headStart >= bestOrder) continue;
 			const readyMs = entry.readyMs(kind, this.remindMs);
-			// The rank takes long to find, so the best one is tried first.
+			// Computing a post's priority is slow, so first skip the posts that would not be due even at the highest
+			// priority.
 			if (
 				nowMs < readyMs ||
 				(kind === "begin" && nowMs < turns.turnMs(entry, Math.max(readyMs, budget.freeMs(NEWS, hasQuota))))
@@ -204,7 +220,7 @@ export class Ledger {
 
 	begin(entry: Entry, kind: Kind, members: number): void {
 		this.current = entry;
-		// Retries are left out, because they would wear the flash during a long outage.
+		// Only a first try is saved for the next boot. Saving each retry would wear the flash during a long outage.
 		if (entry.failed) return;
 		this.unanswered = [this.subjectOf(entry), members];
 		if (this.hasQuota(entry)) this.unanswered.push(this.rankOf(entry, kind));
@@ -215,7 +231,8 @@ export class Ledger {
 		const { budget } = this;
 		this.current = undefined;
 		if (!mayHaveArrived(outcome)) this.unanswered = undefined;
-		// Without a URL, only a begin waits for one. The others take tokens, because they are written to the store.
+		// If no URL is set, a problem's first post waits for one. Reminders and ends count as delivered, and are still
+		// rate-limited, because each causes a write to the store.
 		if (!isDelivered(outcome) && (outcome !== NO_URL || kind === "begin"))
 			return this.fail(entry, kind, outcome, nowMs);
 		const needsLine = isDelivered(outcome) && entry.recorded === UNSENT;
@@ -237,7 +254,7 @@ export class Ledger {
 		this.backoff.failed(entry.failed === kind, nowMs);
 		if (kind === "end" || (mayHaveArrived(outcome) && entry.state === UNSENT)) entry.close();
 		entry.failed = kind;
-		// The others are retried first, in case the server refuses only this post.
+		// Move the entry to the end, so that other posts are retried first, in case the server refuses only this one.
 		entries.push(entries.splice(entries.indexOf(entry), 1)[0]);
 	}
 

@@ -17,7 +17,7 @@ export interface Post {
 	readonly reminder?: boolean;
 }
 
-// An outcome is the status of the answer, or one of these. platform/moddable/alerts/post.c has the same numbers.
+// A post's outcome is an HTTP status, or one of these codes. platform/moddable/alerts/post.c has the same numbers.
 
 export const UNDER_WAY = 0;
 export const NO_URL = 1;
@@ -50,7 +50,7 @@ export function isDelivered(outcome: number): boolean {
 	return outcome >= 200 && outcome < 300;
 }
 
-/** Status 504 is a proxy's word for a server that answers too late. */
+/** @returns true if the server may have got the post. That includes HTTP 504, with which a proxy reports a timeout */
 export function mayHaveArrived(outcome: number): boolean {
 	return isDelivered(outcome) || outcome === NO_STATUS || outcome === 504;
 }
@@ -59,7 +59,10 @@ export function outcomeText(outcome: number): string {
 	return WORDS[outcome - NO_URL] ?? `the server answers with status ${outcome}`;
 }
 
-/** @returns true for the text of an outcome from NO_STATUS on, which another board would probably get too */
+/**
+ * @returns true if an error text says that the server was reached but failed, so that another board would probably fail
+ * too
+ */
 export function blamesServer(text: string): boolean {
 	return text.includes(" answer");
 }
@@ -70,7 +73,7 @@ export function flat(text: string): string {
 	return text.replace(/[\0-\x1f\x7f-\x9f\u2028\u2029]/g, " ");
 }
 
-/** @returns a name as all boards know it, in one line */
+/** @returns a problem's name in one line, shortened as it is when the leader passes it to other boards */
 export function tidy(name: string): string {
 	return flat(relayed({ name, text: "" }).name);
 }

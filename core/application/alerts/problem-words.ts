@@ -12,7 +12,7 @@ function words(phrase: string, state: string, title = "") {
 
 export type Words = ReturnType<typeof words>;
 
-/** Of the rows with a title, the most urgent comes first. */
+/** The wording for each problem code. The rows that have a headline for the page are ordered by urgency. */
 export const WORDS: Readonly<Record<ListedCode, Words>> = Object.freeze({
 	ALARM: words("", "alarm"),
 	JOB_FAILS: words("keeps failing to start:", "job fails to start"),
@@ -49,7 +49,10 @@ export const WORDS: Readonly<Record<ListedCode, Words>> = Object.freeze({
 	UNKNOWN: words("a board needs attention", "needs attention"),
 });
 
-/** @param text tells the two causes of SHARE_TOTAL apart, unless it was cut short */
+/**
+ * @param text the problem's details, which choose between the two phrases for SHARE_TOTAL
+ * @returns the everyday phrase for a problem code
+ */
 export function phraseOf(code: string, text: string): string {
 	if (code === "SHARE_TOTAL" && text.includes(" is below"))
 		return "has too little left for its loads, and may be overloaded";

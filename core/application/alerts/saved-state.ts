@@ -1,6 +1,7 @@
 /**
- * Carries through a restart what the store cannot: the budget, the times of the last posts, and the posts that are not
- * recorded. A board may not know the date, so these times are on a clock that adds up its boots. Two settings hold them.
+ * Saves the alert state that the replicated store lacks in two of the board's settings, so that it survives a restart:
+ * the rate limit, the times of the last posts, and the posts that are not recorded yet. A board may not know the date,
+ * so times are measured in its total uptime over all boots.
  */
 import type { Host } from "../host";
 import { NEWS, type SavedBudget } from "./budget";
@@ -9,21 +10,21 @@ import type { Ledger, Unanswered } from "./ledger";
 
 const CLOCK = "alertsClock";
 const MEMO = "alertsMemo";
-/** A restart sets the clock back by at most this time. */
+/** How often the total uptime is saved. A restart loses at most this much of it. */
 const CLOCK_MS = 60_000;
 const ENTRIES_MAX = 12;
 const EMPTY = "[[0,0,[],1],[]]";
 
-/** The time is 0 for a post that the store does not know. */
+/** The saved state as JSON. An entry's time is 0 if its post is not recorded in the store. */
 type Saved = [budget: SavedBudget, entries: [id: string, sentMs: number][], ...Partial<Unanswered>];
 
 export class SavedAlertState {
-	/** The time of this boot on the saved clock. */
+	/** The board's total uptime over all earlier boots. */
 	readonly bootMs: number;
 	private readonly settings: Host["memos"];
 	private readonly ledger: Ledger;
 	private clockMs: number;
-	/** The saved times, until the shards have been read. */
+	/** The saved times of the last posts. They wait here until the ledger has read the store. */
 	private times: Saved[1] = [];
 
 	constructor({ memos: settings }: Host, ledger: Ledger) {
@@ -33,7 +34,8 @@ export class SavedAlertState {
 		try {
 			const [budget, entries, unanswered, tokens = 1, rank]: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
 			if (this.bootMs > 0) ledger.budget.saved = budget;
-			// The radio's current may be what restarts the board, so this can repeat without end.
+			// Charge a post that the restart has interrupted. Sending may itself cause a brownout, and then repeat at each
+			// boot.
 			if (unanswered) ledger.budget.spend(unanswered, rank ?? NEWS, tokens, this.bootMs, rank !== undefined);
 			for (const [id, sentMs] of entries) if (sentMs === 0) ledger.entryOf(id).close();
 			this.times = entries.filter(([, sentMs]) => sentMs > 0);
@@ -42,7 +44,7 @@ export class SavedAlertState {
 		}
 	}
 
-	/** Call it when the ledger has all shards. */
+	/** Gives the saved times of the last posts to the ledger. Call it once the ledger has read the store. */
 	restoreTimes(): void {
 		while (this.times.length > 0) {
 			const [id, sentMs] = this.times.pop() as Saved[1][number];
@@ -50,7 +52,7 @@ export class SavedAlertState {
 		}
 	}
 
-	/** Call it when a post begins or ends, and when a shard has changed or an entry has gone. */
+	/** Saves the state if it has changed. Call it before and after each post, and when the ledger's entries have changed. */
 	save(nowMs: number): void {
 		const { budget, current, entries, unanswered = [] } = this.ledger;
 		const isOpen = (one: Entry) => one.recorded === UNSENT && (one.state !== UNSENT || one === current || one.failed);
@@ -64,7 +66,7 @@ export class SavedAlertState {
 		this.settings?.write(MEMO, text);
 	}
 
-	/** A healthy site writes nothing. */
+	/** Saves the total uptime once a minute, but only while there are problems or the rate limit is recovering. */
 	tick(nowMs: number): void {
 		const { budget, entries } = this.ledger;
 		if (nowMs >= this.clockMs + CLOCK_MS && (entries.length > 0 || this.clockMs < budget.paidMs)) this.saveClock(nowMs);

@@ -26,17 +26,20 @@ import { Shards } from "./shards";
 import { Url } from "./urls";
 import { type AlertOptions, checkAlertOptions, Wording } from "./wording";
 
-/** How long a board leaves a post to each board before it. */
+/** A board delays a post by this time for each living member with a lower id, so that usually only one board sends it. */
 const TURN_MS = 30_000;
-/** A problem that the leader has not passed on after this time does not fit into its board's report. */
+/** If the other boards have not learned of a problem within this time, its own board posts it without waiting for them. */
 const SHARING_MS = 10_000;
-/** The pause between two steps, in which the node has its turn. */
+/** The pause between two pieces of the sender's work, which lets the Raft node run. */
 const STEP_MS = 7;
 const CROWD = 8;
-/** The sooner a post is recorded, the less often a power cut doubles it. */
+/**
+ * How often a running post is polled. The sooner its success is recorded, the less often a power cut causes a
+ * duplicate.
+ */
 const POLL_MS = 250;
 const ALIVE_MS = 300_000;
-/** A poster has its own time limits. This one is for a poster that hangs. */
+/** The timeout of a post, in case the platform's HTTP client hangs in spite of its own timeouts. */
 const POST_MS_MAX = 60_000;
 const UNREADABLE = "a URL is sealed with another cluster key; set it again with `balsa alerts`";
 
@@ -62,22 +65,25 @@ class Sender implements Activity, Reminders {
 	private readonly problemsUrl = new Url("problems");
 	private readonly aliveUrl = new Url("alive");
 	private readonly trialKey = bytesOf(TRIAL);
-	/** The modification revision of that key when the board has read it. */
+	/** The modification revision that `trialKey` had at the last read. */
 	private trialRevision = 0;
 	private trial: Trial | undefined = undefined;
-	/** The list that the ledger has seen; null if it must look again. */
+	/** The list of problems that the ledger has last processed; null if it must process the list again. */
 	private seen: readonly Problem[] | undefined | null = null;
 	private version = 0;
 	private level = 0;
 	private lacksMajority = false;
-	/** True if the board cannot open a URL. A URL that it meets while it catches up does not count. */
+	/**
+	 * True if the board cannot decrypt a stored URL. Outdated URLs that it sees while it catches up with the log do not
+	 * count.
+	 */
 	private lacksKey = false;
-	/** How long the board leaves a post to others. */
+	/** How long this board delays a post, so that boards with lower ids can send it first. */
 	private waitMs = 0;
 	private lookMs = 0;
 	/** Takes the outcome of the post that is under way. */
 	private onOutcome: ((outcome: number, nowMs: number) => void) | undefined = undefined;
-	/** When that post is given up. Without one: when the next may begin. */
+	/** While a post is under way: when it times out. Otherwise: the earliest time for the next post. */
 	private untilMs = 0;
 	private lastFailure = 0;
 	private aliveMs = 0;
@@ -103,7 +109,7 @@ class Sender implements Activity, Reminders {
 		return true;
 	}
 
-	/** All times of the sender and its ledger are on the clock of the saved state. */
+	/** The board's total uptime over all boots, in which the sender and its ledger measure all times. */
 	private get nowMs(): number {
 		return this.savedState.bootMs + this.runtime.nowMs;
 	}
@@ -139,7 +145,7 @@ class Sender implements Activity, Reminders {
 	problem(): Finding | undefined {
 		const { backoff, entries } = this.ledger;
 		let text = this.lacksKey ? UNREADABLE : "";
-		// A warning such as NO_WIFI must not open the contacts merely because this board cannot post it.
+		// Failing to post a mere warning, such as NO_WIFI, must not raise an alarm, which would open the fault contacts.
 		for (let at = 0; backoff.isFailing && at < entries.length && text === ""; at++)
 			if (entries[at].failed && entries[at].next && (!entries[at].problem.isWarning || this.lastFailure >= NO_STATUS))
 				text = outcomeText(this.lastFailure);
@@ -148,7 +154,7 @@ class Sender implements Activity, Reminders {
 
 	turn(uptimeMs: number): number {
 		if (this.isOver || uptimeMs < this.lookMs) return this.lookMs;
-		// With many problems, the board's own look has taken much of this turn.
+		// With many problems, the board's check for them has already taken much of this turn, so wait for the next turn.
 		const isCrowded = this.lookMs % LOOK_MS === 0 && (this.list.problems?.length ?? 0) > CROWD;
 		const hasMore = isCrowded || (!this.list.isRemoved && this.step(this.nowMs));
 		const pauseMs = this.onOutcome ? POLL_MS : LOOK_MS;
@@ -173,7 +179,7 @@ class Sender implements Activity, Reminders {
 			return true;
 		}
 		savedState.tick(nowMs);
-		// The boards close one after the other, so that their writes do not conflict.
+		// Boards with higher ids mark a problem as ended a little later, so that the boards' writes do not conflict.
 		this.ledger.closeEnded(END_MS + this.waitMs / 10, nowMs);
 		this.followCost(nowMs);
 		this.followUrls(nowMs);
@@ -187,7 +193,10 @@ class Sender implements Activity, Reminders {
 		return false;
 	}
 
-	/** After a restart the store has refused nothing yet, so the cost falls only once no line is missing. */
+	/**
+	 * Charges each post once per member while posts cannot be recorded in the store. The cost returns to 1 only when all
+	 * are recorded, because the lack of a refusal proves nothing just after a restart.
+	 */
 	private followCost(nowMs: number): void {
 		const { budget, entries } = this.ledger;
 		if (this.writer.refusal !== DONE || this.shards.areFull || this.lacksMajority)
@@ -202,7 +211,7 @@ class Sender implements Activity, Reminders {
 		if (saved.look(nowMs)) {
 			problemsUrl.read(saved);
 			aliveUrl.read(saved);
-			// What has failed may work with the new URLs.
+			// Posts that have failed may succeed with the new URLs.
 			this.ledger.retryAll();
 			this.aliveMs = 0;
 		}
@@ -235,7 +244,10 @@ class Sender implements Activity, Reminders {
 		if (ledger.entries.length < length) this.savedState.save(nowMs);
 	}
 
-	/** Finds out from Balsa's own problems with which boards this one takes turns. */
+	/**
+	 * Works out from the boards' faults which of them can post, and so how long this board waits before it posts or
+	 * retries.
+	 */
 	private followBoards(faults: readonly Problem[], nowMs: number): void {
 		const { host } = this.runtime;
 		const boardsWith = (matches: (fault: Problem) => boolean) => faults.filter(matches).map(({ board }) => board);
@@ -249,7 +261,10 @@ class Sender implements Activity, Reminders {
 		this.ledger.backoff.takeTurns(failing, host.id, nowMs);
 	}
 
-	/** @returns the status of a problem that is not listed. An alarm that can get no end stays active until it is posted */
+	/**
+	 * @returns the status of a problem that is missing from the list. An alarm whose fate is unknown counts as active
+	 * until it has been posted, so that the owner does not miss it
+	 */
 	private statusOf(entry: Entry): Status {
 		const { isAlarm, problem } = entry;
 		if (this.list.statusOf(problem) !== "unknown") return "cleared";
@@ -263,10 +278,11 @@ class Sender implements Activity, Reminders {
 	/** @returns when this board sends a post that the boards before it have not sent */
 	turnMs({ problem, status, statusMs }: Entry, dueMs: number): number {
 		const isOwn = problem.board === this.runtime.host.id;
-		// Another board may have booted just before its problem was listed.
+		// Some posts are delayed after a boot. Another board's boot time is unknown, so use the time when its problem
+		// appeared.
 		const bootMs = isOwn ? this.savedState.bootMs : statusMs;
 		const readyMs = this.ledger.hasPriorities ? Math.max(dueMs, bootMs + bootDelayMsOf(problem.code)) : dueMs;
-		// Below that level, no other board knows the problems of this one.
+		// Below this cluster level, boards do not share their problems, so there is no other sender to wait for.
 		if (this.level < PROBLEMS_LEVEL) return readyMs;
 		const isOnlyHere = isOwn && status === "active" && !this.list.isShared(problem);
 		if (isOnlyHere) return readyMs + Math.min(this.waitMs, SHARING_MS);
@@ -276,13 +292,14 @@ class Sender implements Activity, Reminders {
 	/** @returns true if it has begun a post */
 	private beginNext(nowMs: number): boolean {
 		const { ledger, trial } = this;
-		// Without a URL, an end counts as delivered. That would take it from the boards that can open the URL.
+		// A board that cannot decrypt the URL posts no problems. It would record their ends as sent, and no other board
+		// would send them.
 		const entry = this.problemsUrl.isUnreadable ? undefined : ledger.due(nowMs, this);
 		if (trial && !trial.answer && nowMs >= trial.sinceMs + this.waitMs) this.postTrial(trial);
 		// The store must know that the occurrence is over before its end is posted.
 		else if (entry?.next === "end" && isSent(entry.recorded)) entry.close();
 		else if (entry?.next) this.postProblem(entry, entry.next);
-		// Each board sends its own, because an agreement on the sender would need a write for each.
+		// Each board sends its own heartbeat, because agreeing on one sender would need a write for each heartbeat.
 		else if (nowMs >= this.aliveMs && this.list.isWell && this.isCalm(nowMs)) this.postAlive();
 		return this.onOutcome !== undefined;
 	}

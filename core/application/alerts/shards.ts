@@ -39,7 +39,7 @@ export class Shards {
 	private readonly shards = new Array<Shard>(SHARDS).fill(UNREAD);
 	private readonly first = bytesOf(POSTED);
 	private readonly later = bytesOf(`${POSTED}/0`);
-	/** Of the store, when the board had read all shards. */
+	/** The store's revision when the board last finished reading all shards. */
 	private revision = NO_STATE;
 
 	constructor(ledger: Ledger) {
@@ -52,14 +52,15 @@ export class Shards {
 		return at === 0 ? this.first : this.later;
 	}
 
-	/** Gives the ledger one shard that has changed, which bounds the turn. @returns false if there was none */
+	/** Passes one changed shard to the ledger, and only one, to keep the turn short. @returns false if none has changed */
 	read(view: View, host: Host, nowMs: number): boolean {
 		for (let at = 0; at < SHARDS && view.revision !== this.revision; at++) {
 			const revision = view.find(this.keyOf(at))?.modRevision ?? 0;
 			if (revision === this.shards[at].revision) continue;
 			const value = view.get(this.keyOf(at))?.value ?? new Uint8Array(0);
 			const lines = new Map<string, State>();
-			// The old cluster may have posted more than its backup or its survivor knows.
+			// After a restore or a recovery, the recorded states are uncertain, because the old cluster may have posted more
+			// since.
 			const isStale = isInherited(host, view.revision - revision);
 			for (const line of textOf(value).match(/^[+?*#=]\d+ \w+ .*$/gm) ?? [])
 				lines.set(line.slice(1), isStale ? UNCERTAIN : (line[0] as State));
@@ -71,7 +72,10 @@ export class Shards {
 		return false;
 	}
 
-	/** Offers the next change. A new line comes last and alone, because a full store refuses it. */
+	/**
+	 * Writes the next change of the ledger to the store. New lines come last and singly, because a full store refuses
+	 * them.
+	 */
 	write(writer: Writer, bytesMax: number, nowMs: number): void {
 		const { entries } = this.ledger;
 		let added: Entry | undefined;
@@ -82,7 +86,8 @@ export class Shards {
 			if (recorded !== UNSENT) surplus--;
 			if (state === recorded) continue;
 			if (recorded !== UNSENT) return this.offer(writer, shard);
-			// An uncertain line waits, because the line of a board that has posted may be on its way.
+			// Delay recording an UNCERTAIN state, because another board may be about to record that it has delivered the
+			// post.
 			if (isSent(state)) added = entries[at];
 			else if (status !== "active" && nowMs >= statusMs + END_MS / 2) added ??= entries[at];
 		}
@@ -91,7 +96,7 @@ export class Shards {
 		else if (added) this.add(writer, added, bytesMax);
 	}
 
-	/** Two boards may have added one problem to different shards. */
+	/** Removes duplicate lines, which arise when two boards add the same problem to different shards. */
 	private dropDoubles(writer: Writer): void {
 		this.offer(
 			writer,

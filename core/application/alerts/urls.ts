@@ -7,14 +7,14 @@ import { openUrl, type Purpose, sealUrl, URLS } from "./records";
 
 export class Url {
 	readonly key: Uint8Array;
-	/** "" if none is set, or the board cannot open it. */
+	/** The decrypted URL; "" if none is set, or the board cannot decrypt it. */
 	text = "";
 	/** The modification revision of the key; 0 if it is missing. */
 	revision = 0;
 	private sealed: Uint8Array | undefined = undefined;
 	/**
-	 * The id of the current key when the board last saw the URL under it. The board then leaves the URL alone until its key
-	 * changes. Otherwise boards would undo each other's writes while only some of them have switched.
+	 * The id of the last cluster key with which this board has found the URL correctly encrypted. The board encrypts the
+	 * URL again only when it switches keys. Otherwise boards would undo each other's writes during a key rotation.
 	 */
 	private settledKeyId = 0;
 
@@ -34,15 +34,18 @@ export class Url {
 		this.text = "";
 	}
 
-	/** Call it when somebody may have set the URL, perhaps with the old key of a rotation. */
+	/**
+	 * Checks the URL's encryption again. Call it when somebody may have set the URL, perhaps with the old key of a
+	 * rotation.
+	 */
 	unsettle(): void {
 		this.settledKeyId = 0;
 	}
 
 	/**
-	 * A member that joins during a rotation has only the new key, so the URL cannot wait for the end of the old one. No
-	 * member switches to a key before all that take part have it.
-	 * @returns the URL under the current cluster key, if it is to be stored so
+	 * Decrypts the URL, and encrypts it again as soon as the board has switched to a new cluster key, because a member
+	 * that joins during a rotation has only that key. The other members have the new key by then.
+	 * @returns the newly encrypted URL if it must be stored
 	 */
 	follow(keys: Keys | undefined, entropy: Entropy): Uint8Array | undefined {
 		if (!keys || !this.sealed) return undefined;

@@ -35,14 +35,14 @@ export class Wording {
 		this.options = options;
 	}
 
-	/** @returns a trial or a sign of life */
+	/** @returns the post for a trial message or a heartbeat */
 	sign(words: string, state: Post["state"], board: number): Post {
 		return { message: this.message(words + this.source({ board })), state, board };
 	}
 
 	/**
-	 * @param copy the same problem on another board, if it stands there
-	 * @param isUnwatched true if the problem has ended only because its board no longer looks
+	 * @param copy the same problem on another board, if it is active there
+	 * @param isUnwatched true if a meter's problem has ended only because its board no longer monitors the meter
 	 */
 	post(kind: Kind, problem: Problem, copy: Problem | undefined, isUnwatched = false): Post {
 		const { board, code } = problem;

@@ -27,7 +27,7 @@ export const CHANGE = "C";
 export const BY_CRASH = "c";
 export const STANDING = "-------------";
 
-/** Events with the same three fields repeat each other. */
+/** What identifies an event. An event with the same kind, board and name as another counts as a repeat of it. */
 export interface Cause {
 	readonly kind: string;
 	readonly board: number;
@@ -54,7 +54,10 @@ export function isSameCause(one: Cause, other: Cause): boolean {
 	return one.board === other.board && isSameSubject(one, other);
 }
 
-/** A plain loop becomes compact code, and a callback does not. @param skips how many of the repeats to pass over */
+/**
+ * Finds an event with the same kind, board and name. It uses a loop, because the build cannot optimize a callback.
+ * @param skips how many matches to skip
+ */
 export function repeatIn<One extends Cause>(all: readonly One[], cause: Cause, skips: number): One | undefined {
 	const { name } = cause;
 	for (let at = 0, left = skips, end = all.length; at < end; at++)
@@ -66,12 +69,12 @@ export function stampOf(serial: number, utcMs: number): string {
 	return `${serial.toString(36)}.${Math.floor(utcMs / 1000).toString(36)}`;
 }
 
-/** @returns 0 for an end that is missing */
+/** @returns the serial number in an event's timestamp; 0 for the end of an event that has not ended */
 export function serialOf(stamp: string): number {
 	return Number.parseInt(stamp, 36) || 0;
 }
 
-/** @returns 0 for an unknown time */
+/** @returns the time in an event's timestamp, in milliseconds since 1970; 0 if it is unknown */
 export function utcMsOf(stamp: string): number {
 	return 1000 * serialOf(stamp.slice(stamp.indexOf(".") + 1));
 }
@@ -80,7 +83,7 @@ export function textOfLine({ begin, board, end, kind, name, text }: Line): strin
 	return `${kind}\t${board}\t${begin}\t${end}\t${name}\t${text}\n`;
 }
 
-/** Skips the padding, and whatever else somebody has put there. */
+/** Parses the events in one stored value. It skips the padding and any malformed lines. */
 export function linesIn(shard: string): Line[] {
 	const lines: Line[] = [];
 	for (const row of shard.split("\n")) {

@@ -1,24 +1,25 @@
 /**
- * What a board has noticed, until the list has all of it. Only the board itself lists its own events, so it can keep them
- * through an outage. The shared problems, which are a silent board and those of the site, are listed by any board.
+ * Buffers events in RAM, as notices, until they are completely written to the stored list of events. Each board writes
+ * its own events, so it can keep them through an outage. Any board may write a shared problem: a silent board, or a
+ * problem of the whole site.
  */
 import { decodeReport, encodeReport } from "../../text/problem-report";
 import { PROBLEM_CODES, type Problem, THE_SITE } from "../../wire/problems";
 import { bootDelayMsOf, OWN_ALARM } from "../problems/reporting";
 import { type Cause, isAlarm, isSameCause, isSameSubject, type Line, repeatIn, STANDING, serialOf } from "./lines";
 
-/** Of alarms, of other problems, and of other events. */
+/** The most unwritten events that a board buffers of each class: alarms, other problems, and other events. */
 const NOTICES_MAX = 12;
-/** Of a name and a text together, in the form of a report. The longest name fits. */
+/** The most bytes of an event's encoded name and text together. The longest name fits. */
 const WORDS_BYTES_MAX = 72;
-/** A problem is over when it has been gone for so long. A new leader and a late answer hide a silent board for 35 s. */
+/** A problem counts as ended once it has been gone for this long. An election can hide a silent board for up to 35 s. */
 const END_MS = 40_000;
-/** A board that returns from an outage may show a shared problem for a moment, although that has ended. */
+/** A shared problem must last this long to be recorded, because a board may briefly see an outdated one after an outage. */
 const SHARED_MS = 6000;
-/** Their texts say nothing that their codes do not. */
+/** The problems that are stored without their text, because it adds nothing to their code. */
 const WITHOUT_TEXT = Object.freeze(["NO_ANSWER", "NO_MAJORITY", "JOB_WITHOUT_MAJORITY"]);
 
-/** Each of these is a fault of one board, even if another board has it too. */
+/** The problems that are never merged into one event for the site, because each board has them independently. */
 const INDIVIDUAL = Object.freeze(["NO_ANSWER", "FLASH_WORN", "NODE_FAULT", "LOAD_EXCEEDS", "STALE_LOAD"]);
 
 function kindOf(code: string): string {
@@ -41,11 +42,11 @@ export class Notice implements Cause {
 	readonly beganMs: number;
 	/** Since when the problem has been gone. */
 	goneMs = Infinity;
-	/** True once the list has the problem's begin. */
+	/** True once the start of the problem is in the stored list of events. */
 	isListed = false;
-	/** Of its line, or of the last write, whose outcome may be unknown. */
+	/** The serial number of the event in the stored list, or the number that the last attempt to write it has used. */
 	serial = 0;
-	/** Until when it is held back: after a boot, for lack of room, or because it repeats too often. */
+	/** The earliest time to write the event. It is delayed after a boot, for lack of room, or if it repeats too often. */
 	heldMs = 0;
 
 	constructor({ board, kind, name, text }: Cause & { text: string }, isShared: boolean, beganMs: number) {
@@ -65,12 +66,15 @@ export class Notice implements Cause {
 		return +this.kind >= 0;
 	}
 
-	/** @returns the time of the event that comes next. An outage may only have hidden a shared problem */
+	/**
+	 * @param steadyMs since when the board has had a leader. A shared problem cannot be known to have ended before that
+	 * @returns the time to record next: the start of the event, or its end if the start is recorded
+	 */
 	eventMs(steadyMs: number): number {
 		return this.isListed ? Math.max(this.goneMs, this.isShared ? steadyMs : 0) : this.beganMs;
 	}
 
-	/** @returns when that event is certain */
+	/** @returns when the event's start or end has lasted long enough to be written */
 	dueMs(steadyMs: number): number {
 		if (this.isListed) return this.eventMs(steadyMs) + END_MS;
 		return Math.max(this.heldMs, this.isShared ? Math.max(this.beganMs, steadyMs) + SHARED_MS : 0);
@@ -78,9 +82,9 @@ export class Notice implements Cause {
 }
 
 export class Notices {
-	/** The oldest first. */
+	/** The buffered events, the oldest first. */
 	all: Notice[] = [];
-	/** True from level 7 on. */
+	/** True from cluster level 7 on, where the program's alarms have priority over Balsa's own problems. */
 	hasPriorities = false;
 	private readonly id: number;
 
@@ -88,7 +92,7 @@ export class Notices {
 		this.id = id;
 	}
 
-	/** Adds an event of this board that has no end. Beyond the bound, a repeated one gives way first. */
+	/** Buffers a momentary event, such as a restart. If the buffer is full, it drops a repeated event, or else the oldest. */
 	add(kind: string, name: string, text: string, atMs: number): void {
 		this.all.push(new Notice({ kind, board: this.id, ...fitted(name, text) }, false, atMs));
 		const alike = this.all.filter(({ isProblem }) => !isProblem);
@@ -97,9 +101,12 @@ export class Notices {
 		this.forget(repeated ?? alike[0]);
 	}
 
-	/** Forgets what the list has in full, and takes up the problems that stand in it. */
+	/**
+	 * Drops the buffered events that are completely stored, and starts to track the stored problems that are still
+	 * active.
+	 */
 	readLines(lines: readonly Line[], members: readonly number[], nowMs: number): void {
-		// A board that was removed cannot end its own problems, but one that takes its id can.
+		// Any board may record the end of a removed board's problems, unless a new member has taken over its id.
 		const isShared = ({ board, kind }: Line) => !members.includes(board) || kind === kindOf("NO_ANSWER");
 		const standing = lines.filter((line) => line.end === STANDING && (line.board === this.id || isShared(line)));
 		this.all = this.all.filter((notice) => {
@@ -107,7 +114,7 @@ export class Notices {
 				return !lines.some((one) => isSameCause(one, notice) && serialOf(one.begin) === notice.serial);
 			if (!notice.isListed) return !standing.some((line) => this.isPartOf(notice, line));
 			if (repeatIn(standing, notice, 0)) return true;
-			// If its line has given way, the notice keeps the problem from being listed again.
+			// Keep tracking a problem that was evicted from the stored list, so that it is not recorded a second time.
 			return this.hasPriorities && lines.length > 0 && !lines.some(({ begin }) => serialOf(begin) === notice.serial);
 		});
 		for (const line of standing) {
@@ -147,7 +154,7 @@ export class Notices {
 			);
 		}
 		for (const one of this.all) one.goneMs = active.includes(one) ? Infinity : Math.min(one.goneMs, nowMs);
-		// Another board may have listed both the begin and the end of a shared problem meanwhile.
+		// Drop a shared problem that has ended before this board recorded it, because another board may have recorded it.
 		this.all = this.all.filter(
 			(one) => one.isListed || one.goneMs >= (one.isShared ? Infinity : this.bootDelayMsOf(one)),
 		);

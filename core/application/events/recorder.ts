@@ -36,7 +36,10 @@ import { type Notice, Notices } from "./notices";
 import { bytesOfLines, type Edit, lastSerialOf, linesOf, REPEATS, withChange, withLine } from "./room";
 import { Takeovers } from "./takeovers";
 
-/** A board writes so often at once, and then once in each pause. A cause that keeps repeating gets half of the burst. */
+/**
+ * The rate limit: a burst of this many writes, and then one per pause. An event that keeps repeating gets half the
+ * burst.
+ */
 const BURST = 48;
 const PAUSE_MS = 600_000;
 /** The pause after the store or the list had no room. */
@@ -45,7 +48,7 @@ const NO_ROOM_MS = 60_000;
 const CLOCK_MS = 10_000;
 /** A board that was held up for so long may have missed an outage. */
 const HELD_UP_MS = 5000;
-/** With more problems, a whole look is too long for one turn. */
+/** With more problems than this, the work is spread over several turns, so that no turn takes too long. */
 const CROWD = 8;
 const SPACE = 0x20;
 
@@ -55,12 +58,12 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	private readonly list = ProblemList.follow(this.runtime);
 	private readonly takeovers = new Takeovers();
 	private readonly writes = new TokenBucket(PAUSE_MS);
-	/** From level 7 on, nothing else can use up the writes for the program's alarms. */
+	/** From level 7 on, the program's alarms have this rate limit of their own, which other events cannot use up. */
 	private readonly alarmWrites = new TokenBucket(PAUSE_MS);
 	/** The bucket that pays for the write under way. */
 	private payer = this.writes;
 	private readonly prefix = bytesOf(EVENTS);
-	/** What the notices have read: a revision of the store, and a list of problems. */
+	/** The store's revision and the list of problems that were processed last. */
 	private revision = NO_STATE;
 	private problems: readonly Problem[] | undefined = undefined;
 	private lacksMajority = false;
@@ -99,7 +102,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		return this.shardsIn(this.runtime.side.local()).join("\n");
 	}
 
-	/** It is written at once, because the change may crash the program. */
+	/** Records a change that was made on the page. It is written at once, because the new value may crash the program. */
 	noteChange(key: string, value: string): void {
 		this.notices.add(CHANGE, key, value, this.runtime.nowMs);
 		this.look(this.runtime.nowMs);
@@ -121,13 +124,16 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		return (this.list.problems?.length ?? 0) > CROWD;
 	}
 
-	/** In a crowd, the problems and the alerts fill the first turns of each second, so the look moves to its middle. */
+	/**
+	 * When to check for events next. With many problems that is in the middle of a second, because alerts keep its start
+	 * busy.
+	 */
 	private get lookMs(): number {
 		const { lookedMs } = this;
 		return lookedMs + LOOK_MS + (this.isCrowded ? LOOK_MS / 2 - (lookedMs % LOOK_MS) : 0);
 	}
 
-	/** Reads the shards or else the problems. @returns false if neither has changed */
+	/** Processes a change of the stored events, or else of the list of problems. @returns false if neither has changed */
 	private readNext(view: View | undefined, nowMs: number): boolean {
 		const { revision } = this;
 		this.notices.hasPriorities ||= levelOf(this.runtime.host) >= OPERATIONS_LEVEL;
@@ -138,13 +144,13 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		return true;
 	}
 
-	/** It allocates nothing while nothing happens. */
+	/** Checks for new events, and writes the next one that is due. It allocates nothing while nothing happens. */
 	private look(nowMs: number): void {
 		const { activities, calls, side } = this.runtime;
 		const view = side.local();
 		if (this.readNext(view, nowMs)) this.readNext(view, nowMs);
 		this.takeovers.look(activities, this.notices, nowMs);
-		// The events of a replaced board would pass for those of its successor.
+		// A removed board writes nothing, because its events would be attributed to the new board with its id.
 		const isLed = view && !this.list.isRemoved && calls.link.hasLeader && this.problems && !this.lacksMajority;
 		const isSteady = isLed && side.term === this.term && nowMs < this.lookedMs + HELD_UP_MS;
 		this.steadyMs = isSteady ? Math.min(this.steadyMs, nowMs) : Infinity;
@@ -202,7 +208,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 
 	private record(notice: Notice, view: View, nowMs: number): void {
 		const { notices } = this;
-		// A field tells the keeper, so that a program without `timeOfDay` does not get its code.
+		// Find the clock of `timeOfDay` by a field. Importing its class would add its code to programs that do not use it.
 		const utcMs = (this.runtime.activities as Keeper[]).find((one) => one.utcMs)?.utcMs();
 		if (utcMs === 0 && nowMs < this.steadyMs + CLOCK_MS) return;
 		const shards = this.shardsIn(view).map((text) => (text === undefined ? text : linesIn(text)));
@@ -211,7 +217,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		const standing = repeats.find(({ end }) => end === STANDING);
 		const serial = 1 + lines.reduce((last, line) => Math.max(last, lastSerialOf(line)), 0);
 		const stamp = stampOf(serial, utcMs ? utcMs - (nowMs - notice.eventMs(this.steadyMs)) : 0);
-		// A line without its text says that the meter is no longer watched.
+		// If a meter's problem ends only because the meter is no longer monitored, an empty text records that.
 		const ending = this.list.isUnwatched(notice) ? { end: stamp, text: "" } : { end: stamp };
 		if (standing) return this.write(view, withChange(shards, standing, ending), nowMs);
 		if (notice.isListed) return notices.forget(notice);
@@ -251,7 +257,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		if (call !== null) this.payer.spend(nowMs);
 		if (call !== null && reason === DONE) this.answered = call.revision;
 		if (this.refusal === DONE) return;
-		// A refusal is no problem of the work, and the shards that exist are used meanwhile.
+		// Do not report a refused write as a problem, because the machine still works. Meanwhile, use the shards that
+		// exist.
 		this.refusal = DONE;
 		this.createMs = nowMs + 2 * PAUSE_MS;
 		this.dueMs = nowMs + NO_ROOM_MS;

@@ -20,10 +20,13 @@ import {
 	textOfLine,
 } from "./lines";
 
-/** A cause can push other lines out only to keep so many of its own. */
+/** How many repeats of one event are kept when room is short. Older repeats are evicted first. */
 export const REPEATS = 3;
 const RECENT_ALARMS = 4;
-/** Below level 7, active problems never give way, because older boards would list them again. So they get only this room. */
+/**
+ * The room for active problems below level 7. They cannot be evicted there, because older firmware would add them
+ * again.
+ */
 const STANDING_BYTES_MAX = (SHARDS * SHARD_BYTES) / 2;
 
 /** The lines of each shard; undefined for one whose key is missing. */
@@ -47,13 +50,16 @@ export function lastSerialOf({ begin, end }: Line): number {
 	return serialOf(end) || serialOf(begin);
 }
 
-/** @param serialIn gives the age of a line */
+/** @param serialIn gives the serial number by which a line is sorted */
 function newestFirst(lines: readonly Line[], serialIn: (line: Line) => number): Line[] {
 	const ranked = lines.map((line) => ({ line, serial: serialIn(line) }));
 	return ranked.sort((one, other) => other.serial - one.serial).map(({ line }) => line);
 }
 
-/** @param alarms the newest first @returns those that were not active any more when the same alarm began on another board */
+/**
+ * Drops duplicates: an alarm is left out if it was still active when the same alarm began on another board.
+ * @param alarms the newest first
+ */
 function withoutCopies(alarms: readonly Line[]): Line[] {
 	const kept: Line[] = [];
 	for (const line of alarms) {
@@ -78,7 +84,10 @@ function victimsAmong(lines: readonly Line[]): Line[] {
 	return newest.concat(active, copies, faults, past, surplus).reverse();
 }
 
-/** Only the first shard that gets enough room really loses its lines. @returns undefined if none does */
+/**
+ * Adds a line to a shard, and evicts other lines from that shard if necessary. @returns undefined if no room can be
+ * made
+ */
 export function withLine(shards: Shards, added: Line, mayDropActive = false): Edit | undefined {
 	const all = linesOf(shards);
 	const standing = all.concat(added).filter(({ end }) => end === STANDING);
@@ -97,7 +106,7 @@ export function withLine(shards: Shards, added: Line, mayDropActive = false): Ed
 	return undefined;
 }
 
-/** @param line a standing problem, which one of the shards has */
+/** Changes the line of an active problem. @param line must be in one of the shards */
 export function withChange(shards: Shards, line: Line, change: Partial<Line>): Edit {
 	const shard = shards.findIndex((lines) => lines?.includes(line));
 	return { shard, lines: (shards[shard] ?? []).map((one) => (one === line ? { ...line, ...change } : one)) };

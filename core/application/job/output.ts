@@ -30,7 +30,7 @@ export interface OutputRecord {
 	readonly starts: number | undefined;
 }
 
-/** A record brings its own kind of output, so that the images of other programs lack that code. */
+/** A record that creates its own output object, so that firmware without records does not contain that class. */
 export interface OutputMaker extends OutputRecord {
 	makeOutput(outputs: Outputs, pin: number, offLevel: number, restMs: number): RestingOutput;
 }
@@ -71,7 +71,7 @@ class JobOutput implements Output {
 		return 0;
 	}
 
-	/** When its rest ends; 0 if it does not rest. */
+	/** When the output's minimum off time ends; 0 if none is running. */
 	get restedMs(): number {
 		return 0;
 	}
@@ -85,20 +85,23 @@ class JobOutput implements Output {
 		return this.isWanted;
 	}
 
-	/** Begins a rest. */
+	/** Starts the minimum off time, if the output has one. */
 	rest(): void {}
 
 	cut(driver: OutputDriver): void {
 		driver.drive(this.pin, 0);
 	}
 
-	/** @returns as `OutputDriver.drive` */
+	/** Sets the pin to the wanted level until a deadline. @returns false if its previous deadline has already passed */
 	drive(driver: OutputDriver, untilMs: number): boolean {
 		return driver.drive(this.pin, this.isWanted ? untilMs : 0);
 	}
 }
 
-/** A class of its own, so that other outputs do not pay for its fields. */
+/**
+ * An output with a minimum off time, called its rest. It is a subclass, so that other outputs need no RAM for its
+ * fields.
+ */
 export class RestingOutput extends JobOutput {
 	private readonly lengthMs: number;
 	protected endMs = 0;
@@ -122,12 +125,12 @@ export class RestingOutput extends JobOutput {
 		return this.isOn;
 	}
 
-	/** False while something other than the rest keeps the pin off. */
+	/** False while something other than the minimum off time keeps the pin off. */
 	protected get mayStart(): boolean {
 		return true;
 	}
 
-	/** The board's clock may run fast, and it rounds to milliseconds. */
+	/** @returns when a minimum off time that starts at `offMs` ends, with a margin for clock drift and rounding */
 	restEndMs(offMs: number): number {
 		return offMs + Math.ceil((this.lengthMs * (1000 + DRIFT_PER_MILLE)) / 1000) + 2;
 	}
@@ -146,7 +149,7 @@ export class RestingOutput extends JobOutput {
 		return this.driveIfRested(driver, untilMs);
 	}
 
-	/** For a subclass, because a method with `super` does not become compact code. */
+	/** The body of `drive`. Subclasses call it directly, because the build cannot optimize a method that uses `super`. */
 	protected driveIfRested(driver: OutputDriver, untilMs: number): boolean {
 		const wasOn = this.isOn;
 		if (this.endMs !== 0 && this.outputs.runtime.nowMs >= this.restedMs) this.endMs = 0;
@@ -172,7 +175,7 @@ export class Outputs {
 		this.driver = driver;
 	}
 
-	/** When the next rest ends; Infinity if no output rests. */
+	/** When the next minimum off time of an output ends; Infinity if none is running. */
 	get restedMs(): number {
 		let firstMs = Infinity;
 		for (let at = 0; at < this.all.length; at++) firstMs = Math.min(firstMs, this.all[at].restedMs || Infinity);
@@ -180,8 +183,9 @@ export class Outputs {
 	}
 
 	/**
-	 * The job starts.
-	 * @param takesOver true if another board may have had the outputs on until now. Otherwise only their own rest counts
+	 * Enables the outputs when the job starts.
+	 * @param takesOver true if another board may have had the outputs on until now, so that their minimum off times start
+	 * again
 	 */
 	begin(untilMs: number, takesOver: boolean): void {
 		this.untilMs = untilMs;
@@ -234,7 +238,7 @@ export class Outputs {
 		this.untilMs = 0;
 	}
 
-	/** Without the job it does nothing, because the pins of a job that has ended may belong to another one by now. */
+	/** Drives an output's pin, but only while the job runs, because the pin may otherwise belong to another job by now. */
 	apply(output: JobOutput): boolean {
 		const { all, driver, untilMs } = this;
 		return untilMs === 0 || !all.includes(output) || output.drive(driver, untilMs);

@@ -42,7 +42,7 @@ const FIRST = 2;
 
 interface PlaceOptions {
 	readonly label?: string;
-	/** This option and the next are as for `Lease.hold`. */
+	/** `exact` and `followSeconds` are passed on to `Lease.hold`. */
 	readonly exact?: boolean;
 	readonly followSeconds?: number;
 }
@@ -59,11 +59,11 @@ export class Place extends BackgroundRequest {
 	private readonly options: PlaceOptions;
 	private state = WAITING;
 	private rank = BEHIND_OTHER_KIND;
-	/** While the board has a position, it shows the waiters of the kind that `rank` names. */
+	/** A view of the waiters that this board now checks: the exclusive ones or the sharing ones, depending on `rank`. */
 	private view: View;
 	/** The id of the lease to which `key` is attached. */
 	private keyLease = 0;
-	/** `View.changes` at the last `moveUp`; 0 if the board must look again. */
+	/** The view's change counter when the queue was last checked; 0 forces another check. */
 	private lookedAt = 0;
 
 	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: PlaceOptions) {
@@ -135,7 +135,7 @@ export class Place extends BackgroundRequest {
 		return this.state === LEAVING;
 	}
 
-	/** When the pause after `withdraw` ends. */
+	/** When the board joins the queue again after `withdraw`. */
 	get returnsMs(): number {
 		return this.dueMs;
 	}
@@ -149,13 +149,13 @@ export class Place extends BackgroundRequest {
 		this.state = this.state === RESIGNED ? LEAVING : WAITING;
 	}
 
-	/** Gives the place up as soon as it is not held. */
+	/** Leaves the queue, but not before the job has stopped on this board. */
 	leave(): void {
 		this.dueMs = 0;
 		this.state = this.state === HELD || this.state === RESIGNED ? RESIGNED : LEAVING;
 	}
 
-	/** After this call, a place that leaves does not return. */
+	/** Releases the lease and the view. Once the board has left the queue, it does not join again. */
 	close(): void {
 		if (!this.isClosed) this.lease.release();
 		this.isClosed = true;

@@ -17,7 +17,7 @@ import type { Host } from "../host";
 import { type Entry, entryAt, type Listener, NO_STATE, type Revisions, type View } from "../view";
 import { Listing } from "./listing";
 
-/** Far more turns than the longest command and the largest snapshot take. Only damaged flash reaches it. */
+/** The most turns that `finish` gives the node. No command or snapshot needs that many, unless the flash is damaged. */
 const TURNS_MAX = 1000;
 const UNASKED = -1;
 
@@ -148,7 +148,7 @@ export class Copy implements View {
 		return this.store !== null && isUnchangedIn(this.store, prefix, since);
 	}
 
-	/** It allocates nothing for the changes of other keys. */
+	/** Reports each change under a prefix since a revision. It allocates nothing for the changes of other keys. */
 	replay(prefix: Uint8Array, since: number, listener: Listener): boolean {
 		const { store } = this;
 		if (store === null || since < store.history.compacted) return false;

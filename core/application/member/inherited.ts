@@ -3,10 +3,10 @@ import { RECOVERY_STEP } from "../../replica/recover";
 import type { Host } from "../host";
 
 /**
- * A restore or a recovery lets the revision jump, while a log entry raises it by at most one. The node can count the
- * entries of its cluster while it has the first snapshot, whose term is 0. Later it notices only a jump of the usual size.
- * @param age by how much the store's revision is above that of a write
- * @returns true if the write was made in the cluster from which this one was restored or recovered
+ * Detects a write from before a restore or a recovery. Those make the revision jump, while a log entry adds at most
+ * one. So a write is inherited if its age is at least the number of this cluster's log entries. That number is known
+ * while the node has its first snapshot, of term 0. Later the age is compared with the usual size of the jump.
+ * @param age the store's revision minus that of the write
  */
 export function isInherited(host: Host, age: number): boolean {
 	const member = host.node?.member;

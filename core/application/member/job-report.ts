@@ -16,17 +16,17 @@ import { spelledLease } from "../../client/keys";
 export const JOB_WELL = 0;
 /** `onStart` has failed, and has not succeeded since. */
 export const JOB_FAILED = 1;
-/** Likewise, but the job has `keepOnError`, or the error comes from an outage. */
+/** `onStart` has failed, but the firmware is not blamed: the job has `keepOnError`, or an outage has caused the error. */
 const JOB_EXCUSED = 2;
 
 /** No further job begins after so many integers, because each of them takes 16 bytes of a board's heap. */
 const INTEGERS_MAX = 256;
-/** The errors of all jobs share this length. */
+/** The most characters of error text in one report, for all jobs together. */
 const ERRORS_LENGTH_MAX = 100;
-/** These codes are not `isPassing`, but a restart or an outage can cause them too. */
+/** Error codes that do not count as transient, although a restart or an outage can cause them too. */
 const INTERRUPTIONS: readonly unknown[] = Object.freeze(["CLOSED", "CANCELLED", "LEASE_NOT_FOUND"]);
 
-/** A `Campaign`. An import of that class, or of `ClusterError`, would close a cycle through the runtime. */
+/** The fields of `Campaign` that the report needs. Importing that class, or `ClusterError`, would make an import cycle. */
 interface Job {
 	readonly name: Uint8Array;
 	readonly key: Uint8Array;
@@ -50,7 +50,7 @@ function failureOf({ failure, options }: Job): number {
 	return options.keepOnError || isOutage(error) || isOutage(Object(error).cause) ? JOB_EXCUSED : JOB_FAILED;
 }
 
-/** Not every object can become a string. */
+/** Describes a thrown value. It converts no objects but errors, because `String` throws for some of them. */
 function textOf(thrown: unknown): string {
 	if (thrown instanceof Error) return `${thrown.name}: ${thrown.message}`;
 	return typeof thrown === "object" ? "an object" : String(thrown);

@@ -12,7 +12,7 @@ function ownerOf({ clusterHigh, clusterLow, id, incarnation }: Journal): string 
 	return [clusterHigh, clusterLow, id, incarnation].join(".");
 }
 
-/** @param ids 0 is left out */
+/** Saves the ids of the board's leases for its next boot. @param ids zeros among them are ignored */
 export function noteLeases({ node, note }: Host, ids: readonly number[]): void {
 	const journal = node?.member?.journal;
 	if (journal) note?.write([ownerOf(journal), journal.bootEpoch, ...ids.filter(Boolean)].join(" "));

@@ -14,13 +14,13 @@ export class Listing {
 	private readonly rest: Range;
 	private readonly bookmark: Bookmark;
 	private readonly isInRam: boolean;
-	/** The rest as indices of `Keys.sorted`, and the revision and the number of slots for which they hold. */
+	/** The remaining keys as a range of indices in `Keys.sorted`, and the store's revision and size for which it is valid. */
 	private index = 0;
 	private end = 0;
 	private revision = -1;
 	private size = 0;
 
-	/** @param to as for `rangeOf` */
+	/** @param to the end of the range. Without it, the range has the keys that begin with `from` */
 	constructor(from: Uint8Array, limits: Limits, to?: Uint8Array) {
 		this.rest = rangeOf(from, to);
 		this.bookmark = new Bookmark(limits.keyBytes + 1);
@@ -64,7 +64,7 @@ export class Listing {
 	private seek({ keys, view }: Store, mayPause: boolean): boolean {
 		const { bookmark, rest } = this;
 		const { work } = keys;
-		// This runs between the node's turns, and leaves their budget as it was.
+		// This runs between the node's turns, so save and restore the node's budget of work per turn.
 		const { left } = work;
 		work.left = work.perTurn;
 		bookmark.resume(rest);

@@ -5,14 +5,17 @@ import { DONE, reasonName } from "../../reasons";
 import { ALL_BOARDS, type Finding } from "../../wire/problems";
 import type { Host } from "../host";
 
-/** A node mends most faults by itself in much less time. */
+/** How long a fault of the node must last to be reported. A node repairs most faults by itself in much less time. */
 const LASTING_MS = 60_000;
-/** This wait is short, so that a restart does not pass for the end of the problem. */
+/**
+ * The delay before a full store is reported. It is short, so that the problem does not seem to end when the board
+ * restarts.
+ */
 const BRIEF_MS = 10_000;
-/** A router restarts, and an installer changes the channel of each board, in less time. */
+/** How long a radio fault must last to be reported. Restarting a router or changing all boards' channel takes less time. */
 const RADIO_MS = 180_000;
 
-/** What firmware/board/spare-path.ts has, beyond the node's port. */
+/** What the ESP-NOW fallback (firmware/board/spare-path.ts) knows about each member's radio. */
 interface Radio {
 	reaches(slot: number): boolean;
 	hasRouter?(slot: number): boolean;

@@ -21,7 +21,10 @@ export interface Report {
 	readonly sentMs: number;
 	/** How many keys the store can hold, as far as the asker knows. */
 	readonly keys: number;
-	/** These three are Infinity if the cluster has limits of its own, which a client cannot know. */
+	/**
+	 * The store's free keys, free bytes and longest key. Each is Infinity if the cluster has custom limits that the asker
+	 * lacks.
+	 */
 	readonly freeKeys: number;
 	readonly freeBytes: number;
 	readonly keyBytes: number;
@@ -44,7 +47,7 @@ export function reportOf({ answer, answerLength, answerOffset, sentMs }: Call, o
 	}
 	const profiles = [own, PROFILE_A, PROFILE_M, PROFILE_F, PROFILE_L, PROFILE_S];
 	const limits = profiles.find((profile) => limitsFingerprint(profile) === fingerprint);
-	// A cluster that is restored from a backup counts its boots from the start. The frame has a part of its id.
+	// Put a part of the cluster's id into the clock's name, because a restored cluster uses the same boot numbers again.
 	const cluster = answer[2] * 256 + answer[3];
 	return {
 		clock: [cluster, status[STATUS_ID], status[STATUS_INCARNATION], status[STATUS_BOOT_EPOCH]].join("."),

@@ -11,13 +11,13 @@ export function clusterKeysOf(host: Host): Keys | undefined {
 	return host.node?.status.sealed?.keys;
 }
 
-/** @returns 0 while the node does not run, or waits to be added and so does not know the level */
+/** @returns the cluster level; 0 while the node does not run, or waits to be added and so does not know the level */
 export function levelOf(host: Host): number {
 	const raft = host.node?.member?.raft;
 	return raft === undefined || raft.isBlank ? 0 : raft.configuration.level;
 }
 
-/** @returns 0 while the node does not run */
+/** @returns the number that tells this member from earlier ones with its id; 0 while the node does not run */
 export function incarnationOf(host: Host): number {
 	return host.node?.member?.journal.incarnation ?? 0;
 }
@@ -38,7 +38,7 @@ export function memberIdsOf(host: Host): number[] {
 	return configuration ? Array.from(configuration.ids.subarray(0, configuration.count)).filter((id) => id !== 0) : [];
 }
 
-/** @returns the longest report of problems from which neither its sender nor the leader can have cut a name of this size */
+/** @returns the size up to which a report of problems is certainly not truncated, if no name is longer than `nameBytes` */
 export function wholeReportBytes(host: Host, nameBytes: number): number {
 	const share = Math.floor(PAGE_BYTES / (host.node?.member?.raft.configuration.count || 1)) - MEMBER_HEAD_BYTES;
 	return Math.min(RELAYED_BYTES_MAX - nameBytes - 3, share - 1);

@@ -37,7 +37,7 @@ export class SavedKeys {
 	private unsavedIndex = 0;
 	/** When the next snapshot is due. */
 	private saveMs = Infinity;
-	/** For the rate limit: the time at which the pauses of all snapshots so far have passed. */
+	/** When the rate limit allows a full burst of snapshots again. Each snapshot adds one pause to this time. */
 	private paidMs = 0;
 
 	constructor(host: Host, prefix: Uint8Array) {

@@ -1,4 +1,7 @@
-/** The side of a program that runs beside a node. It extends the copy, because a second object would cost a board RAM. */
+/**
+ * How a program reaches the cluster on a member. It inherits from the store's copy, because a second object would cost
+ * RAM.
+ */
 import { OWN_PREFIX } from "../../client/keys";
 import { EVENT_EXCEPTION } from "../../events";
 import { leaderAgeMs } from "../../replica/calls/node-reads";

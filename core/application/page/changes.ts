@@ -9,11 +9,11 @@ import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { LINKS_KEY } from "./protocol";
 
 const STEP_MS = 50;
-/** The reply to the change must leave before the board restarts. */
+/** The delay of the restart, which lets the HTTP reply to the change go out first. */
 const REPLY_MS = 3000;
 /**
- * The least uptime before a try, by the number of failed ones. After more, the supervisor's own try comes first. Even the
- * first one waits, so that a program that itself changes a control leaves the owner some time with the page.
+ * The least uptime before a failed program is restarted, indexed by the number of failed retries. Further retries are
+ * left to the supervisor. Even the first waits, so that the page stays usable if the program itself changes a control.
  */
 const WAITS_MS = Object.freeze([20_000, 80_000]);
 
@@ -23,7 +23,7 @@ export class Changes implements Activity {
 	private readonly runtime: Runtime;
 	private readonly keys: readonly string[];
 	private readonly program: { readonly isLeftOut: boolean; readonly retries: number; retry(retries: number): void };
-	/** Of each key's value, once it has been read. */
+	/** The checksum of each control's value, once it has been read. */
 	private readonly checksums: number[] = [];
 	private at = 0;
 	private dueMs = 0;
@@ -49,7 +49,7 @@ export class Changes implements Activity {
 		return this.dueMs;
 	}
 
-	/** While a program fails, the page writes the key of the links again with each change. */
+	/** True if a person made the change on the page. The page signals that by rewriting LINKS_KEY while a program fails. */
 	private get isByPerson(): boolean {
 		const { side } = this.runtime;
 		return this.hasChanged && (side.local()?.find(bytesOf(LINKS_KEY))?.modRevision ?? 0) > side.bootRevision;

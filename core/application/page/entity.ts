@@ -29,17 +29,20 @@ export function completed(key: string, declared: Readonly<Record<string, unknown
 	return { name: key, ...defaults, ...declared, key };
 }
 
-/** A program may have a key "boards" too. Its entity has a type, as every entity must. */
+/**
+ * @returns true if this field of an entities file names the boards. If it has a type, it declares a key "boards"
+ * instead
+ */
 export function namesBoards(key: string, declared: unknown): boolean {
 	return key === "boards" && Object(declared) === declared && !Array.isArray(declared) && !("type" in Object(declared));
 }
 
-/** @returns true if it only shows something, and takes no commands */
+/** @returns true if the entity is read-only */
 export function isSensor({ type }: { readonly type: Entity["type"] | "board" }): boolean {
 	return type === "sensor" || type === "binary_sensor" || type === "output" || type === "board";
 }
 
-/** @returns for the record of an output, the job with whose name its key begins */
+/** @returns the job of an entity of type "output", which is its key up to the last slash; undefined for other types */
 export function recordedJob({ key, type }: Entity): string | undefined {
 	return type === "output" ? key.slice(0, Math.max(key.lastIndexOf("/"), 0)) : undefined;
 }

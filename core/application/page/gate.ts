@@ -14,7 +14,7 @@ import type { LocalView } from "../side";
 import { Refusal } from "./http";
 import { LINKS_KEY, tokensOf } from "./protocol";
 
-/** All requests of this time share one read at the leader. So a revoked link may still read for so long. */
+/** Requests within this interval share one read from the leader. So a revoked link can still read for this long. */
 const FRESH_MS = 1000;
 /** How long a request waits for a leader. An election fits into it. */
 const PATIENCE_MS = 3000;
@@ -23,7 +23,7 @@ const READS = 3;
 
 export type Waiting<Result> = Generator<undefined, Result, undefined>;
 
-/** A call of the page. It is not one of the program's eight, so the page never makes a program's call fail with BUSY. */
+/** A request of the page to the cluster. It does not count towards the program's limit of eight waiting calls. */
 export class PageRequest extends Request {
 	readonly startMs: number;
 	/** Undefined until the call has ended. */
@@ -82,24 +82,27 @@ export class Gate {
 		this.runtime = runtime;
 	}
 
-	/** @throws Refusal */
+	/** The board's copy of the store. @throws Refusal if the board has none */
 	get view(): LocalView {
 		const view = this.runtime.side.local();
 		if (view === undefined) throw noMajority();
 		return view;
 	}
 
-	/** @throws Refusal */
+	/**
+	 * Checks a link's token against an up-to-date copy of the store. @throws Refusal if it is invalid, or no leader
+	 * answers
+	 */
 	*admit(token = ""): Waiting<Pass> {
 		const { runtime, view } = this;
 		const revision = view.find(this.key)?.modRevision;
-		// A wrong token costs the leader nothing.
+		// Check the token locally first, so that a wrong one causes no request to the leader.
 		const pass = this.passOf(token);
 		yield* this.catchUp(runtime.nowMs);
 		return this.view.find(this.key)?.modRevision === revision ? pass : this.passOf(token);
 	}
 
-	/** Keeps the salt in the snapshot, for a boot without a majority. */
+	/** Keeps the tokens' salt in the snapshot, so that links can be checked after a boot without a majority. */
 	turn(nowMs: number): void {
 		if (!this.saved && levelOf(this.runtime.host) < OPERATIONS_LEVEL) return;
 		this.saved ??= new SavedKeys(this.runtime.host, this.key);
@@ -107,7 +110,7 @@ export class Gate {
 		this.saved.save(nowMs);
 	}
 
-	/** @returns true if the board has no leader, and the token was valid when the board last knew */
+	/** @returns true if the board has no leader, and the token is valid according to the last state that the board knows */
 	admitsAlone(token = ""): boolean {
 		const { calls, host } = this.runtime;
 		const [keys, salt] = [clusterKeysOf(host), this.saved?.get(this.key)?.value];

@@ -42,7 +42,7 @@ function fieldsOf(query: string): HttpRequest["fields"] {
 	const fields: Record<string, string> = {};
 	for (const field of query.split("&", FIELDS_MAX)) {
 		const [name, value = ""] = field.split("=", 2);
-		// XS keeps the name of each property for good, so a stranger must not choose any.
+		// Accept only known names, because XS never frees a property name, and a stranger could fill the memory with them.
 		if (["token", "key", "value", "seen"].includes(name)) fields[name] = decodeURIComponent(withSpaces(value));
 	}
 	return fields;
@@ -50,7 +50,7 @@ function fieldsOf(query: string): HttpRequest["fields"] {
 
 /** @returns undefined while the first line may still become whole */
 export function parseRequest(bytes: Uint8Array, length: number): HttpRequest | Refusal | undefined {
-	// A browser that tries TLS first falls back only when it is refused.
+	// Refuse at once what is not HTTP, because a browser that tries HTTPS first falls back to HTTP only after a refusal.
 	if (length > 0 && (bytes[0] < 0x41 || bytes[0] > 0x5a)) return malformed();
 	const end = bytes.indexOf(NEWLINE);
 	if (end < 0 || end >= length) return length < LINE_BYTES ? undefined : new Refusal(414, "The address is too long.");
@@ -73,7 +73,10 @@ export function headOf(status: number, type: string, more = ""): string {
 	return `HTTP/1.1 ${status} \r\ncontent-type: ${type}; charset=utf-8\r\n${more}connection: close\r\ncache-control: no-store\r\nx-content-type-options: nosniff\r\nx-frame-options: DENY\r\naccess-control-allow-origin: *\r\n\r\n`;
 }
 
-/** The driver sends a string as XS stores it. That is UTF-8, except that some builds store each surrogate by itself. */
+/**
+ * Encodes JSON with surrogates escaped. Strings are sent as XS stores them, and some builds store those as invalid
+ * UTF-8.
+ */
 export function jsonOf(value: unknown): string {
 	return JSON.stringify(value).replace(/[\ud800-\udfff]/g, (half) => `\\u${half.charCodeAt(0).toString(16)}`);
 }

@@ -49,7 +49,7 @@ function checkWriter({ mayWrite }: Pass): void {
 export class Overview implements Site {
 	private readonly runtime: Runtime;
 	private readonly name: string;
-	/** It stays in flash, and each entity is completed only for a moment. */
+	/** The declared entities. They stay in flash: to save RAM, defaults are filled in only while an entity is used. */
 	private readonly entities: Entities;
 	private readonly keys: readonly string[];
 	private readonly gate: Gate;
@@ -82,7 +82,7 @@ export class Overview implements Site {
 		return this.keys.filter((key) => !isSensor(this.entities[key] as Entity));
 	}
 
-	/** mDNS tells the addresses to everybody too. */
+	/** The members' IP addresses. They need no token, because mDNS publishes them anyway. */
 	get addresses(): string[] {
 		const { host } = this.runtime;
 		return memberIdsOf(host).flatMap((id) => (addressOf(host, id) > 0 ? dottedAddress(addressOf(host, id)) : []));
@@ -164,7 +164,7 @@ export class Overview implements Site {
 		yield `],${events ? `"events":${jsonOf(events.text)},` : ""}"entities":[`;
 		for (let at = 0; at < this.keys.length; at += ROWS) {
 			const view = this.runtime.side.local();
-			// The page takes a reply that is cut short for none.
+			// It is safe to stop here, because the browser discards a truncated reply.
 			if (view === undefined) return;
 			const rows = this.keys.slice(at, at + ROWS).map((key) => this.row(view, this.entity(key)));
 			yield pieceOf(rows, at);
@@ -208,20 +208,23 @@ export class Overview implements Site {
 			client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0),
 		);
 		this.write = write;
-		// The next state must have the new value.
+		// Reply only once this board's copy has the write, so that the page's next refresh shows the new value.
 		while (write.reason === undefined || (write.reason === DONE && runtime.side.isBehind(write.revision))) yield;
 		if (write.reason !== DONE) throw new Refusal(409, new ClusterError(write.reason, "the change").message);
 		if (!write.holds) throw new Refusal(409, "a board owns this key, or the link was just revoked");
 		this.list.events?.noteChange(key, value);
 	}
 
-	/** A browser may repeat a request by itself, so each press must follow a newer state. */
+	/**
+	 * Refuses a press unless the page was refreshed after the last press, because a browser may repeat a request by
+	 * itself.
+	 */
 	private admitPress(seenMs: number): void {
 		if (seenMs <= (this.pressedMs ?? 0)) throw new Refusal(409, "a button was pressed just now");
 		this.pressedMs = this.runtime.nowMs;
 	}
 
-	/** A put would detach a key's lease, and the key would outlive its board. @returns the transaction */
+	/** @returns the transaction that sets a control. It fails for an ephemeral key, which a put would make permanent */
 	private change(key: string, value: string, salt: Uint8Array): Uint8Array {
 		const { limits } = this.runtime.host;
 		try {

@@ -19,7 +19,7 @@ export const LINKS_KEY = "balsa/page";
 const TOKEN_BYTES = 16;
 
 export interface State {
-	/** Without ".local". */
+	/** The site's name in mDNS, without ".local". */
 	readonly name: string;
 	readonly uptimeMs: number;
 	readonly mayWrite: boolean;
@@ -28,7 +28,10 @@ export interface State {
 	/** True if the owner will be reminded of one of the problems. */
 	readonly reminds?: boolean;
 	readonly problems: readonly Problem[];
-	/** With the label of the board that holds the entity's job, if one does. An output has its holder's token as `front`. */
+	/**
+	 * The entities with their values. `holder` labels the board that holds the entity's job, and `front` is its fencing
+	 * token.
+	 */
 	readonly entities: readonly (Entity & {
 		readonly value?: string;
 		readonly holder?: string;
@@ -41,9 +44,9 @@ export interface State {
 /** What a board knows without the others. */
 export interface LoneState {
 	readonly board: { readonly id: number; readonly name?: string };
-	/** Its own, and those of the site. */
+	/** The board's own problems, and those of the whole site. */
 	readonly problems: readonly Problem[];
-	/** The jobs that it runs. A title is the name of the job's first entity. */
+	/** The jobs that the board runs. A title is the name of the job's first entity. */
 	readonly jobs: readonly {
 		readonly name: string;
 		readonly title?: string;

@@ -8,10 +8,10 @@ import { Reporter } from "./reporter";
 import { indexOfSource, type ProblemSource, SOURCES_MAX, sourcesOf, TimedProblem } from "./sources";
 
 export const NAME_BYTES_MAX = ALARM_BYTES_MAX;
-/** A tilde and eight digits. */
+/** The length of the suffix of a shortened name: a tilde and eight hexadecimal digits. */
 const CHECKSUM_BYTES = 9;
 const TEXT_LENGTH_MAX = 120;
-/** Bounds the RAM for the names that were checked, and for the alarms that are only counted. */
+/** The most names that are cached, and the most alarms that wait for room in the list. It bounds their RAM. */
 const KEPT_MAX = 48;
 
 /** @returns the name if it fits, and otherwise its beginning with a checksum of the whole */
@@ -23,7 +23,10 @@ export function shortName(name: string): string {
 	return `${textFrom(start, 1, start.length - 1)}~${checksum}`;
 }
 
-/** Each listed alarm is a source of its own. This source has no name, and counts the further ones. */
+/**
+ * Manages a board's alarms. The first 16 are listed singly, and this object reports the rest as one problem, "more
+ * alarms".
+ */
 export class Alarms implements ProblemSource {
 	readonly code = "ALARM";
 	readonly name = "";
@@ -57,7 +60,7 @@ export class Alarms implements ProblemSource {
 		const name = this.shorten(given);
 		const text = whole && whole.length > TEXT_LENGTH_MAX ? cutShort(whole.slice(0, TEXT_LENGTH_MAX - 1)) : whole;
 		if (isSiteWide) this.list ??= ProblemList.follow(this.runtime);
-		// If the site has no room for the alarm, it is one of this board.
+		// If there is no room for another site-wide alarm, it becomes an alarm of this board.
 		if ((isSiteWide && this.list?.siteAlarms.say(name, text)) || text === undefined) this.clear(name);
 		else if (text !== null) this.raise(name, text);
 	}
@@ -89,19 +92,19 @@ export class Alarms implements ProblemSource {
 		this.fill();
 	}
 
-	/** @returns the number of further alarms if none has the name */
+	/** @returns the index of an alarm among those that wait for room in the list; their number if it is not among them */
 	private indexOfFurther(name: string): number {
 		let at = 0;
 		while (at < this.further.length && this.further[at].name !== name) at++;
 		return at;
 	}
 
-	/** Lists the oldest further alarm, if there is room. */
+	/** Moves the oldest waiting alarm into the list of problems, if there is room. */
 	private fill(): void {
 		if (this.listed === SOURCES_MAX || this.further.length === 0) return;
 		sourcesOf(this.runtime).push(this.further.shift() as TimedProblem);
 		this.listed++;
-		// The reporter keeps the turns coming while the cluster rests.
+		// Start the reporter, which wakes the board each second even while the cluster is idle.
 		Reporter.of(this.runtime);
 	}
 }

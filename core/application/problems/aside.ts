@@ -6,7 +6,7 @@ import type { Runtime } from "../runtime";
 import { NO_STATE } from "../view";
 import type { ProblemSource } from "./sources";
 
-/** Bounds the work of one count. */
+/** Counting stops beyond this many items, to keep the turn short. */
 const COUNT_MAX = 32;
 
 export class AsideItems implements ProblemSource {

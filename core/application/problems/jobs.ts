@@ -35,7 +35,7 @@ class FailedJob implements ProblemSource {
 	/** The queue position of the job's holder, and since when the board has seen it there. */
 	private holder = 0;
 	private heldSinceMs = 0;
-	/** The latest start on this board that a look has seen, and how long the latest such start took to fail. */
+	/** When the job was last seen to start on this board, and how long it ran before its last failure. */
 	private startedMs = 0;
 	private failedAfterMs = 0;
 
@@ -54,7 +54,7 @@ class FailedJob implements ProblemSource {
 		if (!failure) return undefined;
 		if (this.startedMs > 0 && failure.atMs >= this.startedMs) this.failedAfterMs = failure.atMs - this.startedMs;
 		this.startedMs = startedMs;
-		// The count begins again if the job has started well between two looks.
+		// The count of failures was reset if the job has started successfully since the last check.
 		if (failure.count < this.forgiven) this.forgiven = 0;
 		if (failure.count > this.forgiven && this.hasRun(failure.atMs)) this.forgiven = failure.count;
 		if (failure.count < this.forgiven + FAILURES_MIN || this.isCausedByLoad) return undefined;
@@ -75,7 +75,10 @@ class FailedJob implements ProblemSource {
 		return nowMs >= sinceMs + this.failedAfterMs + RUNS_MS;
 	}
 
-	/** @returns 0 if there is none. The holders of a share do not count, because each of them has a load of its own */
+	/**
+	 * @returns the queue position of the job's holder, or 0. Holders of a share do not count, because each has its own
+	 * load
+	 */
 	private firstWaiter(): number {
 		const { campaign, runtime } = this;
 		// Without a leader, the copy may show a holder that has stopped long ago.

@@ -1,12 +1,12 @@
 /**
- * Faults that a look finds, and that are problems only if they last. Until then they are pending: no list shows them, but
- * no board takes them for cleared either. So a restart, which begins the wait again, does not pass for their end.
+ * Debounces faults, which become problems only if they last. Until then they are pending: they are not listed, but do
+ * not count as cleared either. So a restart, which starts the delay again, is not mistaken for the end of a fault.
  */
 import type { Finding, ProblemCode } from "../../wire/problems";
 import { LOOK_MS, type Runtime } from "../runtime";
 import { indexOfSource, keepSource, type ProblemSource, sourcesOf } from "./sources";
 
-/** A fault that a look has not found for so long is over. */
+/** A fault is over if it has not been noted for this long. */
 const GAP_MS = 5 * LOOK_MS;
 
 class Lasting implements ProblemSource, Finding {
@@ -27,7 +27,11 @@ class Lasting implements ProblemSource, Finding {
 	}
 }
 
-/** @param afterMs Infinity while the board cannot judge, which begins the wait again */
+/**
+ * Notes that a fault is present now.
+ * @param afterMs how long it must last to be a problem. Infinity means that the board cannot tell, and restarts the
+ * delay
+ */
 export function noteLasting(runtime: Runtime, code: ProblemCode, name: string, text: string, afterMs: number): void {
 	const { nowMs } = runtime;
 	if (indexOfSource(runtime, code, name) < 0) keepSource(runtime, new Lasting(code, name));
@@ -39,7 +43,10 @@ export function noteLasting(runtime: Runtime, code: ProblemCode, name: string, t
 	fault.untilMs = nowMs + GAP_MS;
 }
 
-/** A report tells of a pending fault as SITE_CLEARED with this name, which release 0.6.0 reads and ignores. */
+/**
+ * @returns the name under which a pending fault is sent to other boards. It is sent as SITE_CLEARED, which 0.6.0
+ * ignores
+ */
 export function pendingName(code: string): string {
 	return `\t${code}`;
 }

@@ -29,9 +29,9 @@ import { NONE } from "./own";
 import { isSame, type Reader, Reporter } from "./reporter";
 import { SiteAlarms } from "./site-alarms";
 
-/** Several elections fit into this time. */
+/** A board reports NO_MAJORITY after this long without an answer from a leader. Several elections fit into this time. */
 const NO_MAJORITY_MS = 15_000;
-/** An answer is recent for so long. Two requests may fail meanwhile. */
+/** How long the leader's answer counts as up to date. That allows for two failed requests. */
 const RECENT_MS = 7000;
 
 /** What the page needs of `sendAlerts`. */
@@ -39,9 +39,9 @@ export interface Reminders {
 	readonly hasUrl: boolean;
 	/** True if the owner will be reminded of a problem. */
 	readonly areOn: boolean;
-	/** False until the other boards can know of the last `end`. */
+	/** False until the owner's last acknowledgement is in the store, where the other boards see it. */
 	readonly areShared: boolean;
-	/** Ends the reminders of the problems that stood at this time of the runtime. */
+	/** Ends the reminders of the problems that were already active at this uptime. */
 	end(seenMs: number): void;
 }
 
@@ -55,7 +55,7 @@ export interface EventList {
 /** A member's part of the leader's answer. */
 interface Part {
 	readonly board: number;
-	/** Its offset in the answer. */
+	/** The offset of this member's part in the leader's answer. */
 	readonly at: number;
 	readonly problems: readonly Problem[];
 }
@@ -80,7 +80,7 @@ function isFault({ isWarning }: Problem): boolean {
 	return !isWarning;
 }
 
-/** @param known what the board had before */
+/** Decodes one member's problems from the leader's answer. @param known that member's problems in the previous answer */
 function problemsIn(bytes: Uint8Array, known: readonly Problem[] = NONE): readonly Problem[] {
 	const board = bytes[0];
 	if (bytes[1] === MEMBER_UNSURE) return known;
@@ -91,7 +91,10 @@ function problemsIn(bytes: Uint8Array, known: readonly Problem[] = NONE): readon
 	return [...alarms.map((alarm) => Object.freeze({ ...alarm, isLastKnown: true })), silence];
 }
 
-/** A member that is off or has no spare path answers no probe either. So a miss counts only if both boards report it. */
+/**
+ * @returns the broken ESP-NOW links. Both ends must report a link, because a board that is off or lacks ESP-NOW is
+ * silent too
+ */
 function brokenPaths(misses: readonly Problem[]): Problem[] {
 	const mutual = misses.filter((one) => misses.some(({ board, name }) => board === +one.name && +name === one.board));
 	return mutual
@@ -112,19 +115,19 @@ export class ProblemList implements Reader {
 	private readonly reporter: Reporter;
 	declare private site?: SiteAlarms;
 	private followers = 0;
-	/** The findings that the list has; undefined if the list may be out of date. */
+	/** This board's own problems when the list was last built; undefined if the list must be built again. */
 	private own: readonly Finding[] | undefined = undefined;
 	private answer = new Uint8Array(0);
 	private parts: readonly Part[] = NONE;
-	/** The names in this board's own part. */
+	/** The names of this board's problems that the leader passes on to the other boards. */
 	private sharedNames: readonly string[] = NONE;
 	/** When a leader has answered last; at first, when the list began. */
 	private answeredMs: number;
-	/** Undefined until a leader has answered, or the time for that is over. */
+	/** Whether this board reaches a leader. It is undefined until the first answer, or until NO_MAJORITY_MS have passed. */
 	private hasMajority: boolean | undefined = undefined;
 	private isDisowned = false;
 	private wasRemoved = false;
-	/** What else the list was made from. */
+	/** The cluster level, and whether alerts had a URL, when the list was last built. A change of either rebuilds it. */
 	private level = 0;
 	private hasUrl: boolean | undefined = undefined;
 
@@ -176,13 +179,13 @@ export class ProblemList implements Reader {
 		return isUnknown ? "unknown" : "cleared";
 	}
 
-	/** @returns true if a member's part would show a problem with this code */
+	/** @returns true if a member's report is recent and complete enough that a problem with this code would be in it */
 	private tellsOf({ at }: Part, code: string): boolean {
 		const isWhole = reportBytesAt(this.answer, at) <= wholeReportBytes(this.runtime.host, NAME_BYTES_MAX);
 		return this.answer[at + 1] === MEMBER_KNOWN && (isWhole || code === "NO_ANSWER" || code === "NO_MAJORITY");
 	}
 
-	/** @returns true for the problem of a meter whose board has no claim (recipes/fair/claim.ts), and so no longer looks */
+	/** @returns true for a meter's problem if its board has left the fair share, and so no longer monitors the meter */
 	isUnwatched({ board, code, name }: Omit<Problem, "text">): boolean {
 		const view = this.runtime.side.local();
 		if (!view || !METER_CODES.includes(code)) return false;
@@ -200,7 +203,10 @@ export class ProblemList implements Reader {
 		return wholeReportBytes(this.runtime.host, ALARM_BYTES_MAX);
 	}
 
-	/** @returns true if the other boards get a problem of this one. A long report loses its end */
+	/**
+	 * @returns true if one of this board's problems reaches the other boards. It may not, because a long report is
+	 * truncated
+	 */
 	isShared({ name }: Problem): boolean {
 		return this.sharedNames.includes(name);
 	}
@@ -230,7 +236,7 @@ export class ProblemList implements Reader {
 		if (own !== this.own) this.make(own);
 	}
 
-	/** A board that has just become a member gets the whole time to find a leader. */
+	/** Restarts the timer for NO_MAJORITY when the board becomes a member, so that it has time to find a leader. */
 	private followJoin(nowMs: number): void {
 		if (this.wasRemoved && !this.isRemoved) {
 			this.answeredMs = nowMs;
@@ -245,7 +251,7 @@ export class ProblemList implements Reader {
 		this.isDisowned = isRefused && reason === BAD_REQUEST;
 		if (this.isRemoved && this.hasMajority) this.loseMajority();
 		if (this.isRemoved || isRefused) return;
-		// Below the level, the leader refuses each request. The board then lists only what it knows itself.
+		// Below PROBLEMS_LEVEL, the leader refuses each request. The board then lists only its own problems.
 		if (reason !== DONE && !this.hasMajority)
 			host.print(`boards share their problems only from cluster level ${PROBLEMS_LEVEL} on; see \`balsa status\``);
 		if (!this.hasMajority) this.own = undefined;
@@ -256,12 +262,13 @@ export class ProblemList implements Reader {
 			this.take(new Uint8Array(bytes.subarray(offset, offset + length)));
 	}
 
-	/** What the board has heard of the others is too old to show. */
+	/** Forgets the other boards' problems when no leader answers, because that knowledge is outdated. */
 	private loseMajority(): void {
 		const silent = this.parts.filter(({ problems }) => problems.some(({ code }) => code === "NO_ANSWER"));
 		this.hasMajority = false;
 		this.take(new Uint8Array(0));
-		// The next leader needs 20 s to find them silent again, and the contacts must not close meanwhile.
+		// Remember the silent boards. A new leader needs 20 s to report them, and the fault contacts must not close
+		// meanwhile.
 		if (this.level >= OPERATIONS_LEVEL) this.parts = silent;
 	}
 
@@ -274,7 +281,7 @@ export class ProblemList implements Reader {
 			const before = known && partAt(this.answer, known.at);
 			if (bytes[0] === this.runtime.host.id) this.sharedNames = problemsIn(bytes).map(({ name }) => name);
 			else if (before && compare(before, 0, before.length, bytes, 0, bytes.length) === 0) parts.push({ ...known, at });
-			// A healthy board takes no RAM.
+			// Keep no entry for a healthy board, to save RAM.
 			else if (bytes[1] !== MEMBER_KNOWN || bytes.length > MEMBER_HEAD_BYTES)
 				parts.push({ board: bytes[0], at, problems: problemsIn(bytes, known?.problems) });
 			at += bytes.length;
@@ -311,7 +318,8 @@ export class ProblemList implements Reader {
 	}
 
 	private ranked(problem: Problem): Problem {
-		// Without any Wi-Fi no post gets out, so only the contacts can tell the owner.
+		// If no board has Wi-Fi, no alert gets out. So this is a fault that opens the fault contacts, and not a mere
+		// warning.
 		if (problem.code === "NO_WIFI" && problem.board === THE_SITE && this.hasUrl) return problem;
 		const isWarning = this.level >= OPERATIONS_LEVEL && priorityOf(problem) === "warning";
 		return isWarning ? Object.freeze({ ...problem, isWarning }) : problem;

@@ -19,7 +19,7 @@ export interface ProgramFailure {
 	readonly atMs: number;
 }
 
-/** By the PROGRAM constants, from PROGRAM_ERROR on. */
+/** The problem code for each kind of program failure, in the order of the PROGRAM constants from PROGRAM_ERROR on. */
 const PROGRAM_CODES = Object.freeze(["PROGRAM_ERROR", "PROGRAM_CRASHED", "PROGRAM_ENDED", "PROGRAM_LEFT_OUT"] as const);
 export const NONE: readonly never[] = Object.freeze([]);
 
@@ -45,7 +45,7 @@ function upToLevel(found: readonly Finding[], level: number): Finding[] {
 	return found.filter(({ code }) => PROBLEMS[code].level <= level);
 }
 
-/** Adds a signal for each code that is pending. */
+/** Adds a marker for each fault that is still being debounced, so that other boards do not take it for cleared. */
 export function withPending(runtime: Runtime, own: readonly Finding[]): readonly Finding[] {
 	const sources = (runtime.problemSources ?? NONE) as readonly ProblemSource[];
 	let found = own;

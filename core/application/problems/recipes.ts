@@ -123,11 +123,11 @@ export function alarm(
 	const runtime = memberRuntime(cluster, "alarm");
 	const isSiteWide = options?.site === true;
 	if (typeof name !== "string") throw new TypeError("alarm needs a name as its second argument");
-	// The check allocates, and the usual call must not.
+	// Skip the check of the options for `{ site: true }`, because it allocates, and programs call this with each reading.
 	if (options !== undefined && !isSiteWide) checkOptions(options, { site: "boolean" });
 	if ((text as unknown) === false || (text === null && !isSiteWide))
 		throw new TypeError("the text of an alarm must be a string, or undefined to clear the alarm");
-	// A reading or an error in place of the text would be noticed only when the alarm is due.
+	// Convert a number or an error to text. Throwing instead would crash the program just when the alarm is needed.
 	Alarms.of(runtime).set(name, text === undefined || text === null ? text : String(text), isSiteWide);
 }
 

@@ -22,9 +22,9 @@ import { NONE, ownProblems, type ProgramFailure, withPending } from "./own";
 
 /** What list.ts adds on a board whose program follows the list. Other programs do not have its code. */
 export interface Reader {
-	/** A longer report may have lost an alarm of the site. */
+	/** The size up to which a report is certainly complete. A longer one may have lost a site-wide alarm by truncation. */
 	readonly wholeBytes: number;
-	/** @returns the board's findings, with its own ones */
+	/** @returns the board's own problems, together with what it reports about site-wide alarms */
 	look(own: readonly Finding[]): readonly Finding[];
 	turn(own: readonly Finding[], nowMs: number): void;
 	/** Takes the leader's answer, or its refusal. */
@@ -92,13 +92,14 @@ export class Reporter extends Request implements Activity {
 		return encodeReport(this.own, RECORD_BYTES_MAX);
 	}
 
-	/** Takes the result of a look at the board's own problems. */
+	/** Updates the report for the leader from the board's current problems. */
 	setOwn(found: readonly Finding[]): void {
 		const own = this.reader?.look(found) ?? found;
 		if (this.hasLooked && isSame(own, this.own)) return;
-		// The text of an alarm may change in place.
+		// Copy the problems, because the text of an alarm may change in place, which the next comparison would miss.
 		this.own = own.map(({ code, name, text }) => ({ code, name, text }));
-		// Long texts must not make the report look cut off, because that keeps the others from ending any alarm.
+		// Shorten long texts, because other boards end no site-wide alarm while a report is so long that it may be
+		// truncated.
 		const wantedBytes = own[0]?.code === "SITE_RAISED" ? this.reader?.wholeBytes : undefined;
 		this.report = encodeReport(own, RELAYED_BYTES_MAX, wantedBytes) as typeof this.report;
 		this.hasLooked = true;
@@ -120,7 +121,7 @@ export class Reporter extends Request implements Activity {
 			this.dueMs = Infinity;
 			calls.add(this, nowMs + REPEAT_MS);
 		}
-		// The next look needs a turn, even if the node rests.
+		// Ask for a turn at the next check for problems, even if the node is idle.
 		return nowMs - (nowMs % LOOK_MS) + LOOK_MS;
 	}
 

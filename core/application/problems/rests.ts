@@ -1,4 +1,7 @@
-/** Finds an output that never runs, because its job is interrupted again and again before the rest is over. */
+/**
+ * Detects an output that never runs, because its job keeps being interrupted before its minimum off time (rest) is
+ * over.
+ */
 import { EXCLUDING, waiterPrefix } from "../../client/keys";
 import { ENDLESS_REST, type Finding } from "../../wire/problems";
 import type { Campaign } from "../campaign";
@@ -8,21 +11,21 @@ import { firstWaiter } from "../job/waiters";
 import type { Runtime } from "../runtime";
 import { NO_STATE } from "../view";
 
-/** One takeover can cost two rests. It is a problem if the output has to wait for this much longer. */
+/** One failover can cost twice the minimum off time. An output that waits this much longer than that is a problem. */
 const GRACE_MS = 60_000;
-/** Power cuts interrupt a rest too, so a setting keeps the time of waiting, in steps of this size. */
+/** The time that an output has waited is saved to flash at this interval, so that it adds up across power cuts. */
 const STEP_MS = 20_000;
 
-/** Waiters keep watch too, because the job may move each time. */
+/** Measures how long one output has waited. Standby boards measure too, because each interruption may move the job. */
 class RestWatch {
 	private readonly prefix: Uint8Array;
 	private revision = NO_STATE;
 	private front: number;
-	/** `Campaign.startedMs` at the last look. */
+	/** When the job started on this board, as of the last check; 0 if it did not run. */
 	private startedMs = 0;
 	/** When the job has last moved, started or stopped. */
 	private changedMs: number;
-	/** The last time at which the rest was over, or may have been over on the holder. The wait counts from then. */
+	/** The last time at which the output may have been free to run on some board. Its waiting time is measured from then. */
 	private freeMs: number;
 	private savedSteps: number;
 
@@ -30,7 +33,8 @@ class RestWatch {
 		this.prefix = waiterPrefix(name, EXCLUDING);
 		const saved = (host.memos?.read(`rest${pin}`) || "0 0 0").split(" ");
 		this.savedSteps = +saved[0];
-		// If only this board has restarted, the holder's rest has gone on.
+		// Restore the holder and its time too, because a restart of a standby board does not interrupt the holder's off
+		// time.
 		this.front = +saved[1];
 		this.changedMs = nowMs - +saved[2];
 		this.freeMs = nowMs - this.savedSteps * STEP_MS;
@@ -60,7 +64,7 @@ class RestWatch {
 export function restProblem(job: Campaign, outputs: Outputs): Finding | undefined {
 	let isEndless = false;
 	for (let at = 0; at < outputs.all.length; at++) {
-		// Only an output with a rest pays for the field.
+		// To save RAM, the field `restWatch` is added only to outputs with a minimum off time.
 		const output = outputs.all[at] as RestingOutput & { restWatch?: RestWatch };
 		if (output.restMs === 0) continue;
 		output.restWatch ??= new RestWatch(job.name, output.pin, outputs.runtime);

@@ -23,7 +23,7 @@ import { Writer } from "./writer";
 
 const PREFIX = "balsa/alerts/site/";
 const ALARMS_MAX = 16;
-/** Long enough for a board that has restarted, or has a new leader, to object. */
+/** How long an alarm must stay cleared to end. In this time, a board can raise it again after a restart or an election. */
 const END_MS = 15_000;
 /** Spares the flash when an alarm flaps: so many keys are deleted at once, and then one per pause. */
 const ENDS_AT_ONCE = 16;
@@ -32,16 +32,16 @@ const END_PAUSE_MS = 600_000;
 class SiteAlarm {
 	readonly name: string;
 	text = "";
-	/** What this board's program has said last, and when. */
+	/** Whether this board's program has last raised or cleared the alarm, and when. */
 	word: "SITE_RAISED" | "SITE_CLEARED" | undefined = undefined;
 	wordMs = 0;
-	/** What the other boards report: the most telling of their entries. */
+	/** What the other boards report about the alarm. Raised takes precedence over cleared, and cleared over held. */
 	heard: Problem | undefined = undefined;
-	/** Of its key; 0 without one. */
+	/** The modification revision of the alarm's key; 0 if the alarm is not stored. */
 	revision = 0;
 	/** True from a raise until the store has the alarm, or it has ended. */
 	isUnstored = false;
-	/** Since when it has been cleared without an objection. */
+	/** Since when some board has reported the alarm as cleared while none has raised it. */
 	clearedMs = Infinity;
 
 	constructor(name: string) {
@@ -56,13 +56,16 @@ class SiteAlarm {
 export class SiteAlarms {
 	private readonly runtime: Runtime;
 	private readonly prefix = bytesOf(PREFIX);
-	/** A `Map` would add its code to the image of each program with an alarm. */
+	/**
+	 * The known alarms. They are in an array, because a `Map` would add its code to the firmware of each program with an
+	 * alarm.
+	 */
 	private alarms: SiteAlarm[] = [];
-	/** The names that another board raises or holds. */
+	/** The names of the alarms that another board reports as active. */
 	private standing: readonly string[] = [];
 	private readonly ends = new TokenBucket(END_PAUSE_MS);
 	private writer: Writer | undefined = undefined;
-	/** Of the store, when the board has read the keys. */
+	/** The store's revision when the board last read the alarms' keys. */
 	private revision = NO_STATE;
 
 	constructor(runtime: Runtime) {
@@ -78,7 +81,7 @@ export class SiteAlarms {
 		return this.revision !== NO_STATE || !hasStore(this.runtime.host);
 	}
 
-	/** True if the cluster's level is too low, so that they count as alarms of this board. */
+	/** True if the cluster level is too low for site-wide alarms, so that they count as alarms of this board. */
 	private get arePlain(): boolean {
 		return (levelOf(this.runtime.host) || SITE_LEVEL) < SITE_LEVEL;
 	}
@@ -118,9 +121,9 @@ export class SiteAlarms {
 	}
 
 	/**
-	 * Call it once a second.
-	 * @param isSure true if the reports of the other boards are recent, and hide no raise
-	 * @returns the board's findings, with those about these alarms
+	 * Updates the site-wide alarms. Call it once a second.
+	 * @param isSure true if the other boards' reports are recent, and no raised alarm can have been cut from them
+	 * @returns the board's own problems, together with what it reports about these alarms
 	 */
 	look(own: readonly Finding[], isSure: boolean): readonly Finding[] {
 		this.readKeys(this.runtime.view(this.prefix));
@@ -137,7 +140,7 @@ export class SiteAlarms {
 	private lookAtEach(own: readonly Finding[], isSure: boolean): Finding[] {
 		const { arePlain } = this;
 		if (!arePlain) this.advance(isSure, this.runtime.nowMs);
-		// A long report loses its end, so the entries that decide nothing come last.
+		// A long report is truncated, so the entries that can raise or end an alarm come first.
 		const [raised, cleared, rest]: Finding[][] = [[], [], []];
 		for (const { heard, isHeld, name, text, word } of this.alarms) {
 			if (arePlain || word === "SITE_RAISED") raised.unshift({ code: arePlain ? "ALARM" : "SITE_RAISED", name, text });
@@ -155,7 +158,7 @@ export class SiteAlarms {
 			if (alarm.isUnstored && alarm.clearedMs === Infinity) toStore = alarm;
 			if (!alarm.isHeld && !this.standing.includes(alarm.name)) this.forget(alarm);
 		}
-		// It comes last, so that a write which a full store refuses holds up no deletion.
+		// Store a new alarm only after the deletions, so that a write which a full store refuses does not block them.
 		if (toStore) this.write(toStore, bytesOf(relayed(toStore).text));
 	}
 
@@ -188,7 +191,7 @@ export class SiteAlarms {
 		if (revision !== NO_STATE && view.isUnchanged?.(prefix, revision)) return;
 		const stored: SiteAlarm[] = [];
 		for (const { key, modRevision, value } of view.entries(prefix)) {
-			// Boards that were apart may have stored more than one board raises.
+			// Allow twice the usual number, because boards may have raised different alarms during a network partition.
 			const alarm = this.alarmOf(textOf(key.subarray(prefix.length)), 2 * ALARMS_MAX);
 			if (alarm === undefined) break;
 			if (alarm.revision === 0 && alarm.word !== "SITE_RAISED") alarm.text = textOf(value);
@@ -214,7 +217,7 @@ export class SiteAlarms {
 		return undefined;
 	}
 
-	/** It makes a new array, so a loop over the alarms may call it. */
+	/** Removes an alarm. It makes a new array, so it is safe to call within a loop over the alarms. */
 	private forget(alarm: SiteAlarm): void {
 		this.alarms = this.alarms.filter((other) => other !== alarm);
 	}

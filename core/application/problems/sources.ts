@@ -1,4 +1,7 @@
-/** What a board must remember to know its problems, besides what its activities know. Closing the `Cluster` keeps it. */
+/**
+ * Keeps the problems that belong to no running job or recipe, such as alarms. They remain after the `Cluster` is
+ * closed.
+ */
 import type { Finding } from "../../wire/problems";
 import type { Runtime } from "../runtime";
 
@@ -8,9 +11,9 @@ export interface ProblemSource {
 	readonly name: string;
 	/** When the board forgets the source. */
 	readonly untilMs: number;
-	/** As in lasting.ts. */
+	/** True while a fault has not lasted long enough to be listed (lasting.ts). */
 	readonly isPending?: boolean;
-	/** As `Activity.problem`. */
+	/** @returns the present problem, if any. It is called once a second, and must not allocate while there is none */
 	problem(): Finding | undefined;
 }
 
@@ -32,7 +35,7 @@ export function indexOfSource(runtime: Runtime, code: ProblemSource["code"], nam
 
 /** Adds a source, or replaces the one with its code and name. Beyond the bound, the oldest of its code gives way. */
 export function keepSource(runtime: Runtime, source: ProblemSource): void {
-	// Nobody would read the sources of a client.
+	// Only members report problems, so a client need not keep any.
 	if (!runtime.side.isMember) return;
 	const sources = sourcesOf(runtime);
 	const at = indexOfSource(runtime, source.code, source.name);

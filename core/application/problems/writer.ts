@@ -6,7 +6,10 @@ import { CONFLICT, DONE } from "../../reasons";
 import { BackgroundRequest } from "../background-request";
 import { Draft } from "../transaction";
 
-/** Each refused write is a log entry, and in a busy store the base class would try again at once. */
+/**
+ * The extra pause after a refused write. Each refusal wears the flash, and in a busy store the retry would come at
+ * once.
+ */
 const REFUSED_MS = 10_000;
 
 export class Writer extends BackgroundRequest {

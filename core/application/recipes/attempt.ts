@@ -22,7 +22,10 @@ export class Attempt implements Activity {
 	private readonly noteKey: Uint8Array;
 	/** The last turn in which the board could rely on its lease. */
 	private aliveMs: number;
-	/** The time from that turn to the next one; -1 until the board has had a turn without its lease. */
+	/**
+	 * The time from the last turn with a valid lease to the next turn, which shows whether the program hung; -1 until
+	 * then.
+	 */
 	private gapMs = -1;
 
 	/** @param leaseId to which the claim is attached */
@@ -59,7 +62,7 @@ export class Attempt implements Activity {
 		const hasLease = this.checkLease(receipts.runtime.nowMs);
 		if ((hasLease && !hasLostClaim) || this.gapMs >= this.blockedMs || !lease.isWanted) return;
 		const wait = new Wait(receipts.runtime, "", {}, OUTLASTING);
-		// If this is refused, the item only has one try fewer.
+		// If the failure count cannot be corrected, the only harm is that the item has one try fewer.
 		receipts.inTurn(wait, () => this.forgive(wait)).catch(() => {});
 	}
 

@@ -29,7 +29,7 @@ export interface Patience {
 	readonly backoffFrom: number;
 	/** The number of failures at which the item is set aside. */
 	readonly tries: number;
-	/** Only present if a try that an outage ends has failed, because each property takes a slot. */
+	/** True if a try that an outage interrupts counts as failed. Otherwise the property is missing, to save RAM. */
 	readonly countsOutages?: true;
 }
 

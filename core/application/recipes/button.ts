@@ -25,10 +25,10 @@ class Button extends BackgroundRequest implements Activity {
 	private readonly key: Uint8Array;
 	private readonly act: () => unknown;
 	private readonly ages = agesOf(this.runtime);
-	/** Of the store at the last look, and of the key. */
+	/** The revisions of the store and of the button's key at the last check. */
 	private lookedAt = NO_STATE;
 	private revision = 0;
-	/** Until when the board may act on the press of that revision. */
+	/** Until when the latest press is recent enough to act on. */
 	private freshMs = 0;
 	private isTaken = false;
 	private turnMs = this.runtime.nowMs;

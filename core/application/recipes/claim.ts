@@ -57,7 +57,7 @@ export interface Item<Value = string> {
 export interface Offer {
 	readonly item: Entry;
 	readonly note: Note;
-	/** 0 if the note has no key. */
+	/** The modification revision of the key that counts the item's tries; 0 if that key does not exist. */
 	readonly noteRevision: number;
 	/** When the backoff ends, if the board has waited for it without a claim. */
 	readonly dueMs?: number;
@@ -69,7 +69,7 @@ export interface Terms extends Patience {
 	readonly asBytes: boolean;
 	/** A release after this time is no failure, and the item's earlier failures are forgotten. */
 	readonly usedMs: number;
-	/** For the waits of the claim, as for `Wait`. */
+	/** Is passed to each `Wait` of the claim, and decides whether closing the `Cluster` cancels it. */
 	readonly closings: number;
 }
 
@@ -87,7 +87,7 @@ export class Claim<Value> implements Item<Value> {
 	readonly #receipts: Receipts;
 	readonly #offer: Offer;
 	readonly #terms: Terms;
-	/** 0 once the item is given up. */
+	/** The id of the lease to which the claim is attached; 0 once the item is given up. */
 	#leaseId: number;
 	/** The value of the claim. It distinguishes this claim from a later claim of the same item. */
 	readonly #mark: Uint8Array;
@@ -132,7 +132,8 @@ export class Claim<Value> implements Item<Value> {
 		const note = afterFailure(this.#offer.note, letterOf(runtime.host.id));
 		let holds = await this.#send(wait, note).catch(ignoring("NO_SPACE"));
 		if (holds === undefined) {
-			// In a full store, a receipt makes room. If that is not enough, the count stays in RAM until the item is released.
+			// In a full store, delete a receipt to make room. If that is not enough, count the try in RAM until the item is
+			// released.
 			const spare = await this.#receipts.spare(wait);
 			if (spare) holds = await this.#send(wait, note, spare).catch(ignoring("NO_SPACE"));
 			// A crash or an outage would lose a count in RAM.
@@ -144,7 +145,7 @@ export class Claim<Value> implements Item<Value> {
 		wait.isInDoubt = false;
 		if (!isOwn) return false;
 		this.#attempt = new Attempt(this.#receipts, this.#terms.lease, this.#leaseId, this.#key(NOTE));
-		// An attempt that is over never corrects the count.
+		// If outages count as failures, end the `Attempt` now, so that it never takes a failure back.
 		if (this.#terms.countsOutages) this.#attempt.isOver = true;
 		else runtime.begin(this.#attempt);
 		return true;
@@ -161,7 +162,8 @@ export class Claim<Value> implements Item<Value> {
 		} catch (error) {
 			if (!spare) throw error;
 			ignoring("REQUEST_TOO_LARGE")(error);
-			// With long keys and large revisions, the receipt needs a request of its own. Another writer may then take its room.
+			// The request is too large, so delete the receipt separately. Another writer may then take the room that this
+			// frees.
 			return this.#receipts.tidy(wait, removing(this.#draft(), spare)).then(() => this.#send(wait, note));
 		}
 		return this.#receipts.send(wait, draft);
@@ -198,7 +200,8 @@ export class Claim<Value> implements Item<Value> {
 			await receipts.enter(wait);
 			isFinished = await receipts.write(wait, write);
 		} catch (error) {
-			// If the changes fill the request, the next taker deletes the note.
+			// If the program's changes fill the request, leave the item's note behind. The next board that takes an item
+			// deletes it.
 			ignoring("REQUEST_TOO_LARGE")(error);
 			removesNote = false;
 			isFinished = await receipts.write(wait, write);

@@ -14,7 +14,7 @@ import { KeyRequest, Wait } from "../waiting";
 
 /** How many leaders' clocks a board remembers. */
 const CLOCKS_MAX = 3;
-/** The question goes to one member, which may have died. */
+/** The timeout for reading the leader's clock. It is short, because the request goes to one member, which may have died. */
 const ANSWER_MS = 2000;
 
 interface Reading {
@@ -25,7 +25,7 @@ interface Reading {
 /** Finds the leader with a read, and then asks it for its clock. After a failure it begins again with the read. */
 class Question extends KeyRequest<Reading | undefined> {
 	private readonly clocks: Clocks;
-	/** From the answer to the read; -1 before it. */
+	/** The store's revision in the answer to the first read; -1 until that has come. */
 	private revision = -1;
 
 	constructor(wait: Wait, key: Uint8Array, clocks: Clocks) {
@@ -61,12 +61,12 @@ class Question extends KeyRequest<Reading | undefined> {
 
 export class Clocks {
 	private reports: Report[] = [];
-	/** The last clock that `meet` has seen. */
+	/** The name of the last clock that `meet` has tried to read, so that it tries only once. */
 	private met = "";
 
 	/**
 	 * Reads the leader's clock.
-	 * @param key as for `Wait.revision`
+	 * @param key any key that this board may read, which serves to find the leader
 	 */
 	ask(wait: Wait, key: Uint8Array): Promise<Reading> {
 		return new Question(wait, key, this).insist() as Promise<Reading>;
@@ -76,7 +76,7 @@ export class Clocks {
 		this.reports = [report, ...this.reports.filter(({ clock }) => clock !== report.clock)].slice(0, CLOCKS_MAX);
 	}
 
-	/** Reads a note's clock in the background, while its member still leads. The item may return after an election. */
+	/** Reads the clock by which an item expires, in the background. After an election, that leader's clock cannot be read. */
 	meet({ clock }: Note, runtime: Runtime, key: Uint8Array): void {
 		if (clock === "" || clock === this.met || this.reports.some((one) => one.clock === clock)) return;
 		this.met = clock;

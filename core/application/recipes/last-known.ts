@@ -61,10 +61,10 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 	private confirmedMs = -Infinity;
 	/** The send time of the latest read that was answered. */
 	private askedMs = -Infinity;
-	/** The revision in that answer. */
+	/** The leader's revision in the answer to the latest read. */
 	private askedRevision = 0;
 	private wasCurrent = false;
-	/** `Runtime.closings` at the start. */
+	/** The value of `Runtime.closings` when this object was made. A change means that the whole `Cluster` was closed. */
 	private readonly closings: number;
 	/** After `close`, the board tries to save the last change until this time. */
 	private endMs = Infinity;

@@ -6,7 +6,10 @@ import { boundsDeliveries, isFreeFor, letterOf, type Patience } from "./backoff"
 import type { Offer } from "./claim";
 import type { Receipts } from "./receipts";
 
-/** A look ends after this many items that have a backoff. That bounds its work, and the harm that a broken board does. */
+/**
+ * A scan of the queue stops after this many items in backoff. That bounds its work, and how many a broken board can
+ * fail.
+ */
 const DELAYED_MAX = 8;
 
 export class Look {

@@ -122,7 +122,7 @@ class Gatherer implements Activity, PulseCounter {
 			await receipts.write(wait, { contested: [key], plan: (draft) => planUpdate(wait, draft, key, change) });
 			this.pending -= amount;
 		} catch (error) {
-			// The receipt is gone. Never count a pulse twice.
+			// If it cannot be known whether the write was applied, assume that it was, so that no pulse is counted twice.
 			if (wait.isInDoubt) this.pending -= amount;
 			this.failure = error;
 			throw error;

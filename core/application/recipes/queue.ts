@@ -53,9 +53,9 @@ const TIGHT_ITEMS = 16;
  * that stays below the 256 keys that one command may compare in profile F.
  */
 const GUARD_REVISIONS = 40;
-/** What a guarded request of profile A has left for its keys, the value and the note, with revisions of 48 bits. */
+/** The bytes for keys, value and note in a push that has the guard condition, in profile A with revisions of 48 bits. */
 const GUARDED_BYTES_MAX = 397;
-/** A bound for what the note of a new item takes in that request, besides the item's key. */
+/** The most bytes that a new item's note adds to the request of a push, besides the item's key. */
 const NOTE_BYTES = 56;
 /** `take` backs off after this many failures in a row. */
 const TAKE_BACKOFF_FROM = 4;
@@ -164,7 +164,7 @@ class Push extends Queued<void> {
 		const { clocks, runtime } = receipts;
 		const { expiresMs = Infinity } = this;
 		const expires = expiresMs < Infinity;
-		// The item and its claim, and perhaps its note and this board's receipt.
+		// The keys that need room: the item and its claim, and perhaps its note and this board's receipt.
 		const keys = 2 + (expires ? 1 : 0) + (hasReceipt ? 0 : 1);
 		const { length } = bytesOfKept(this.value);
 		const size = length + keys * (prefix.length + KEY_BYTES);
@@ -208,7 +208,8 @@ class Push extends Queued<void> {
 		let followsItem = false;
 		let expired = undefined as Entry | undefined;
 		const visit = (entry: Entry) => {
-			// A claim would stand between an item and its note.
+			// A claim's key sorts between an item and its note, so a note that directly follows its item means that it is
+			// unclaimed.
 			if (followsItem && isNote(entry) && clocks.hasExpired(noteOf(entry.value), this.runtime.nowMs)) expired ??= entry;
 			followsItem = isItem(entry.key, prefix);
 			if (followsItem || isAside(entry.key, prefix)) items++;

@@ -45,7 +45,7 @@ const KINDS = Object.freeze([
 	Object.freeze({ pattern: "/c\\d{1,5}$", part: 1 / 2 }),
 	Object.freeze({ pattern: "/c\\d{6,}$", part: 1 / 4 }),
 ]);
-/** Each kind may keep this many receipts. It may keep no more while the store has at most this many free keys. */
+/** How many receipts each kind of writer may always keep. It keeps no more if the store has at most this many free keys. */
 const RECEIPTS_MIN = 8;
 /** No kind keeps more receipts than this, however large the store is. */
 const RECEIPTS_MAX = 256;
@@ -179,7 +179,7 @@ export class Receipts {
 			const text = receipt || holdsOnce ? SWEEPABLE + stamp : stamp;
 			if (!holdsOnce) draft.expect(key, TARGET_MOD_REVISION, receipt?.modRevision ?? 0);
 			draft.set(key, bytesOf(text));
-			// This is `send` without its async function, for which a C3 has no slots while sixteen calls wait.
+			// `send` is inlined here, because an ESP32-C3 has no RAM for another async call while sixteen calls wait.
 			for (let pause: Promise<void> | undefined; ; await pause) {
 				wait.check();
 				try {
@@ -193,7 +193,7 @@ export class Receipts {
 			}
 			if (wait.isInDoubt || !receipt || !isContested) receipt = await this.reread(wait, receipt, stamp);
 			tickets.lostMs = runtime.nowMs;
-			// The winner does not heed tickets, so avoid colliding with it again.
+			// A second conflict means that the other writer does not take turns, so back off for a random time.
 			if (++losses > 1) await wait.pause(entropy.random32() % BACKOFF_MS).catch(() => {});
 		}
 		return result;
@@ -218,8 +218,8 @@ export class Receipts {
 	}
 
 	/**
-	 * Reads the receipt after an attempt, which ends the doubt.
-	 * @throws ClusterError OUTCOME_UNKNOWN if the receipt may have had the stamp in between
+	 * Reads the receipt to learn whether an attempt without an answer was applied.
+	 * @throws ClusterError OUTCOME_UNKNOWN if the receipt was deleted or overwritten, so that it no longer tells
 	 */
 	private async reread(wait: Wait, before: Entry | undefined, stamp: string): Promise<Entry | undefined> {
 		if (!wait.isInDoubt) return wait.read(this.key);
@@ -289,7 +289,7 @@ export abstract class Queued<Result> extends Wait implements Activity {
 		return this.runtime.receipts as Receipts;
 	}
 
-	/** The async function of `insist` would not fit beside sixteen waiting calls. */
+	/** Retries without the async function `Wait.insist`, for which a board has no RAM while sixteen calls wait. */
 	protected override request<Answer>(make: () => Step<Answer>): Promise<Answer> {
 		return make().insist();
 	}
@@ -314,7 +314,7 @@ export abstract class Queued<Result> extends Wait implements Activity {
 		const { reason } = this;
 		if (reason === DONE && !this.receipts.hasTurn(this)) return this.endMs;
 		this.isOver = true;
-		// The line must not move on within this turn of the runtime.
+		// Run the write in a microtask, so that the queue of writes does not change during this turn of the runtime.
 		void Promise.resolve().then(() => void this.run(reason));
 		return Infinity;
 	}

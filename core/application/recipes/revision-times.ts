@@ -5,14 +5,14 @@
 
 /** The gap between two marks may grow to this share of its age. With a drift of 2 %, that stays below a tenth. */
 const GAP_SHARE = 0.075;
-/** Thinning leaves at most two marks for each such gap, which is 480 in ten years. */
+/** The size of the table. Thinning leaves at most 480 marks after ten years, which is two for each gap of GAP_SHARE. */
 const MARKS = 512;
 /** In 32 bits, this unit lasts for 34 years. */
 const UNIT_MS = 250;
 const UINT32_MAX = 0xffffffff;
 
 export class RevisionTimes {
-	/** By mark, the oldest first. The revisions count from `base`. */
+	/** The revision and the time of each mark, the oldest first. The revisions are relative to `base`. */
 	private readonly revisions = new Uint32Array(MARKS);
 	private readonly times = new Uint32Array(MARKS);
 	private count = 0;

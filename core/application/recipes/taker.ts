@@ -29,7 +29,7 @@ export type AnyClaim = Claim<string | Uint8Array>;
 export class Taker {
 	readonly receipts: Receipts;
 	readonly prefix: Uint8Array;
-	/** What this board last waited for without a claim, and since when. It outlasts a call, whose timeout may be shorter. */
+	/** The item whose backoff this board waits for, and since when. It is kept across calls, which may time out sooner. */
 	private waiting: { readonly subject: string; readonly sinceMs: number } | undefined;
 
 	constructor(receipts: Receipts, prefix: Uint8Array) {
@@ -42,7 +42,7 @@ export class Taker {
 		return textOf(this.prefix).slice(0, -1);
 	}
 
-	/** Lists a refusal as a problem, until the attempt after the pause has had its time. */
+	/** Lists a refused write as a problem, until the retry after `pauseMs` has had time to finish. */
 	noteRefusal(text: string, pauseMs: number): void {
 		const { runtime } = this.receipts;
 		keepSource(

@@ -52,7 +52,7 @@ export class Tickets {
 		return nowMs < this.lostMs + RECENT_MS;
 	}
 
-	/** Keeps a recent loss recent. */
+	/** If this board has recently lost a write conflict, restarts the time for which that counts as recent. */
 	prolong(nowMs: number): void {
 		if (this.hasLost(nowMs)) this.lostMs = nowMs;
 	}

@@ -201,7 +201,7 @@ class Additions extends Change<number> {
 	protected change(value: Uint8Array | undefined): string {
 		const { calls, receipts, written } = this;
 		const text = value ? textOf(value) : "0";
-		// Another board has written between two of these calls, and would win without a ticket.
+		// Another board has written the key since this board's last write, so keep treating the key as contested.
 		if (written && text !== written) receipts.tickets.prolong(this.runtime.nowMs);
 		const most = receipts.tickets.isContested(this.runtime.nowMs) ? calls.length : 1;
 		const sums = [sumOf(text, calls[0].amount)];
@@ -216,7 +216,8 @@ class Additions extends Change<number> {
 	}
 
 	private remove(count: number): Additions["calls"] {
-		// These calls still count when the next write decides about a ticket, because their callers may add again at once.
+		// Count these calls as pending a moment longer. Their callers may add again at once, and a busy writer needs a
+		// ticket.
 		void Promise.resolve().then(() => this.receipts.dismiss(count));
 		return this.calls.splice(0, count);
 	}

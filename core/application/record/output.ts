@@ -1,4 +1,7 @@
-/** An output with a record (record.ts). It waits for the record, shortens its rest by it, and counts its time and starts. */
+/**
+ * An output with a stored record (record.ts). It switches on only when the record allows that, takes the start of its
+ * minimum off time from the record, and counts its running time and its starts.
+ */
 import type { Campaign } from "../campaign";
 import type { OutputDriver } from "../host";
 import { type OutputRecord, type Outputs, RestingOutput } from "../job/output";
@@ -29,7 +32,7 @@ export class RecordedOutput extends RestingOutput {
 		this.writer = writer;
 	}
 
-	/** False for a job with many holders, whose record only reports. */
+	/** False for a job with `allowManyHoldersAfterMs`, whose record is only informative and never keeps the pin off. */
 	get obeysRecord(): boolean {
 		return this.job.options.allowManyHoldersAfterMs === undefined;
 	}
@@ -59,7 +62,7 @@ export class RecordedOutput extends RestingOutput {
 		return !this.obeysRecord || (!this.isRetired && this.isFirst && this.writer.allowsOn);
 	}
 
-	/** The job is closed, and the record goes to the output of another. */
+	/** Keeps this output from starting again, because its job is closed and a new output has taken over the record. */
 	retire(): void {
 		this.isRetired = true;
 	}
@@ -78,7 +81,10 @@ export class RecordedOutput extends RestingOutput {
 		return isInTime;
 	}
 
-	/** If the program has hung, the pin went off at its deadline. @param untilMs its next deadline */
+	/**
+	 * Counts the starts and the running time. The time ends at the pin's deadline, where it went off if the program hung.
+	 * @param untilMs the pin's next deadline
+	 */
 	private count(untilMs: number): void {
 		const { onUntilMs, writer } = this;
 		const { nowMs } = this.outputs.runtime;

@@ -42,7 +42,10 @@ import { RecordWriter } from "./writer";
 
 /** A running output saves its time this often. */
 const SAVE_MS = 60_000;
-/** Limits the writes that can wait. Each of the others follows an "off" or a change of the queue. */
+/**
+ * The rate limit for writes that are not urgent. Urgent ones need none, as each follows an "off" or a change of the
+ * queue.
+ */
 const BURST = 6;
 const PAUSE_MS = 20_000;
 
@@ -115,7 +118,7 @@ class Recorder implements Activity, OutputMaker {
 
 	turn(nowMs: number): number {
 		const { output, runtime, watch } = this;
-		// The job may have had its turn already.
+		// After a change, ask for another turn, because the job may already have run in this one and missed the change.
 		if (watch.look(runtime.view(watch.prefix), nowMs)) runtime.host.wake();
 		if (output && runtime.isReady && !this.isOver && !this.isTaken && this.writer.settle()) this.save(output, nowMs);
 		return Infinity;
@@ -135,11 +138,11 @@ class Recorder implements Activity, OutputMaker {
 		if (writer.offer(output.job.place, state, enrols) && !isUrgent) writes.spend(nowMs);
 	}
 
-	/** @returns undefined if this board has no say */
+	/** @returns the state to write into the record; undefined if this board is not entitled to set it */
 	private stateToSave(output: RecordedOutput): OutputState | undefined {
 		const { front, value } = this.watch;
 		if (output.isFirst) return value ? output.aim : "unknown";
-		// A holder that has closed the job may have no successor to say so.
+		// The last holder records "off" after it has left the queue, because there may be no next holder to do that.
 		return front === 0 && value?.state === "on" && value.holder === this.heldAt && !output.isPinOn ? "off" : undefined;
 	}
 

@@ -13,7 +13,7 @@ export interface RecordValue {
 	readonly seconds: number;
 	/** The queue position of the holder that has written the state. */
 	readonly holder: number;
-	/** Each waiter of the job up to this queue position keeps the record. */
+	/** All waiters of the job up to this queue position have declared that they keep the record up to date. */
 	readonly enrolled: number;
 }
 
@@ -58,7 +58,7 @@ export function presentState(value: RecordValue | undefined, front: number): Out
 	return value?.holder === front ? value.state : "unknown";
 }
 
-/** @param front as for `presentState` */
+/** @param front the queue position of the job's oldest waiter; 0 if there is none */
 export function outputReading(text: string | undefined, front = 0): OutputReading {
 	const value = recordOf(text);
 	const state = presentState(value, front);

@@ -12,11 +12,11 @@ export class RecordWatch implements Listener {
 	readonly prefix: Uint8Array;
 	/** Undefined if the key is missing, or has a value that is no record. */
 	value: RecordValue | undefined = undefined;
-	/** Of the key; 0 if it is missing. */
+	/** The modification revision of the record's key; 0 if the key is missing. */
 	modRevision = 0;
 	/** The positions of the job's waiters, the oldest first. */
 	queue: number[] = [];
-	/** By this board's clock; Infinity if the output may be on. */
+	/** Since when the output is certainly off, by this board's clock; Infinity if it may be on. */
 	offSinceMs = Infinity;
 	/** All fields are as of this revision. */
 	revision = NO_STATE;
@@ -44,7 +44,8 @@ export class RecordWatch implements Listener {
 		const { changes, revision } = view;
 		if (revision === NO_STATE) return false;
 		this.leaseIdMax = view.leaseIdMax;
-		// An overwritten waiter leaves the queue with its lease, and its key stays.
+		// Read the queue again when leases change. A waiter whose key was overwritten leaves with its lease, without a
+		// deletion.
 		this.isOutdated = changes - revision !== this.leaseChanges;
 		if (revision !== this.revision && !view.replay(this.prefix, this.revision, this)) {
 			this.offSinceMs = Infinity;
@@ -59,7 +60,7 @@ export class RecordWatch implements Listener {
 		return true;
 	}
 
-	/** Notes what may have come and gone between two looks. */
+	/** Processes one change of a key, so that even a brief "on" or a brief waiter between two checks is noticed. */
 	onEvent(key: Uint8Array, entry: Entry | undefined): void {
 		const isRecord = compare(key, 0, key.length, this.key, 0, this.key.length) === 0;
 		if (!isRecord && !this.isWaiterKey(key)) return;
@@ -73,7 +74,10 @@ export class RecordWatch implements Listener {
 		return id !== 0 && id <= this.leaseIdMax && isInQueueOf(this.name, key);
 	}
 
-	/** It needs the record as it was before, because `enrolled` says nothing of the waiters that had left by its write. */
+	/**
+	 * Reads the job's queue. Call it before `readRecord`, because only the old record tells whether departed waiters kept
+	 * it.
+	 */
 	private readQueue(view: View): void {
 		const before = this.queue;
 		this.queue = [];
@@ -87,7 +91,8 @@ export class RecordWatch implements Listener {
 	private readRecord(entry: Entry | undefined): void {
 		this.value = entry && recordOf(textOf(entry.value));
 		this.modRevision = entry?.modRevision ?? 0;
-		// A record that was copied from another cluster must not enrol the waiters that are yet to come.
+		// Ignore the queue positions in a record that was copied from another cluster, because they could match future
+		// waiters.
 		if (this.value && this.value.enrolled >= this.modRevision) this.value = { ...this.value, holder: 0, enrolled: 0 };
 	}
 }

@@ -15,11 +15,11 @@ import { Draft } from "../transaction";
 import { isOff, type OutputState, type RecordValue, recordText } from "./value";
 import type { RecordWatch } from "./watch";
 
-/** Each refused write is a log entry. */
+/** The pause after a refused write. It is long, because each refusal is a log entry that wears the flash. */
 const REFUSED_MS = 30_000;
 const BLANK: RecordValue = Object.freeze({ state: "unknown", starts: 0, seconds: 0, holder: 0, enrolled: 0 });
 
-/** What all writes on top of one version of the record add to it. At most one of them is applied. */
+/** The time and the starts to add to one version of the record. Each retry adds the same, and at most one is applied. */
 interface Addition {
 	readonly base: RecordValue;
 	readonly modRevision: number;
@@ -29,11 +29,11 @@ interface Addition {
 }
 
 export class RecordWriter extends BackgroundRequest {
-	/** What the output has counted, and the record lacks. */
+	/** The running time and the starts that are counted, but not yet in the stored record. */
 	unsavedMs = 0;
 	unsavedStarts = 0;
 	readonly watch: RecordWatch;
-	/** The version of the record on top of which this board has last tried to write, and the same for an "off". */
+	/** The revisions of the record that this board's last write, and its last write of "off", were conditional on. */
 	private triedRevision = 0;
 	private offRevision = 0;
 	/** The cluster's revision at the last answer. */
@@ -60,7 +60,7 @@ export class RecordWriter extends BackgroundRequest {
 	settle(): boolean {
 		const { addition, watch } = this;
 		if (this.isUnderWay || watch.revision < this.answered) return false;
-		// Another board may have found room for the record.
+		// Forget a refusal once the record has changed, because another board may have found room to create it.
 		if (this.refusal !== DONE && watch.modRevision !== this.triedRevision) {
 			this.refusal = DONE;
 			this.dueMs = 0;
@@ -68,7 +68,8 @@ export class RecordWriter extends BackgroundRequest {
 		if (!addition || (addition.mayBeApplied && addition.modRevision === watch.modRevision)) return true;
 		const { base, mayBeApplied, seconds, starts } = addition;
 		const now = watch.value ?? BLANK;
-		// After a lost answer, the growth may also be another board's. Counting too little is the lesser error.
+		// If the counters have grown enough, assume that this write was applied. It may have been another board's, but
+		// counting too little is better than counting twice.
 		if (mayBeApplied && now.seconds >= base.seconds + seconds && now.starts >= base.starts + starts) {
 			this.unsavedMs -= 1000 * seconds;
 			this.unsavedStarts -= starts;
@@ -78,8 +79,10 @@ export class RecordWriter extends BackgroundRequest {
 	}
 
 	/**
-	 * @param state undefined leaves it. Otherwise `place` must be first in the queue, or the queue must be empty
-	 * @param enrols true enrols `place`
+	 * Starts a write of the record.
+	 * @param state undefined keeps the stored state. Otherwise `place` must be first in the queue, or the queue must be
+	 * empty
+	 * @param enrols true declares that the waiter `place` keeps the record up to date
 	 * @returns false if the write must be offered again later
 	 */
 	offer(place: Place, state: OutputState | undefined, enrols: boolean): boolean {

@@ -69,7 +69,7 @@ export class RemoteLink implements Route, ScoutDriver {
 		});
 	}
 
-	/** @param contacts the first is asked first */
+	/** Creates the client. @param contacts the known members, beginning with the one to ask first */
 	open(
 		{ clock, entropy, limits }: Host,
 		driver: Network,
@@ -88,7 +88,10 @@ export class RemoteLink implements Route, ScoutDriver {
 		if (contacts.length > 0) this.client.leader.seen(0, 0);
 	}
 
-	/** Takes a result of a search. It may be forged, so the member must prove it. */
+	/**
+	 * Takes a member's address from a search of the network. It may be forged, so it is used only once the member answers
+	 * there.
+	 */
 	learn({ address, id, port }: Contact): void {
 		this.scout?.rumour(id, address, port);
 	}

@@ -26,17 +26,17 @@ const REFRESH_MS = 3_600_000;
 /** The pause between two comparisons with the leader, and the shorter one after a comparison that gave no time. */
 const COMPARE_MS = 60_000;
 const RETRY_MS = 5000;
-/** The longest round trip. The time can be wrong by half of it. */
+/** The longest round trip to the leader that is accepted. The time of day can be wrong by half of it. */
 const ANSWER_MS = 2000;
 /** After a correction backwards of up to this much, the time stands still, so that a schedule sees no minute twice. */
 const STANDSTILL_MS_MAX = 60_000;
-/** How often in a row a board asks again because its request needed a retry. On a slow link each request does. */
+/** How many answers in a row are discarded because their request was retried. It is limited, as on a slow link all are. */
 const DISCARDS_MAX = 3;
 const INTEGER_BYTES_MAX = 9;
 
 export class Keeper extends Request implements Activity {
 	isOver = false;
-	/** "" for none. */
+	/** The name or address of the SNTP server; "" for none. */
 	server = "pool.ntp.org";
 	/** True once the first request to the leader has ended. */
 	hasAsked = false;
@@ -47,7 +47,7 @@ export class Keeper extends Request implements Activity {
 	readonly runtime: Runtime;
 	private readonly sntp: Sntp | undefined;
 	private stampMs = 0;
-	/** When the stamp was right, by the board's clock. */
+	/** The board's uptime at which the time of day was `stampMs`. */
 	private stampedMs = -Infinity;
 	private shownMs = 0;
 	private readonly row = new DataView(new ArrayBuffer(8 * TIME_COLUMNS));
@@ -121,7 +121,7 @@ export class Keeper extends Request implements Activity {
 	private askLeader(nowMs: number): number {
 		const { calls, side } = this.runtime;
 		if (this.dueMs === Infinity || !calls.link.hasLeader) return Infinity;
-		// A new leader may not know the time, so it hears from each member at once.
+		// Compare at once after an election, because the new leader may not know the time.
 		const { term } = side;
 		if (nowMs < this.dueMs && term === this.term) return this.dueMs;
 		this.term = term;
@@ -160,23 +160,26 @@ export class Keeper extends Request implements Activity {
 		}
 	}
 
-	/** Adopts the answer in `row`, or prepares an offer. The leader has read its clock between the two times. */
+	/**
+	 * Adopts the leader's time if it came from a server more recently, and otherwise prepares to send it this board's
+	 * time.
+	 */
 	private compare(sentMs: number, nowMs: number): void {
 		const { offer, row } = this;
 		const stampMs = row.getFloat64(8 * TIME_STAMP_MS, true);
 		const ageMs = row.getFloat64(8 * TIME_AGE_MS, true);
 		const middleMs = Math.floor((sentMs + nowMs) / 2);
 		const isKnown = stampMs !== 0 && stampMs + ageMs <= UTC_MS_MAX;
-		// `set` may give one value twice. The ages of those stamps differ by more than two clocks drift apart.
+		// Equal timestamps are the same reading only if their ages agree too, because a program may `set` one value twice.
 		const isSame = stampMs === this.stampMs && Math.abs(this.ageMs - ageMs) <= ANSWER_MS + (DRIFT - 1) * ageMs;
 		this.isShared = isKnown && (isSame || middleMs - ageMs >= this.stampedMs);
 		if (this.isShared) {
-			// With the same stamp, follow the leader's clock only as far as the answer proves a difference.
+			// If both have the same reading, correct this board's time only by what the round trip's delay cannot explain.
 			const guessMs = isSame ? this.stampedMs : middleMs - ageMs;
 			this.stampedMs = Math.min(Math.max(guessMs, sentMs - ageMs), nowMs - ageMs);
 			this.stampMs = stampMs;
 		} else if (this.stampedMs > middleMs) {
-			// The stamp has come meanwhile, so it had no age yet.
+			// This board got its time during the request, so the two cannot be compared. Ask again.
 			this.dueMs = nowMs;
 		} else if (this.stampMs !== 0) {
 			row.setFloat64(8 * TIME_STAMP_MS, this.stampMs, true);

@@ -34,7 +34,7 @@ export class Sntp {
 	private readonly socket: TimeSocket;
 	private readonly entropy: Entropy;
 	private readonly packet = new DataView(new ArrayBuffer(PACKET_BYTES));
-	/** The server echoes it, so only somebody who has seen the request can answer. */
+	/** A random number that the server echoes, so that only somebody who has seen the request can answer. */
 	private nonce = 0;
 	private askedMs = -Infinity;
 	private pauseMs = 0;

@@ -87,9 +87,9 @@ class Parser {
 		return sign * (HOUR_MS * hours + 60_000 * minutes + 1000 * seconds);
 	}
 
-	/** @param westMs the offset before the change */
+	/** Parses the rule for the start or end of summer time. @param westMs the offset from UTC before that change */
 	change(westMs: number): Change {
-		// A C library would assume the dates of the USA.
+		// Demand the dates of summer time. A C library would silently assume those of the USA.
 		if (!this.skips(",")) this.fail("the dates of summer time");
 		const dayIn = this.skips("M") ? this.dayOfMonth() : this.dayOfYear();
 		const timeMs = westMs + (this.skips("/") ? this.milliseconds(CHANGE_HOURS_MAX) : 2 * HOUR_MS);

@@ -64,7 +64,10 @@ export class Ring {
 		this.freeSectors = this.sectors;
 	}
 
-	/** @returns the flash offset of the sector with this sequence number */
+	/**
+	 * The tests of earlier releases call this method, so it keeps its name.
+	 * @returns the flash offset of the sector with this sequence number
+	 */
 	placeOf(sequence: number): number {
 		return this.layout.placeInLog(sequence);
 	}

@@ -1,10 +1,13 @@
-/** What the claims and totals in a board's copy allow its load. campaign.ts has the argument. */
+/** Computes how much of a shared budget this board's load may use. campaign.ts explains why that is safe. */
 import type { View } from "../../view";
 import { type ClaimPlace, readClaims } from "./claim";
 import { Division, type Limit, type Waiter } from "./division";
 import type { Totals } from "./totals";
 
-/** Without a tolerance, only an excess beyond both of these is clearly no error of the meter. */
+/**
+ * Without the option `tolerance`, an excess must be above both 10 % of the total and 2 units, to rule out a meter's
+ * error.
+ */
 const CLEAR_SHARE = 0.1;
 const CLEAR_AMOUNT = 2;
 
@@ -20,23 +23,23 @@ export class Allocation {
 	/** A load clearly overloads a limit if it is above `overload`, and more than `margin` above its own amount. */
 	private overload = Infinity;
 	private margin = 0;
-	/** All that the fair amounts depended on, apart from the totals. */
+	/** A fingerprint of the waiters and their demands at the last review, to detect a change. */
 	private demand = "";
 
-	/** The board has lost its place, so it knows nothing of the others. */
+	/** Resets the allocation, as when the board has lost its place in the queue and so knows nothing of the other loads. */
 	forget(): void {
 		this.fair = this.granted = this.changes = 0;
 		this.overload = Infinity;
 	}
 
-	/** @param bound what the program has confirmed; Infinity if it has not */
+	/** @param bound the consumption that the program has last confirmed; Infinity if it has confirmed none */
 	isClearlyExceeded(bound: number, amount: number): boolean {
 		return bound < Infinity && bound > Math.max(this.overload, amount + this.margin);
 	}
 
 	/**
 	 * Computes the division again, after the store has changed.
-	 * @returns the amount to which the board must lower first, because of totals that it has not followed one by one
+	 * @returns an amount to which the board must lower first, because a total may have been lower since the last review
 	 */
 	review(view: View, { name, position }: ClaimPlace, limits: readonly Limit[], totals: Totals): number {
 		const claims = readClaims(view, name, position, limits);

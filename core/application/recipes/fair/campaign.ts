@@ -65,11 +65,11 @@ import { Load } from "./load";
 import { isReplaced, wasReplaced } from "./succession";
 import { Totals } from "./totals";
 
-/** The outputs' deadline moves on this often. */
+/** How often the deadline is extended at which the outputs switch off by themselves. */
 const TURN_MS = 250;
 /** After running for so long, a board that has failed begins with the shortest backoff again. */
 const PROVEN_MS = 600_000;
-/** A meter is silent after so long without a reading, and that is a problem after as long again. */
+/** A meter counts as silent after this long without a reading. After twice this time, that is reported as a problem. */
 const SILENT_MS = 15_000;
 
 export interface FairTerms {
@@ -90,7 +90,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	private readonly load: Load;
 	private readonly totals: Totals;
 	private readonly allocation = new Allocation();
-	/** Only a load that has drawn too much pays for the field. */
+	/** Tracks how long the load has drawn too much. To save RAM, the field is created at the first excess. */
 	declare private excess?: Excess;
 	/** An earlier share of this board with the same name, whose load may still use the safe amount. */
 	private earlier: FairCampaign | undefined;
@@ -140,14 +140,14 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	override problem(): Finding | undefined {
 		if (this.terms.tolerance !== undefined && this.isOpen) this.watchMeter();
 		const found = this.totals.problem(this.allocation.freshUntilMs);
-		// A lower cluster level leaves STALE_TOTAL out, so that problem must not hide a refusal.
+		// A refused write takes precedence over STALE_TOTAL, because lower cluster levels do not list STALE_TOTAL at all.
 		return found?.code === "SHARE_TOTAL" ? found : (super.problem() ?? found);
 	}
 
 	private watchMeter(): void {
 		const { load, runtime } = this;
 		if (runtime.nowMs < load.measuredMs + SILENT_MS || levelOf(runtime.host) < OPERATIONS_LEVEL) return;
-		// A meter behind an open contactor may have no power.
+		// Expect readings only while the load is on, because a meter behind an open contactor may have no power.
 		const isOn = load.used > 0 && (this.outputs?.restedMs ?? Infinity) === Infinity;
 		noteLasting(runtime, "STALE_LOAD", textOf(this.name), "confirm() is not called", isOn ? SILENT_MS : Infinity);
 	}
@@ -204,7 +204,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		const { load, place } = this;
 		this.follow(nowMs);
 		if (this.outputs && this.startedMs > 0 && nowMs >= this.outputs.restedMs) load.rise(nowMs);
-		// A start proves nothing, because a board that never confirms starts well each time.
+		// Reset the backoff only after a confirmed lowering or a long run, because even a faulty load starts without an
+		// error.
 		const isProven = load.settle(nowMs) || (this.startedMs > 0 && nowMs >= this.startedMs + PROVEN_MS);
 		if (isProven) this.succeed();
 		if (this.excess && nowMs >= this.excess.overflowsMs) this.bar(this.excess, nowMs);
@@ -221,7 +222,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	private follow(nowMs: number): void {
 		const { allocation, place } = this;
 		const { lease } = place;
-		// Trust never ends in the past, because the response time counts from its end.
+		// Do not backdate the end of the board's allowance, because the load's time to ramp down counts from that end.
 		const endedMs = Math.min(this.trustedUntilMs, nowMs);
 		if (nowMs >= place.firstUntilMs) {
 			this.trustedUntilMs = endedMs;
@@ -270,7 +271,10 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		guarded(this.runtime, CALLBACK_START, "onAmount", () => this.terms.onAmount(amount), onEnd);
 	}
 
-	/** The response time is over. A share that is closed needs no confirmation, because its outputs go off anyway. */
+	/**
+	 * Switches off a load that has not confirmed a lower amount in time. That is an error, unless the share is being
+	 * closed.
+	 */
 	private drop(): void {
 		if (this.isLeaving) return this.load.cut();
 		const error = new Error(`${this.place.details} has lowered its amount, but confirm() has not reported it in time`);
@@ -292,7 +296,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		return isTooHigh;
 	}
 
-	/** The load has drawn too much for too long. */
+	/** Switches off a load that has drawn too much for too long, and locks it out for a while. */
 	private bar(excess: Excess, nowMs: number): void {
 		const { load, place, runtime } = this;
 		if (this.isLeaving) return load.cut();

@@ -44,7 +44,7 @@ export function readClaims(view: View, name: Uint8Array, position: number, limit
 	return { waiters: waiters.sort((one, other) => one.position - other.position), foreign };
 }
 
-/** The share whose key it is. */
+/** The fair share that owns a key in the queue. */
 interface Claimant {
 	readonly claim: number;
 	readonly most: number;
@@ -53,7 +53,7 @@ interface Claimant {
 }
 
 export class ClaimPlace extends Place {
-	/** The share sets it before its first turn. */
+	/** The share that owns this place. It sets the field before its first turn. */
 	declare claimant: Claimant;
 	/** The revision of the last write; Infinity until that has succeeded. */
 	writtenRevision = Infinity;
@@ -61,7 +61,7 @@ export class ClaimPlace extends Place {
 	barredUntilMs = 0;
 	private writtenClaim = 0;
 	private writtenMost = 0;
-	/** When the board has paid for its writes so far. */
+	/** When the rate limit allows a full burst of writes again. Each write adds WRITE_MS to this time. */
 	private paidMs = 0;
 
 	protected override get subject(): string {

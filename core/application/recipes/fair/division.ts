@@ -7,10 +7,10 @@ export type SafeAmounts = Readonly<Record<number, number>>;
 export interface Limit {
 	/** "" for the only limit of a budget without the option `limits`. */
 	readonly name: string;
-	/** The most that its keys can allow. */
+	/** The configured total. Keys in the store can lower it, but not raise it. */
 	readonly total: number;
 	readonly safe: SafeAmounts;
-	/** Infinity if its key may be old or missing. */
+	/** The age at which the stored total becomes stale; Infinity if its key may be old or missing. */
 	readonly maxAgeMs: number;
 }
 
@@ -64,7 +64,7 @@ export class Division {
 		this.totals = totals;
 	}
 
-	/** @returns what all claims leave of the fullest of these limits. It is negative while a claim has yet to fall */
+	/** @returns the unclaimed amount of the fullest of these limits. It is negative while the claims exceed that limit */
 	unclaimed(uses: readonly Limit[]): number {
 		return Math.min(...uses.map((limit) => this.left(limit, this.claims.waiters, ({ claim }) => claim)));
 	}
@@ -103,8 +103,8 @@ export class Division {
 	}
 
 	/**
-	 * The waiters with a safe amount, and the others in their order. Where a least amount does not fit, younger waiters
-	 * wait too, but only on that limit.
+	 * The waiters that get an amount: those with a safe amount, and then the others, the oldest first. If a waiter's
+	 * minimum does not fit into a limit, it also blocks the younger waiters on that limit.
 	 */
 	private get admitted(): Waiter[] {
 		const { waiters } = this.claims;

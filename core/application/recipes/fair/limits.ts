@@ -6,7 +6,7 @@ import { type Limit, type SafeAmounts, sumOf } from "./division";
 const LIMITS_MAX = 8;
 const NAME_LENGTH_MAX = 16;
 const MEMBER_ID_MAX = 255;
-/** A board knows an age only to two seconds. */
+/** The least `maxAgeMs`. A board measures the age of a value only to within two seconds. */
 const AGE_MS_MIN = 5000;
 
 type LimitOptions = Partial<Omit<Limit, "name">>;

@@ -1,6 +1,6 @@
 /** What a board knows about a load that follows its limit slowly, such as a car at a charger. */
 
-/** The end of the response time is left for the confirmation to arrive. */
+/** The last part of the response time, which is reserved for the program's call of `confirm`. */
 const CONFIRMING_MS = 500;
 /** After such a pause between two turns, the program has missed measurements. */
 const BLOCKED_MS = 1000;
@@ -24,7 +24,7 @@ export class Load {
 	measured = Infinity;
 	measuredMs = 0;
 	private settledMs = 0;
-	/** The oldest first. */
+	/** The lowerings that are not confirmed yet, the oldest first. */
 	private readonly steps: Step[] = [];
 	/** Until then, the load may still be on its way up, so a low measurement proves nothing. */
 	private risesUntilMs = 0;
@@ -46,9 +46,9 @@ export class Load {
 	}
 
 	/**
-	 * A meter that errs both ways may confirm a lowering while the load is still two tolerances above its amount, and then
-	 * read a third one more. That is no fault of the load while its response time lasts.
-	 * @returns true if the last reading is beyond the tolerance, or is no number
+	 * Checks the last reading. Just after a lowering it allows three tolerances: a meter that reads low can confirm a
+	 * load that is still two tolerances too high, and its next reading can err upwards by a third.
+	 * @returns true if the reading is too high, or is no number
 	 */
 	readsTooHigh(nowMs: number): boolean {
 		return !(this.reading <= this.used + (nowMs < this.fallsUntilMs ? 3 : 1) * this.tolerance);
@@ -59,7 +59,7 @@ export class Load {
 		return this.isFalling ? this.steps[0].byMs : Infinity;
 	}
 
-	/** @param sinceMs the response time counts from then */
+	/** Sets the load's limit. @param sinceMs when the load's time to respond begins */
 	change(amount: number, sinceMs: number): void {
 		if (amount < this.amount) this.steps.push({ from: this.amount, to: amount, byMs: sinceMs + this.followMs });
 		else this.rise(sinceMs);
@@ -78,9 +78,9 @@ export class Load {
 	}
 
 	/**
-	 * Ends the lowerings that the program has confirmed. Call it in each turn. A confirmation from the time of rising counts
-	 * only at the end of the response time, and only if the program could have corrected it all along.
-	 * @returns true if there was one
+	 * Ends the lowerings that the program has confirmed. Call it in each turn. A reading that was taken while the load
+	 * may still have been rising counts only at the end of the response time, and only if the program has not hung since.
+	 * @returns true if a lowering has ended
 	 */
 	settle(nowMs: number): boolean {
 		const { length } = this.steps;

@@ -5,7 +5,10 @@
 import { NOBODY } from "../../../configuration";
 import type { Host } from "../../host";
 
-/** Keeps the proof through a restart, after which nobody tells a removed member what is committed. */
+/**
+ * The setting in which a board remembers that it was replaced, because nobody tells a removed member again after a
+ * restart.
+ */
 const SETTING = "replaced";
 
 export function wasReplaced({ memos }: Host): boolean {
@@ -22,7 +25,7 @@ export function isReplaced({ memos, node }: Host, before: boolean): boolean {
 	const { configuration } = raft;
 	const slot = configuration.slotOf(journal.id);
 	const hasSuccessor = slot !== NOBODY && configuration.incarnations[slot] > journal.incarnation;
-	// A voter has been a learner in the configuration before, which must have been committed.
+	// If the successor is a voter, an earlier configuration has added it as a learner, and that one must be committed.
 	const isProven = hasSuccessor && (before || configuration.isVoter(slot) || raft.commitIndex >= configuration.index);
 	if (isProven !== before) memos?.write(SETTING, isProven ? "1" : "");
 	return isProven;

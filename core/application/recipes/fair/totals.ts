@@ -76,15 +76,15 @@ export class Totals {
 		return Math.min(...uses.map((limit) => this.expiryOf(limit, this.seen[limits.indexOf(limit)].modRevision)));
 	}
 
-	/** @param freshUntilMs saves a look into the store while all is well */
+	/** @param freshUntilMs until when the totals are known to be fresh, so that the store need not be read before then */
 	problem(freshUntilMs: number): Finding | undefined {
 		const stale = this.ages && this.runtime.nowMs >= freshUntilMs ? this.staleness(this.ages.sinceMs) : undefined;
 		return this.trouble === "" ? stale : { code: "SHARE_TOTAL", name: textOf(this.name), text: this.trouble };
 	}
 
 	/**
-	 * Asks the store, because a board that is out of the queue does not look.
-	 * @param sinceMs the board knows no ages from before this time, so the meter first gets its time to write
+	 * Finds a total that is too old. It reads the store, because the cached totals are not updated outside the queue.
+	 * @param sinceMs when the board began to track ages. The meter gets `maxAgeMs` from then for its first write
 	 */
 	private staleness(sinceMs: number): Finding | undefined {
 		const { nowMs, side } = this.runtime;
@@ -92,7 +92,7 @@ export class Totals {
 			const key = totalKey(this.name, limit.name);
 			const revision = side.local()?.find(key)?.modRevision ?? 0;
 			if (nowMs < this.expiryOf(limit, revision)) continue;
-			// Only a fresh value clears the problem, even while it is not listed.
+			// Mark the problem as pending, so that it does not count as cleared before a fresh value has come.
 			noteLasting(this.runtime, "STALE_TOTAL", "", "", Infinity);
 			if (nowMs < sinceMs + limit.maxAgeMs) continue;
 			return { code: "STALE_TOTAL", name: textOf(this.name), text: `no fresh value in ${textOf(key)}` };

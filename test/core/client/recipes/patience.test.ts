@@ -84,7 +84,7 @@ describe("a lock whose cluster has no free lease", () => {
 
 describe("a long wait", () => {
 	// A board ran out of memory after some minutes in a line.
-	it("leaves nothing in the promise that would stop it", async () => {
+	it("for a lock adds only one handler to the promise `stop`", async () => {
 		const w = new RecipeWorld(2);
 		const [holder, waiter] = w.programs.map((program) => new Lock(program, "printer"));
 		await w.result(holder.acquire());
