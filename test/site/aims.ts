@@ -1,8 +1,9 @@
 /** Sites that aim many faults at one feature, for `pumps` and `machines`. */
 import { HIGHEST_LEVEL } from "../../core/level";
 import { LAST_RELEASE, releaseOf } from "../release/released";
-import type { Night } from "./night";
-import { Dice, drawChargers, drawPlan, type FaultName, type Plan } from "./plan";
+import { Dice } from "./dice";
+import { drawChargers, drawPlan, type FaultName, type Plan } from "./plan";
+import type { Night } from "./timetable";
 
 const BEFORE_FAIR_SHARES = releaseOf("0.4.0");
 const HARD_FAULTS: readonly FaultName[] = ["hang", "blackout", "takeover", "ordinary", "ordinary", "ordinary"];

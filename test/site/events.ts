@@ -37,11 +37,13 @@ class History {
 	readonly #listedMs = new Map<number, number>();
 	/** By problem that the list shows as active: the serial number of its begin. */
 	readonly #active = new Map<string, number>();
+	readonly #ids: readonly number[];
 	#revision = 0;
 	#serial = 0;
 	#losses = 0;
 
 	constructor(boards: Boards) {
+		this.#ids = boards.all.map(({ id }) => id);
 		for (const { chip, id } of boards.all) {
 			const boot = chip.boot.bind(chip);
 			const noteBoot = (reason: number) => {
@@ -131,8 +133,11 @@ class History {
 		const last = this.#last.get(problem) ?? { kind: "ended", fromMs: 0 };
 		this.#last.set(problem, { kind, fromMs });
 		// A board that was held up lists this for less than a step.
-		const wasApart = code === "NO_MAJORITY" && this.#held(`NO_ANSWER ${board} may stand`, fromMs, toMs);
-		if (last.kind === kind || (kind === "begun" && !wasApart && !this.#held(problem, fromMs, toMs))) return false;
+		const wasApart = (id: number) => code === "NO_MAJORITY" && this.#held(`NO_ANSWER ${id} may stand`, fromMs, toMs);
+		const had = (id: number, untilMs = toMs) => wasApart(id) || this.#held(`${id} ${code} ${name}`, fromMs, untilMs);
+		const isOfSeveral = board === 0 && this.#ids.filter((id) => had(id, Infinity)).length > 1;
+		const hasBegun = had(board) || (isOfSeveral && this.#ids.some((id) => had(id)));
+		if (last.kind === kind || (kind === "begun" && !hasBegun)) return false;
 		// The world has a model only of these problems.
 		if (!/^(room|smoke|NO_ANSWER)/.test(subject)) return true;
 		if (kind === "begun") return this.#held(`${subject} may stand`, last.fromMs - NOTICE_MS, toMs);

@@ -5,7 +5,8 @@ import type { Boards } from "../../host/testing/boards";
 import { HOUR_MS } from "../../host/testing/faults/duration";
 import { cutOff, KINDS, powerCut, ROUTER_OUTAGE, strike, TAKEOVER } from "../../host/testing/faults/kinds";
 import type { Stage } from "../../host/testing/faults/stage";
-import type { Dice, FaultName } from "./plan";
+import type { Dice } from "./dice";
+import type { FaultName } from "./plan";
 import { PINS, STEP_MS, type World } from "./world";
 
 type SiteFault = (stage: Stage, dice: Dice, world: World) => Promise<void>;

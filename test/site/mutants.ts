@@ -6,8 +6,8 @@ import { ROOT } from "../../host/paths";
 import { applyEdits } from "../../scripts/verify/mutants/edit";
 import type { Edit } from "../../scripts/verify/mutants/mutant";
 import { readSources } from "../../scripts/verify/mutants/sources";
-import type { Night, Spell } from "./night";
 import type { Plan } from "./plan";
+import type { Night, Spell } from "./timetable";
 
 const SMOKE: Spell = ["alarm", 0, 0, 999];
 

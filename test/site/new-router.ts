@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { DONE } from "../../core/reasons";
 import type { Stage } from "../../host/testing/faults/stage";
 import { areTogether, give, giveByCable, NEW, replaceRouter } from "../../scripts/verify/router/replacement";
-import { Dice, type Plan } from "./plan";
+import { Dice } from "./dice";
+import type { Plan } from "./plan";
 
 const JOIN_MS = 120_000;
 

@@ -7,7 +7,7 @@ import { cutOff, powerCut, strike } from "../../host/testing/faults/kinds";
 import type { Stage } from "../../host/testing/faults/stage";
 import { tokensFor } from "../../host/testing/page";
 import { Computer, serialPortOf } from "./computer";
-import { Dice } from "./plan";
+import { Dice } from "./dice";
 import type { World } from "./world";
 
 /** Longer than the time limits of any command add up to. */

@@ -127,7 +127,7 @@ const NEWEST_EVENTS: SitePromise = {
 		// Alarms that begin at nearly the same time may be listed in any order.
 		const isNewest = ({ begin }: Occurrence) => {
 			const later = begins.filter((other) => other !== begin && other.atMs > begin.atMs - 20 * SECOND);
-			// An alarm that moves with a job begins anew on each holder.
+			// An alarm that moves with a job begins again on each holder.
 			return (plan.alarms?.areOfHolder ? countOf(later) : later.length) < 4;
 		};
 		for (const { occurrences, subject } of sensors) {

@@ -1,7 +1,8 @@
 /** The server that takes the boards' posts, and what the owner has read of them. */
 import { NO_STATUS, type Post } from "../../core/application/alerts/post";
-import type { ServerFault } from "./night";
-import type { Dice, Plan } from "./plan";
+import type { Dice } from "./dice";
+import type { Plan } from "./plan";
+import type { ServerFault } from "./timetable";
 
 /** As at ntfy.sh. No run lasts longer than a day. */
 export const POSTS_A_DAY = 250;

@@ -1,9 +1,9 @@
 /** What a seed draws: a site, its program, its world and its faults. */
 import { HIGHEST_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../core/level";
-import { Random } from "../../sim/random";
 import type { Age } from "../old-flash";
 import { LAST_RELEASE } from "../release/released";
-import { drawNight, type Night } from "./night";
+import { Dice } from "./dice";
+import { drawNight, type Night } from "./timetable";
 
 /** The situations for which a level below 6 promises nothing. A site without one avoids it, or expects less in it. */
 const CAUSES = [
@@ -56,21 +56,6 @@ const ROUTINES = [
 ] as const;
 export type ProcedureName = (typeof ROUTINES)[number] | "removal" | "update" | "higher level";
 type Step = FaultName | ProcedureName;
-
-export class Dice extends Random {
-	/** Each part of a run has dice of its own, so that a change of one part leaves the others as they were. */
-	constructor(seed: number, part: string) {
-		super([...part].reduce((hash, letter) => (Math.imul(hash, 0x01000193) ^ letter.charCodeAt(0)) >>> 0, seed));
-	}
-
-	pick<const Choice>(...choices: readonly Choice[]): Choice {
-		return choices[this.below(choices.length)];
-	}
-
-	maybe<Value>(perMille: number, value: Value): Value | undefined {
-		return this.chance(perMille) ? value : undefined;
-	}
-}
 
 function drawSite(dice: Dice, isLong: boolean) {
 	// Large sites take much longer to simulate.
@@ -242,6 +227,10 @@ function withOperator(dice: Dice, plan: Plan): Plan {
 	return { ...plan, chargers, level, faults, hasOperator: true, hasKey: true, hasNewRouter: false };
 }
 
+function drawMesh(dice: Dice, boards: number): Plan["mesh"] {
+	return dice.maybe(600, { board: dice.between(1, boards), channel: dice.pick(1, 11) });
+}
+
 /** Draws a small site that tells its owner all that it can, and a bad night for it. */
 export function drawNightPlan(seed: number, levelMax = HIGHEST_LEVEL): Plan {
 	const dice = new Dice(seed, "night");
@@ -260,7 +249,7 @@ export function drawNightPlan(seed: number, levelMax = HIGHEST_LEVEL): Plan {
 		events: { hasClock: dice.chance(800) },
 		chargers: dice.maybe(250, drawChargers(dice, boards, causes)),
 		remindMinutes: level < SITE_LEVEL ? undefined : dice.pick(2, 5, 5, 15),
-		mesh: spareChannel && dice.maybe(600, { board: dice.between(1, boards), channel: dice.pick(1, 11) }),
+		mesh: spareChannel && drawMesh(dice, boards),
 		night: drawNight(dice, boards, copies),
 	};
 }
@@ -278,5 +267,6 @@ export function drawLife(seed: number): Plan {
 	// Seven members leave no room for a witness or a successor.
 	const hasOperator = dice.chance(400) && plan.boards < 7 && !plan.faults.includes("recurring");
 	const age = dice.maybe(333, drawAge(dice, plan, hasOperator));
+	if (plan.spareChannel && !hasOperator && !plan.hasNewRouter) plan.mesh = drawMesh(dice, plan.boards);
 	return { ...(hasOperator ? withOperator(dice, plan) : plan), age };
 }

@@ -2,7 +2,8 @@
 import type { Post } from "../../core/application/alerts/post";
 import { PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
-import type { World } from "./world";
+import type { Health } from "./health";
+import type { Plan } from "./plan";
 
 /** An alarm that returns sooner may count as the same occurrence. */
 const GAP_MS = 120_000;
@@ -12,6 +13,13 @@ const KNOWN_MS = 5000;
 const SHARED_MS = 20_000;
 /** Two ticks of the program. */
 const RECENT_MS = 500;
+
+interface Site {
+	readonly health: Health;
+	readonly plan: Plan;
+	readonly nowMs: number;
+	readonly remindMs: number;
+}
 
 /** An alarm begins, however short the gap before. */
 interface Begin {
@@ -72,7 +80,7 @@ export class Sensor {
 	}
 
 	/** A program judges the sensor, and tells `alarm`. */
-	read(id: number, { health, nowMs }: World): void {
+	read(id: number, { health, nowMs }: Site): void {
 		if (!this.isBad) {
 			if (health.works(id)) this.#clearedMs = nowMs;
 			return;
@@ -83,7 +91,7 @@ export class Sensor {
 		this.raisers.set(id, { firstMs: this.raisers.get(id)?.firstMs ?? nowMs, lastMs: nowMs });
 	}
 
-	step({ health, nowMs, plan }: World, { all }: Boards): void {
+	step({ health, nowMs, plan }: Site, { all }: Boards): void {
 		const { current, raisers } = this;
 		if (this.occurrences.length === 0) {
 			this.#unraisedMs = nowMs;
@@ -106,7 +114,7 @@ export class Sensor {
 	}
 
 	/** An end tells the owner of an occurrence only if that is over. */
-	hear({ reminder, state }: Post, { nowMs, remindMs }: World): void {
+	hear({ reminder, state }: Post, { nowMs, remindMs }: Site): void {
 		const { current } = this;
 		for (const one of this.occurrences)
 			if (state === "begun" || one !== current || this.raisers.size === 0) one.heardMs = Math.min(one.heardMs, nowMs);

@@ -3,11 +3,12 @@ import type { Post } from "../../core/application/alerts/post";
 import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
 import { Browser } from "./browser";
+import { Dice } from "./dice";
 import { FUSE_AMPERES, Garage } from "./garage";
 import { Health } from "./health";
 import { HourMeter } from "./hours";
 import { type Message, Phone, subjectOf } from "./phone";
-import { Dice, type Plan } from "./plan";
+import type { Plan } from "./plan";
 import { Readings } from "./readings";
 import { Sensor } from "./sensor";
 

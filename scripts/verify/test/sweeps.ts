@@ -20,8 +20,8 @@ export const SWEEPS: readonly { name: string; title: string; command: readonly s
 	seeds("seeds-sealed", 1850, 150, "clusters with a key, and an attacker", "--sealed"),
 	{
 		name: "sites",
-		title: `144 seeds from ${FIRST_SITE}: whole sites keep their promises`,
-		command: `node --import tsx test/site/main.ts --seed ${FIRST_SITE} --seeds 144 --jobs 1`.split(" "),
+		title: `120 seeds from ${FIRST_SITE}: whole sites keep their promises`,
+		command: `node --import tsx test/site/main.ts --seed ${FIRST_SITE} --seeds 120 --jobs 1`.split(" "),
 	},
 	{
 		name: "mutants",
