@@ -14,13 +14,13 @@
  * A stamp has a serial number and the seconds since 1970, or 0 for an unknown time, both in base 36.
  */
 
-import { PROBLEM_CODES } from "../../wire/problems";
 import { OWN_ALARM } from "../problems/reporting";
 
 export const EVENTS = "balsa/alerts/events/";
 export const SHARDS = 4;
 export const SHARD_BYTES = 208;
 
+const ALARM = "1";
 export const RESTART = "R";
 export const TAKEOVER = "T";
 export const CHANGE = "C";
@@ -42,7 +42,7 @@ export interface Line extends Cause {
 
 /** @returns true for an alarm of the program */
 export function isAlarm({ kind, name }: Cause): boolean {
-	return PROBLEM_CODES[+kind] === "ALARM" && name !== OWN_ALARM;
+	return kind === ALARM && name !== OWN_ALARM;
 }
 
 /** @returns true if the two differ at most in their boards */

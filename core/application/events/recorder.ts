@@ -213,7 +213,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		if (utcMs === 0 && nowMs < this.steadyMs + CLOCK_MS) return;
 		const shards = this.shardsIn(view).map((text) => (text === undefined ? text : linesIn(text)));
 		const lines = linesOf(shards);
-		const repeats = lines.filter((line) => isSameCause(line, notice));
+		const alike = lines.filter((line) => line.name === notice.name);
+		const repeats = alike.filter((line) => isSameCause(line, notice));
 		const standing = repeats.find(({ end }) => end === STANDING);
 		const serial = 1 + lines.reduce((last, line) => Math.max(last, lastSerialOf(line)), 0);
 		const stamp = stampOf(serial, utcMs ? utcMs - (nowMs - notice.eventMs(this.steadyMs)) : 0);
@@ -221,7 +222,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		const ending = this.list.isUnwatched(notice) ? { end: stamp, text: "" } : { end: stamp };
 		if (standing) return this.write(view, withChange(shards, standing, ending), nowMs);
 		if (notice.isListed) return notices.forget(notice);
-		const twin = lines.find(
+		const twin = alike.find(
 			(line) => line.end === STANDING && line.text === notice.text && notices.haveOneCause(line, notice),
 		);
 		if (twin) return this.write(view, withChange(shards, twin, { board: THE_SITE }), nowMs);

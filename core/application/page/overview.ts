@@ -96,8 +96,15 @@ export class Overview implements Site {
 		if (route === "GET /") {
 			yield headOf(200, "text/html", "content-encoding: gzip\r\n");
 			yield null;
-		} else if (route === "GET /state") yield* this.anyState(fields["token"]);
-		else if (route === "POST /control") {
+		} else if (route === "GET /state") {
+			// A generator of its own would take 650 bytes more of the machine stack.
+			try {
+				yield* this.state(yield* this.gate.admit(fields["token"]));
+			} catch (error) {
+				if ((error as Refusal).status !== 503 || !this.gate.admitsAlone(fields["token"])) throw error;
+				yield* this.loneState();
+			}
+		} else if (route === "POST /control") {
 			yield* this.control(yield* this.gate.admit(fields["token"]), fields);
 			yield headOf(200, "text/plain");
 		} else if (route === "POST /seen") {
@@ -112,15 +119,6 @@ export class Overview implements Site {
 
 	private boardName(id: number): unknown {
 		return this.keys.includes("boards") ? undefined : this.entities["boards"]?.[id];
-	}
-
-	private *anyState(token: string | undefined): Reply {
-		try {
-			yield* this.state(yield* this.gate.admit(token));
-		} catch (error) {
-			if ((error as Refusal).status !== 503 || !this.gate.admitsAlone(token)) throw error;
-			yield* this.loneState();
-		}
 	}
 
 	private *loneState(): Reply {
