@@ -72,8 +72,12 @@ export interface Connections {
 	attachI2C(address: number, device: I2CDevice | null): void;
 	/** Connects a device to a serial port. @param device null disconnects it */
 	attachSerial(port: number, device: SerialDevice | null): void;
-	/** Connects thermometers to the 1-Wire bus at a pin. @param sensors all that the bus has; null is a missing one */
-	attachOneWire(pin: number, sensors: readonly (DS18B20 | null)[]): void;
+	/**
+	 * Connects thermometers to the 1-Wire bus at a pin. Every board has this method. It is optional only so that your own
+	 * implementations of this interface need none.
+	 * @param sensors all that the bus has; null is a missing one
+	 */
+	attachOneWire?(pin: number, sensors: readonly (DS18B20 | null)[]): void;
 	/** Sends bytes, or a text of ASCII, to a serial port. They are lost unless the program has opened it. */
 	sendSerial(port: number, data: ArrayLike<number> | string): void;
 	/** Drives a digital input. */
