@@ -141,7 +141,7 @@ describe("ops/", () => {
 	});
 
 	it("starts its commands with options that exist", async () => {
-		const manual = read("../docs/view.md");
+		const manual = read("README.md");
 		const variable = (_: string, name: string) => RegExp(`^${name}=(.*)`, "m").exec(manual)?.[1] ?? assert.fail(name);
 		const units = Array.from(
 			UNITS.map(read)

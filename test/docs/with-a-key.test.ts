@@ -70,12 +70,12 @@ describe("the pages, for a cluster with a key", () => {
 		for (const id of [...cluster.members.keys()]) cluster.crash(id);
 	}
 
-	it("members.md adds a process", async () =>
-		assert.match(await follow("members.md", "A process on the host"), /^done: 6\.1 votes$/m));
+	it("ops/README.md adds a process", async () =>
+		assert.match(await follow("../ops/README.md", "Add a process"), /^done: 6\.1 votes$/m));
 
-	it("members.md replaces a dead process", async () => {
+	it("ops/README.md replaces a dead process", async () => {
 		cluster.crash(6);
-		assert.match(await follow("members.md", "Replace a process"), /^done: 6\.2 has replaced 6\.1$/m);
+		assert.match(await follow("../ops/README.md", "Replace a process"), /^done: 6\.2 has replaced 6\.1$/m);
 	});
 
 	it("witnesses.md adds a witness", async () =>
