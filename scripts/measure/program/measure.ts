@@ -19,7 +19,7 @@ import type { Suite } from "./program.firmware";
 
 export const SUITES: readonly Suite[] = [
 	...(["calls", "store", "keys", "machine", "recipes", "queue", "outputs", "page", "alerts", "events"] as const),
-	...(["chargers", "door", "greenhouse", "pump", "sump", "well"] as const),
+	...(["chargers", "door", "greenhouse", "pump", "sump", "well", "old-well"] as const),
 ];
 
 /** The pool of a C6, and room for the scenario and for the reports that it makes in place of other boards. */

@@ -4,6 +4,9 @@ import { measureCollection } from "../../../platform/qemu/bare/collection";
 import { counter, stopWatchdog as mark, microseconds, NATIVE_STACK_PEAK, print } from "../../../platform/qemu/board";
 import Timer from "./timer";
 
+/** Before this uptime, a chip's clock gives an integer of XS, and from then on a double. */
+export const DOUBLE_MS = 2 ** 31;
+
 export interface Row {
 	readonly row: string;
 	readonly rounds: number;
@@ -39,8 +42,8 @@ export class Meter {
 		const { alarms } = chip;
 		let alarm = alarms[0];
 		for (let at = 1; at < alarms.length; at++) if (alarms[at].dueMs < alarm.dueMs) alarm = alarms[at];
-		// A chip's clock gives an integer of XS, and `Math.max` a double.
-		chip.nowMs = Math.max(chip.nowMs, alarm.dueMs) | 0;
+		chip.nowMs = Math.max(chip.nowMs, alarm.dueMs);
+		if (chip.nowMs < DOUBLE_MS) chip.nowMs |= 0;
 		if (alarm.repeatMs === 0) Timer.clear(alarm);
 		alarm.dueMs = chip.nowMs + alarm.repeatMs;
 		this.turnStart = microseconds();

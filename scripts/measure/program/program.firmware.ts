@@ -10,7 +10,7 @@ import { CLUSTER } from "../esp32/budget.firmware";
 import { calls, fullStore, longKeys, machine } from "./calls";
 import Pin, { partitionOpen } from "./devices";
 import { Counter, chargers, door, greenhouse, pump, sump, well } from "./examples.js";
-import { Meter, sleep } from "./meter";
+import { DOUBLE_MS, Meter, sleep } from "./meter";
 import { fullQueue, outputs, recipes } from "./recipes";
 import { alerts, events, page } from "./site";
 
@@ -30,12 +30,23 @@ const scenarios = () => ({
 const examples = () => ({ chargers, door, greenhouse, pump, sump, well });
 type Scenario = keyof ReturnType<typeof scenarios>;
 type Example = keyof ReturnType<typeof examples>;
-export type Suite = Scenario | Example;
+export type Suite = Scenario | Example | "old-well";
 
 const START_MS = 6000;
 const SUITE_MS_MAX = 120_000;
 
+/** The well's pump runs while the clock outgrows the integers. */
+async function oldWell(meter: Meter): Promise<void> {
+	const chip = state();
+	chip.nowMs = DOUBLE_MS - 3 * START_MS;
+	well();
+	for (await sleep(2 * START_MS); chip.nowMs < DOUBLE_MS + START_MS; await sleep(100))
+		if (chip.pumpLevel === 0) throw new Error(`the pump is off at ${chip.nowMs} ms`);
+	return meter.row("idle second, well, after 25 days", () => sleep(1000), { rounds: 5 });
+}
+
 async function run(suite: string, meter: Meter): Promise<void> {
+	if (suite === "old-well") return oldWell(meter);
 	if (suite in examples()) {
 		examples()[suite as Example]();
 		await sleep(START_MS);
