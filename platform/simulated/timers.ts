@@ -63,11 +63,17 @@ export class Timers {
 	fire(callsMax = 1): void {
 		const timers = this.#timers;
 		const nowMs = this.#clock.milliseconds();
-		for (let at = 0; at < timers.length; at++) {
+		// Most often only one timer is due, and on an emulated board each pass over all of them counts.
+		let first = 0;
+		let end = 0;
+		for (let at = timers.length; at-- > 0; ) {
 			const timer = timers[at];
-			if (timer !== null && timer.dueMs <= nowMs) timer.isFiring = true;
+			if (timer === null || !(timer.dueMs <= nowMs || timer.isFiring)) continue;
+			timer.isFiring = true;
+			first = at;
+			end ||= at + 1;
 		}
-		for (let at = 0; at < timers.length; at++)
+		for (let at = first; at < end; at++)
 			for (let calls = 0; calls < callsMax && timers[at]?.isFiring; calls++) this.#call(at, nowMs);
 		for (let at = timers.indexOf(null); at >= 0; at = timers.indexOf(null)) timers.splice(at, 1);
 	}
@@ -98,7 +104,10 @@ export class Timers {
 	/** Milliseconds until the next timer is due, or Infinity. */
 	get idleMs(): number {
 		let dueMs = Infinity;
-		for (let at = 0; at < this.#timers.length; at++) dueMs = Math.min(dueMs, this.#timers[at]?.dueMs ?? Infinity);
+		for (let timers = this.#timers, at = timers.length; at-- > 0; ) {
+			const timer = timers[at];
+			if (timer !== null && timer.dueMs < dueMs) dueMs = timer.dueMs;
+		}
 		return dueMs - this.#clock.milliseconds();
 	}
 }

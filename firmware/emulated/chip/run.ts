@@ -184,7 +184,7 @@ export function boot(first: string, connect?: (board: Connections) => void, Memb
 	const { clock, platform } = wiring;
 	import(first).then((module) => platform.timers.set(() => module.default?.()));
 	for (let period = 1, sampleMs = 0, inputMs = INPUT_MS; period <= plan.periods; period++) {
-		while (clock.nowMs < (60_000 * plan.minutes * period) / plan.periods) {
+		for (const endMs = (60_000 * plan.minutes * period) / plan.periods; clock.nowMs < endMs; ) {
 			runJobs(onUnhandled);
 			platform.timers.fire();
 			run.member?.turn();
@@ -198,7 +198,8 @@ export function boot(first: string, connect?: (board: Connections) => void, Memb
 			}
 			runJobs(onUnhandled);
 			run.samplePeak();
-			clock.nowMs += Math.max(1, Math.min(platform.timers.idleMs, SAMPLE_MS));
+			// A chip's clock gives an integer of XS, and `Math.max` a double.
+			clock.nowMs += Math.max(1, Math.min(platform.timers.idleMs, SAMPLE_MS)) | 0;
 		}
 		run.endPeriod();
 	}

@@ -324,6 +324,7 @@ export class Chip {
 			callbackCount: () => this.callbackCount(),
 			consoleOpen: () => true,
 			consoleRead: (target) => {
+				if (this.input.length === 0) return 0;
 				const bytes = this.input.splice(0, target.length);
 				target.set(bytes);
 				return bytes.length;
