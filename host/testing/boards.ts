@@ -20,6 +20,7 @@ import type { LibraryName, ProfileName } from "./library";
 import { TestNetwork } from "./network";
 import { usePage } from "./page";
 import { compileProgram, type Program, programPath } from "./program";
+import { noteProgress } from "./progress";
 import { promises, reported, settled, watchingPromises } from "./promises";
 import { freeBytesOf } from "./usage/memory";
 import { Usage } from "./usage/usage";
@@ -34,6 +35,7 @@ const RULE_MS = 100;
 const REJECTIONS_MS = 1000;
 /** How often the variables of the programs are measured. */
 const MEMORY_MS = 10_000;
+const PROGRESS_MS = 10_000;
 const START = "2026-01-01T00:00:00Z";
 /** The codes of a call that an outage has ended. A correct program may leave them uncaught. */
 const OUTAGES = ["OUTCOME_UNKNOWN", "NO_LEADER", "UNREACHABLE", "BUSY", "CLOSED"];
@@ -511,6 +513,7 @@ export class Boards {
 				this.#askRule();
 			}
 			if (network.nowMs % MEMORY_MS === RULE_MS) for (const { monitor } of network.boards) monitor?.checkMemory();
+			if (network.nowMs % PROGRESS_MS === PROGRESS_MS - TICK_MS) noteProgress(PROGRESS_MS);
 			if (network.nowMs % (promises.changes === reportedChanges ? WAIT_MS : REJECTIONS_MS) === 0) {
 				await reported();
 				settledChanges = reportedChanges = promises.changes;

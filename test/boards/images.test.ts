@@ -84,7 +84,7 @@ describe("the image for a chip", () => {
 
 	it("of a pump that leaks runs, and gets a warning with the rate", () => {
 		const { status, stderr, stdout } = memory(pumpWith("let last; Clock.repeat(() => (last = { last }), 5000);"));
-		assert.match(`${status} ${stderr}`, /^0 .*MEMORY_SHRINKS/s);
+		assert.match(`${status} ${stderr}`, /^0 .*simulated 1 of 1 minutes.*MEMORY_SHRINKS/s);
 		assert.match(stdout, /pin 4 went on/);
 		// An object with one property takes two slots.
 		assert.match(stdout, new RegExp(`shrinks by ${(2 * 16 * 3600) / 5} bytes an hour`));

@@ -98,10 +98,21 @@ function failureOf(output: string, isTimedOut: boolean): Refusal {
 	return new Refusal("CRASHED", `the program ${what} within ${seconds} s. Correct it. The board printed:\n  ${last}`);
 }
 
-async function outputOf(elf: string, flash: string): Promise<{ output: string; isTimedOut: boolean }> {
+/** Runs the image, and reports each tenth of its minutes. */
+async function outputOf(elf: string, flash: string, { minutes, report }: MemoryOptions) {
+	const step = Math.ceil(minutes / 10);
 	// The result of `run` has only the end of a long output.
 	let output = "";
-	const options = { timeoutMs: SILENCE_MS, isForSilence: true, onOutput: (text: string) => (output += text) };
+	let [partLine, periods] = ["", 0];
+	const onOutput = (text: string) => {
+		const lines = (partLine + text).split("\n");
+		output += text;
+		partLine = lines.pop() ?? "";
+		for (const line of lines)
+			if (line.startsWith("chip: period") && ++periods % (step * PERIODS_PER_MINUTE) === 0)
+				report?.(`simulated ${periods / PERIODS_PER_MINUTE} of ${minutes} minutes`);
+	};
+	const options = { timeoutMs: SILENCE_MS, isForSilence: true, onOutput };
 	const { isTimedOut } = await run(CORTEX_M.emulator, boardParameters({ elf, flash, exitOnReset: true }), options);
 	return { output, isTimedOut };
 }
@@ -146,7 +157,7 @@ export function measureMemory(path: string, options: MemoryOptions): Promise<Mem
 		const elf = await buildChipImage(path, plan, realpathSync(folder), report);
 		const flash = join(folder, "flash");
 		writeFlash(flash, journalOf(profile, journal?.hasKey ?? true));
-		const { isTimedOut, output } = await outputOf(elf, flash);
+		const { isTimedOut, output } = await outputOf(elf, flash, options);
 		if (!/^chip: end/m.test(output)) throw failureOf(output.replace(STACK_REPORTS, ""), isTimedOut);
 		return { ...memoryOf(output, minutes), ...judgeStack(output, creation, target?.chip), output };
 	});

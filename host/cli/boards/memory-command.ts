@@ -37,7 +37,7 @@ async function measure({ json, minutes }: { json?: boolean; minutes: number }, o
 	output.error(`building the image, and running it for ${minutes} simulated minutes`);
 	// The parser and the bundler are optional dependencies.
 	const { measureMemory } = await import("../../build/chip/memory");
-	const report = (line: string) => line.startsWith("compiled") && output.error(line);
+	const report = (line: string) => /^(compiled|simulated)/.test(line) && output.error(line);
 	const { output: _, stackWarning, ...memory } = await measureMemory(manifest, { minutes, report });
 	output.out(`${json ? JSON.stringify(memory) : linesOf(memory).join("\n")}\n`);
 	if (stackWarning !== undefined) output.error(stackWarning);
