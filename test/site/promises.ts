@@ -77,7 +77,12 @@ const WORK_GETS_DONE: SitePromise = {
 		if (lacks(PINS.pump)) {
 			const takeoverMs = SECOND * Math.max(pump.seconds, 5) + THREE_ELECTIONS;
 			if (isSteady && health.isCalm) judge.allow(takeovers * takeoverMs + 1.03 * pump.restMs, NO_PUMP);
-			if ((health.isCalm || plan.causes.includes("endless rest")) && !isOwnerWarned(world, boards, "JOB_FAILS"))
+			// In a long outage no post may get through, but the owner sees that the page is gone.
+			const isGone = !health.hasMajority && !world.browser.problems && judge.lasted("an outage") > MINUTE;
+			if (
+				(health.isCalm || (plan.causes.includes("endless rest") && !isGone)) &&
+				!isOwnerWarned(world, boards, "JOB_FAILS")
+			)
 				judge.allow(10 * MINUTE + 3 * pump.restMs, "the owner does not learn that no pump runs");
 		}
 		const isAwake = boards.network.members.every(
