@@ -4,7 +4,6 @@ import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFile
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { HIGHEST_LEVEL } from "../../core/level";
 import { readEntities } from "../../host/entities/entities-file";
 import { Boards } from "../../host/exports/testing";
 import { partsOf } from "../../scripts/build/reference/docstring";
@@ -62,8 +61,12 @@ describe("the examples in docstrings", () => {
 
 	before(() => {
 		folder = mkdtempSync(join(tmpdir(), "balsa-examples-"));
-		// The guide is written for a new project.
-		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ config: { clusterLevel: `${HIGHEST_LEVEL}` } }));
+		// The guide is written for a new project. test/host/cli/new.test.ts checks that this is its manifest.
+		const [, shown] = /```json\n(.*?)```/s.exec(page("application.md")) ?? assert.fail();
+		const manifest = JSON.parse(shown);
+		// The pages tell the reader to add these.
+		for (const part of ["alerts", "io", "page"]) manifest.include.push(`./node_modules/balsa/manifest-${part}.json`);
+		writeFileSync(join(folder, "manifest.json"), JSON.stringify(manifest));
 		copyFileSync(join(ROOT, "examples/pump/main.js"), join(folder, "main.js"));
 		const counter = readFileSync(join(ROOT, "examples/counter.ts"), "utf8");
 		writeFileSync(join(folder, "counter.ts"), counter.replace("balsa/core", join(ROOT, "host/exports/core.ts")));
@@ -91,7 +94,7 @@ describe("the examples in docstrings", () => {
 		const program = write(
 			`${ON_A_BOARD} ${AROUND_RECIPES} ${share} ${withoutMeter} onAmount(6); ${limits} ${age} ${alarms}`,
 		);
-		const boards = await Boards.start({ program, boards: 1, key: false, strict: true });
+		const boards = await Boards.start({ program, boards: 1, strict: true });
 		const missing = () =>
 			["pilot 16", "pilot 20", "heater 6", "heating false", "1 problems"].filter(
 				(line) => !boards.all[0].lines.includes(line),
@@ -107,7 +110,7 @@ describe("the examples in docstrings", () => {
 		const program = write(
 			`import { alarm } from "balsa/recipes"; import Timer from "timer"; ${ON_A_BOARD} ${lasting} ${printing}`,
 		);
-		const boards = await Boards.start({ program, boards: 1, key: false, strict: true });
+		const boards = await Boards.start({ program, boards: 1, strict: true });
 		const [board] = boards.all;
 		const prints = (line: string) => boards.until(() => board.lines.splice(0).some((each) => each.trim() === line));
 		await prints("problems:");
@@ -132,7 +135,7 @@ describe("the examples in docstrings", () => {
 		for (const code of [...blocks, ...blocksOf("docs/recipes.md", /lastKnown\(|share\(/)]) {
 			const start = code.includes("new Cluster(") ? 'import Cluster from "balsa";' : ON_A_BOARD;
 			const program = write(`${around} ${code.includes(start) ? "" : start}\n${code}\ntrace("${END}\\n");`);
-			const boards = await Boards.start({ program, boards: 1, key: false, strict: true });
+			const boards = await Boards.start({ program, boards: 1, strict: true });
 			await boards.until(() => boards.all[0].lines.includes(END));
 			await boards.advance(3000);
 		}
@@ -164,7 +167,7 @@ describe("the examples in docstrings", () => {
 		const program = join(folder, "wired.js");
 		writeFileSync(join(folder, "wired.devices.js"), blocksOf("docs/testing.md", /attachI2C/)[0]);
 		writeFileSync(program, ON_A_BOARD + WITH_DEVICES);
-		const boards = await Boards.start({ program, boards: 1, key: false, strict: true });
+		const boards = await Boards.start({ program, boards: 1, strict: true });
 		boards.all[0].setAnalog(1, 2.1);
 		await boards.until(() => boards.all[0].lines.includes("echo 21,0"));
 	});
@@ -178,7 +181,7 @@ describe("the examples in docstrings", () => {
 	it("overflow the tank of docs/testing.md with a pump that ignores the float switch", async () => {
 		const { model, rule } = new Function(`${blocksOf("docs/testing.md", /function model/)} return { model, rule };`)();
 		const program = write(`${ON_A_BOARD} cluster.lead("pump").output(4).write(1);`);
-		const boards = await Boards.start({ program, boards: 1, key: false, model, rule });
+		const boards = await Boards.start({ program, boards: 1, model, rule });
 		await assert.rejects(boards.advance(120_000), /the rule does not hold/);
 	});
 
