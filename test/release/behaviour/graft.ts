@@ -37,13 +37,15 @@ const PUBLIC = [
 	["scripts/build/package/make.mjs"],
 	["host/testing/faults/try-faults.ts"],
 	[PLANT],
+	// Not public either, but tests read the problems of that `Cluster` with it.
+	["core/application/problems/own.ts"],
 	...CLIENT.map((name) => [`core/client/${name}.ts`]),
 	...RECIPES.map((name) => [`core/client/recipes/${name}.ts`]),
 ];
 
 /** Where releases have tests of public behaviour that need no XS, no emulator and no browser. The bundler is internal. */
 const TESTS =
-	/^(examples\/|test\/(package|examples|platform\/node|core\/(application|client)|\w+\/(cli(?!\/adopt|\/bundle)|connect|gateway|mqtt|testing)))\b.*\.test\./;
+	/^(examples\/|test\/(package|examples|platform\/node|core\/(application|client)|\w+\/(cli(?!\/adopt|\/bundle|\/wifi)|connect|gateway|mqtt|testing)))\b.*\.test\./;
 
 /** The first line of a module that passes today's on. */
 const MARK = "// Today's code.\n";
