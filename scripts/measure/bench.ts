@@ -37,6 +37,7 @@ import { compareWaits } from "./cluster/waits";
 import { measureList } from "./esp32/pump";
 import { compareWithEtcdRaft } from "./etcd-raft";
 import { buildProgram, measureSuite, SUITES } from "./program/measure";
+import { benchProject } from "./project";
 import { measureScans } from "./scans";
 
 const ENTRIES = 128_000;
@@ -233,6 +234,7 @@ const {
 	members,
 	node,
 	program,
+	project,
 	recovery,
 	rounds,
 	scans,
@@ -279,6 +281,10 @@ const {
 		"--program",
 		"measure each call and recipe, the page and the idle examples: instructions, longest turn and stack",
 	)
+	.option(
+		"--project",
+		"time the tests and `balsa esp32 memory` of a new site, beside release 0.6.0; takes some minutes",
+	)
 	.option("--scans", "measure what `list`, a queue and `lastKnown` cost a program, in instructions and reads of flash")
 	.option("--store", "measure the LSM tree of profile F when it is full, and its filters")
 	.option(
@@ -305,6 +311,7 @@ const {
 		keys?: boolean;
 		node?: boolean;
 		program?: boolean;
+		project?: boolean;
 		recovery?: boolean;
 		scans?: boolean;
 		store?: boolean;
@@ -313,11 +320,12 @@ const {
 		wear?: boolean;
 	}>();
 const plan = { rounds, milliseconds: 1000 };
-const isApart = bounds || chips || garbage || program || scans;
+const isApart = bounds || chips || garbage || program || project || scans;
 const isSpecial = [boot, cipher, cluster, etcdRaft, keys, recovery, store, turns, waits, wear].some(Boolean);
 if (bounds) await boundsBoard();
 else if (chips) await benchChips(PROFILE_SYMBOLS);
 else if (program) await benchProgram();
+else if (project) await benchProject();
 else if (scans) await benchScans();
 else if (garbage) process.exitCode = await withSdk(countGarbage);
 else if (!isSpecial && (board || !node)) await benchChips();
