@@ -108,6 +108,8 @@ const newKey: Procedure = async (operator, boards) => {
 	await operator.balsa(["secret", "rotate", file]);
 	operator.computer.environment["BALSA_SECRET_FILE"] = file;
 	if (operator.dice.chance(500)) await replacement(operator, boards);
+	// This command needs all members, and a fault may just have restarted one.
+	await operator.awaitNetwork(boards);
 	await operator.balsa(["secret", "retire"]);
 	await operator.shareLink();
 };
