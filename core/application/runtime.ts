@@ -17,7 +17,7 @@ const STOP_MS_MAX = 10_000;
 /** A member looks for problems in its first turn after each multiple of this time. */
 export const LOOK_MS = 1000;
 
-/** A watch, a campaign, or anything else that lasts. */
+/** Anything that gets a turn until it ends, such as a watch or the competition for a job. */
 export interface Activity {
 	/** True once it needs no more turns. */
 	readonly isOver: boolean;

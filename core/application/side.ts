@@ -16,7 +16,7 @@ export interface Side extends Caller {
 	readonly isMember: boolean;
 	/** True once a member has its copy of the store, or a client its id and the network. */
 	readonly isReady: boolean;
-	/** False on a client board, which cannot open a view. */
+	/** False on a client board, which keeps no local copy of keys for `get` and `list` to read. */
 	readonly hasViews: boolean;
 	/** The prefix of the keys that Balsa stores for this board's own bookkeeping. */
 	readonly prefix: string;

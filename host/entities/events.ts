@@ -75,7 +75,12 @@ function eventOf(
 	}
 	const problem = { board, code: PROBLEM_CODES[+kind] ?? "UNKNOWN", name, text };
 	const isUnwatched = text === "" && METER_CODES.includes(problem.code);
-	const { message } = new Wording({ boards }).post(isEnd ? "end" : "begin", problem, undefined, isUnwatched);
+	const { message } = new Wording({ boards }).post(
+		isEnd ? "end" : "begin",
+		problem,
+		undefined,
+		isUnwatched ? "unwatched" : undefined,
+	);
 	const isMerged = board === THE_SITE && !isAlarm(line) && problem.code !== "NO_SPACE";
 	return { kind: isEnd ? "ended" : "begun", ...problem, message: isMerged ? `${message} (several boards)` : message };
 }

@@ -320,7 +320,8 @@ export class Board implements Connections {
 	}
 
 	/**
-	 * Connects simulated DS18B20 thermometers to the 1-Wire bus at a pin. They stay connected through power cuts.
+	 * Connects simulated DS18B20 thermometers to the 1-Wire bus at a pin. They stay connected through power cuts, unless
+	 * `main.devices.js` attaches others at the next boot.
 	 * @param sensors all that the bus has from now on. `null` stands for one that is disconnected
 	 * @example
 	 * boards.all[0].attachOneWire(2, [{ celsius: 21.5 }]);

@@ -403,7 +403,8 @@ export class Boards {
 	}
 
 	/**
-	 * Takes the internet away, or brings it back. Without it no time server answers, but the boards still reach each other.
+	 * Takes the internet away, or brings it back. Without it posts fail and no time server answers, but the boards still
+	 * reach each other.
 	 * @example
 	 * boards.setInternet(false);
 	 * await boards.advance(5000);

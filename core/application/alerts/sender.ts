@@ -328,9 +328,10 @@ class Sender implements Activity, Reminders {
 		const { ledger, runtime } = this;
 		ledger.begin(entry, kind, this.members);
 		this.savedState.save(this.nowMs);
-		const isUnwatched = this.list.isUnwatched(entry.problem);
+		const isMissed = ledger.hasPriorities && entry.isMissed;
+		const ending = isMissed ? "missed" : this.list.isUnwatched(entry.problem) ? "unwatched" : undefined;
 		const problem = this.seen?.includes(entry.problem) ? entry.problem : { ...entry.problem, isLastKnown: true };
-		const post = this.wording.post(kind, problem, ledger.copyOf(entry), isUnwatched);
+		const post = this.wording.post(kind, problem, ledger.copyOf(entry), ending);
 		this.post(this.problemsUrl, post, (outcome, nowMs) => {
 			ledger.settle(entry, kind, outcome, nowMs);
 			if (this.lacksMajority && isSent(entry.state)) entry.isSentAlone = true;

@@ -42,9 +42,10 @@ export class Wording {
 
 	/**
 	 * @param copy the same problem on another board, if it is active there
-	 * @param isUnwatched true if a meter's problem has ended only because its board no longer monitors the meter
+	 * @param ending `unwatched` if a meter's problem has ended only because its board no longer monitors the meter, and
+	 * `missed` if the end is the first that the owner hears of an alarm
 	 */
-	post(kind: Kind, problem: Problem, copy: Problem | undefined, isUnwatched = false): Post {
+	post(kind: Kind, problem: Problem, copy: Problem | undefined, ending?: "unwatched" | "missed"): Post {
 		const { board, code } = problem;
 		const short = relayed(problem);
 		const name = flat(short.name);
@@ -53,10 +54,11 @@ export class Wording {
 		if (kind === "begin") return { message: this.message(standing), state: "begun", board, code, name };
 		if (kind === "reminder")
 			return { message: this.message(`Still: ${standing}`), state: "begun", board, code, name, reminder: true };
+		const over = ending === "missed" && text !== "" ? `Over: ${subject}: ${text}` : `Over: ${subject}`;
 		const words =
 			copy && code === "ALARM"
 				? `${subject}: still stands${this.source(copy)}, and is over only on ${this.boardName(board)}`
-				: `${isUnwatched ? `${name}: the meter is no longer watched` : `Over: ${subject}`}${this.source({ board })}`;
+				: `${ending === "unwatched" ? `${name}: the meter is no longer watched` : over}${this.source({ board })}`;
 		return { message: this.message(words), state: "ended", board, code, name };
 	}
 

@@ -83,6 +83,7 @@ function projectFiles(name: string, main: string, from: Example): Record<string,
 
 /** Balsa is in no registry, so the project gets the package of the Balsa that runs now. */
 function pack(folder: string): void {
+	if (process.stderr.isTTY) console.error(`packing ${PACKAGE} for the project`);
 	const [program, ...words] = IS_INSTALLED
 		? [process.execPath, "scripts/build/package/make.mjs"]
 		: ["npm", "run", "--silent", "package", "--"];

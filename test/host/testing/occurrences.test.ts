@@ -87,6 +87,17 @@ describe("an occurrence of an alarm", () => {
 		}
 	});
 
+	it("has its text in its end if it came and went without the internet", async () => {
+		const { alarm, boards, posted } = await start({ ...AT_LEVEL_7, boards: 1 });
+		boards.setInternet(false);
+		for (const text of ["full", undefined]) {
+			alarm(1, "pit", text);
+			await boards.advance(MINUTE_MS);
+		}
+		boards.setInternet(true);
+		await posted("Over: pit: full (board 1)", 6 * MINUTE_MS);
+	});
+
 	it("is posted late if it came and went while its board had neither the internet nor a majority", async () => {
 		const { alarm, boards, posted } = await start(AT_LEVEL_7);
 		boards.setInternet(false);

@@ -157,7 +157,7 @@ export class FailingDevice implements Sequel {
 		if (this.missed === "goal") throw new Error(`the goal still does not hold ${when}: ${goal}`);
 		if (this.missed === "polls")
 			throw new Error(
-				`a board has stopped asking its device, ${when}. Look for a wait without a timeout, a flag that stays set, or a driver that is made only at the boot. If it is intended, give a pattern for it in the option expectedErrors`,
+				`a board has stopped asking its device, ${when}. Look for a wait without a timeout, a timer that is not set again, a flag that stays set, or a driver that is made only at the boot. If it is intended, give a pattern for it in the option expectedErrors`,
 			);
 	}
 }
