@@ -21,7 +21,7 @@ export class DeviceNetwork implements Network {
 		datagramOpen(port, onReadable);
 	}
 
-	/** The board calls it many times a second, for the timers of a subclass. */
+	/** @internal The board calls it many times a second, for the timers of a subclass. */
 	step(_nowMs: number): void {}
 
 	receive(buffer: Uint8Array): number {
