@@ -48,6 +48,8 @@ describe("the simulator of whole sites", function () {
 				assert.ok(failure?.promises.includes(promise), failure?.report);
 			}));
 
+	it("lists no event twice while many alarms fill the list", () => pass(drawLife(27010245)));
+
 	it("keeps the promises in a live replacement", () => pass(operated("live replacement")));
 
 	it("adds a member although all addresses in the operator's shell are out of date", () =>

@@ -101,6 +101,12 @@ export class Notices {
 		this.forget(repeated ?? alike[0]);
 	}
 
+	/** In a full list, another board may evict a line before its writer has read it back. It must not be written again. */
+	noteStored(notice: Notice): void {
+		if (!notice.isProblem) this.forget(notice);
+		else if (this.hasPriorities) notice.isListed = true;
+	}
+
 	/**
 	 * Drops the buffered events that are completely stored, and starts to track the stored problems that are still
 	 * active.
@@ -161,7 +167,7 @@ export class Notices {
 	}
 
 	forget(notice: Notice): void {
-		this.all.splice(this.all.indexOf(notice), 1);
+		this.all = this.all.filter((other) => other !== notice);
 	}
 
 	private hasRoomFor(cause: Cause): boolean {

@@ -78,6 +78,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	/** The transaction under way, and the revision in the last answer. */
 	private program: Uint8Array | undefined = undefined;
 	private answered = 0;
+	/** The event whose line that transaction adds. */
+	private adding: Notice | undefined = undefined;
 	private lookedMs = 0;
 
 	constructor(runtime: Runtime, restart: string) {
@@ -231,6 +233,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		const edit = nowMs >= freeMs && withLine(shards, line, notices.hasPriorities);
 		if (edit) {
 			notice.serial = serial;
+			this.adding = notice;
 			this.write(view, edit, nowMs);
 		} else notice.heldMs = Math.max(freeMs, nowMs + NO_ROOM_MS);
 	}
@@ -257,6 +260,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		this.program = undefined;
 		if (call !== null) this.payer.spend(nowMs);
 		if (call !== null && reason === DONE) this.answered = call.revision;
+		if (this.adding && reason === DONE && call?.holds) this.notices.noteStored(this.adding);
+		this.adding = undefined;
 		if (this.refusal === DONE) return;
 		// Do not report a refused write as a problem, because the machine still works. Meanwhile, use the shards that
 		// exist.
