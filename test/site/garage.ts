@@ -4,7 +4,7 @@ import type { Plan } from "./plan";
 
 export const FUSE_AMPERES = 32;
 /** A lower total holds after the default lease and the default `followSeconds`. */
-const FALLING_MS = 5000 + 6000;
+export const FALLING_MS = 5000 + 6000;
 
 type GaragePlan = NonNullable<Plan["chargers"]>;
 

@@ -5,6 +5,7 @@
 import { PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
 import { TRUE_EVENTS } from "./events";
+import { FALLING_MS } from "./garage";
 import type { SitePromise } from "./judge";
 import { OWNERS_PROMISES, PATIENCE_MS } from "./owner";
 import { isListed, truthOf } from "./truth";
@@ -67,16 +68,19 @@ function isOwnerWarned({ browser, phone, plan }: World, boards: Boards, code: st
 
 const WORK_GETS_DONE: SitePromise = {
 	sentence:
-		"While a majority works and the store has room, a job starts within its lease, three elections and its rest, a dose within two minutes, and a car that fits within three. A sick board may lose the job before it has written its record, which costs one more takeover. A job for many holders needs no majority. If work stays undone for longer, the owner is told within ten minutes and three rests.",
+		"While a majority works and the store has room, a job starts within its lease, three elections and its rest, a dose within two minutes, and a car that fits within three. A sick board may lose the job before it has written its record, which costs one more takeover. After many crashes, the leases of fair shares may fill the store until their loads have had 11 s to fall. A job for many holders needs no majority. If work stays undone for longer, the owner is told within ten minutes and three rests.",
 	check(world, boards, judge) {
 		const { garage, health, needsWater, nowMs, orders, plan, whimMs } = world;
 		const { pump, sump } = plan;
 		const isSteady = plan.freeKeys === undefined && nowMs > whimMs + STEP_MS;
 		const lacks = (pin: number) => needsWater && boards.high(pin).length === 0;
 		const takeovers = judge.latch("sick recorder", plan.hasRecords && health.sick.size > 0, !lacks(PINS.pump)) ? 2 : 1;
+		const isRefused =
+			garage && health.hasFailed && boards.all.some(({ lines }) => lines.at(-1)?.includes("a lease waits for room"));
+		const fullMs = judge.latch("no room for a lease", Boolean(isRefused), !lacks(PINS.pump)) ? FALLING_MS : 0;
 		if (lacks(PINS.pump)) {
 			const takeoverMs = SECOND * Math.max(pump.seconds, 5) + THREE_ELECTIONS;
-			if (isSteady && health.isCalm) judge.allow(takeovers * takeoverMs + 1.03 * pump.restMs, NO_PUMP);
+			if (isSteady && health.isCalm) judge.allow(fullMs + takeovers * takeoverMs + 1.03 * pump.restMs, NO_PUMP);
 			// In a long outage no post may get through, but the owner sees that the page is gone.
 			const isGone = !health.hasMajority && !world.browser.problems && judge.lasted("an outage") > MINUTE;
 			if (
