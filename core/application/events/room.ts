@@ -1,9 +1,13 @@
 /**
  * Decides which lines give way to a new one. They do so in this order, and within each class the oldest first:
  *
- *   1. those with enough newer repeats     4. an active or recent alarm that another board's line also tells of
- *   2. other past events                   5. the other active alarms
- *   3. Balsa's own active problems         6. the newest four alarms
+ *   1. those with enough newer repeats
+ *   2. other past events
+ *   3. Balsa's own active problems
+ *   4. an active or recent alarm that another board's line also tells of
+ *   5. the last four lines, so that a crowd of active problems leaves room for news
+ *   6. the other active alarms
+ *   7. the newest four alarms
  *
  * Any two lines fit into a shard, so the last class never has to give way.
  */
@@ -23,6 +27,7 @@ import {
 /** How many repeats of one event are kept when room is short. Older repeats are evicted first. */
 export const REPEATS = 3;
 const RECENT_ALARMS = 4;
+const LAST_LINES = 4;
 /**
  * The room for active problems below level 7. They cannot be evicted there, because older firmware would add them
  * again.
@@ -73,15 +78,18 @@ function victimsAmong(lines: readonly Line[]): Line[] {
 	const alarms = newestFirst(lines.filter(isAlarm), ({ begin }) => serialOf(begin));
 	const distinct = withoutCopies(alarms);
 	const [newest, recent] = [distinct.slice(0, RECENT_ALARMS), alarms.slice(0, RECENT_ALARMS)];
-	const [surplus, past, faults, copies, active, newer]: Line[][] = [[], [], [], [], [], []];
+	const [surplus, past, faults, copies, last, active, newer]: Line[][] = [[], [], [], [], [], [], []];
 	for (const line of newestFirst(lines, lastSerialOf)) {
 		const isRepeated = repeatIn(newer, line, REPEATS - 1);
 		newer.push(line);
 		if (newest.includes(line)) continue;
-		if (line.end !== STANDING && !recent.includes(line)) (isRepeated ? surplus : past).push(line);
-		else (distinct.includes(line) ? active : isAlarm(line) ? copies : faults).push(line);
+		const isPast = line.end !== STANDING && !recent.includes(line);
+		if (!isPast && distinct.includes(line)) active.push(line);
+		else if (newer.length <= LAST_LINES && !isRepeated) last.push(line);
+		else if (isPast) (isRepeated ? surplus : past).push(line);
+		else (isAlarm(line) ? copies : faults).push(line);
 	}
-	return newest.concat(active, copies, faults, past, surplus).reverse();
+	return newest.concat(active, last, copies, faults, past, surplus).reverse();
 }
 
 /**

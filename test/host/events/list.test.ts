@@ -204,6 +204,17 @@ describe("the list of events", function () {
 		assert.deepEqual([boardsOf("ALARM"), boardsOf("NO_MAJORITY")], [[3, 3], Array(6).fill(0)]);
 	});
 
+	it("keeps the last events among many copies of an active alarm", () => {
+		const lists: (readonly Line[])[] = [[], [], [], []];
+		for (let board = 1; board <= 30; board++) {
+			const event = board > 27 ? { kind: "T", end: "" } : { kind: "1", end: STANDING };
+			const line = { ...event, board, name: "the pump in the lower pit", text: "", begin: stampOf(board, 1.8e12) };
+			const { lines, shard } = withLine(lists, line, true) ?? assert.fail();
+			lists[shard] = lines;
+		}
+		assert.equal(linesOf(lists).filter(({ kind }) => kind === "T").length, 3);
+	});
+
 	it("takes any line at level 7, and always keeps the newest four alarms", () => {
 		const shards: (readonly Line[])[] = [[], [], [], []];
 		const random = new Random(1);
