@@ -1,5 +1,5 @@
 /** The promise about the list of events. It keeps a history of the site, and holds each new event against it. */
-import { EVENTS, linesIn, serialOf, textOfLine } from "../../core/application/events/lines";
+import { EVENTS, linesIn, STANDING, serialOf, textOfLine } from "../../core/application/events/lines";
 import type { ProblemList } from "../../core/application/problems/list";
 import { Reporter } from "../../core/application/problems/reporter";
 import { DRIFT_PER_MILLE } from "../../core/configuration";
@@ -15,6 +15,8 @@ import { STEP_MS, type World } from "./world";
 const SLACK_MS = 4000;
 /** A board needs up to this time to notice that a problem has begun or ended. */
 const NOTICE_MS = 45_000;
+/** Half of the list, less a long line. */
+const CROWDED_BYTES = 416 - 80;
 const PREFIX = Buffer.from(EVENTS);
 
 interface Span {
@@ -84,7 +86,8 @@ class History {
 		const view = board.runtime?.view(PREFIX);
 		if (!view || view.revision <= this.#revision || board.member?.work.isMidway) return [];
 		this.#revision = view.revision;
-		const listed = linesIn(eventLinesAmong([...view.entries(PREFIX)]) ?? "")
+		const lines = linesIn(eventLinesAmong([...view.entries(PREFIX)]) ?? "");
+		const listed = lines
 			.flatMap((line) =>
 				eventsIn(textOfLine(line)).map((event, at) => ({ event, serial: serialOf(at ? line.end : line.begin) })),
 			)
@@ -103,6 +106,8 @@ class History {
 			if (event.kind === "begun") this.#active.set(problemOf(event), serial);
 			else this.#active.delete(problemOf(event));
 		}
+		const active = lines.filter(({ end }) => end === STANDING);
+		world.isListCrowded = active.map(textOfLine).join("").length > CROWDED_BYTES;
 		world.listedAlarms = listed
 			.filter(({ event }) => event.code === "ALARM" && event.kind === "begun")
 			.map(({ event, serial }) => ({ subject: subjectOf(event), sinceMs: this.#listedMs.get(serial) ?? 0 }));

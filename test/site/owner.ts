@@ -117,10 +117,12 @@ const LAST_WORD: SitePromise = {
 
 const NEWEST_EVENTS: SitePromise = {
 	sentence:
-		"On an ordinary day, the newest four occurrences of alarms are among the events within six minutes, if a majority has known them and the store has room. Below level 7, that holds until a fifth has begun.",
+		"On an ordinary day, the newest four occurrences of alarms are among the events within six minutes, if a majority has known them and the store has room. Below level 7, that holds until a fifth has begun, unless active problems fill half of the list.",
 	everyMs: SECOND,
 	check(world, _, judge) {
 		const { health, listedAlarms, losses, plan, sensors } = world;
+		for (const { current } of world.isListCrowded && plan.level < OPERATIONS_LEVEL ? sensors : [])
+			if (current) current.mayHaveWaited = true;
 		if (!plan.events || plan.freeKeys !== undefined || losses > 0 || !health.isCalm || !isOrdinary(world)) return;
 		const begins = sensors.flatMap((sensor) => sensor.begins);
 		if (plan.level < OPERATIONS_LEVEL && countOf(begins) > 4) return;
@@ -131,7 +133,7 @@ const NEWEST_EVENTS: SitePromise = {
 			return (plan.alarms?.areOfHolder ? countOf(later) : later.length) < 4;
 		};
 		for (const { occurrences, subject } of sensors) {
-			const owed = occurrences.filter((one) => one.isShared && isNewest(one));
+			const owed = occurrences.filter((one) => one.isShared && !one.mayHaveWaited && isNewest(one));
 			for (const [at, { begin }] of owed.entries())
 				if (
 					listedAlarms.filter((one) => one.subject === subject && one.sinceMs >= begin.atMs).length <

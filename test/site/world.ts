@@ -74,6 +74,8 @@ export class World {
 	readonly posted: Message[] = [];
 	/** The begins of alarms in the list of events, each with the time since which the list has had it. */
 	listedAlarms: readonly { readonly subject: string; readonly sinceMs: number }[] = [];
+	/** True while active problems take about half of the list of events. */
+	isListCrowded = false;
 	/** How often the button has acted without a press. */
 	strayActs = 0;
 	/** For how long each kind of work has run. */
