@@ -37,15 +37,18 @@ function tellersOf({ knowers }: Occurrence, { network }: Boards): number[] {
 
 const NEWS: SitePromise = {
 	sentence:
-		"On an ordinary day, the program's alarms begin at most ten times. The owner then hears of each occurrence within six minutes, once a board that still knows it can reach the server. If that board does not raise it any more, it needs a majority. The first occurrence of an alarm is told on any day. Below level 7, the manual's limit of posts may hold the others back.",
+		"On an ordinary day, the program's alarms begin at most ten times. The owner then hears of each occurrence within six minutes, once a board that still knows it can reach the server. If that board does not raise it any more, it needs a majority. After a lost post, the server must answer, because only one post is retried at a time. The first occurrence of an alarm is told on any day. Below level 7, the manual's limit of posts may hold the others back.",
 	everyMs: SECOND,
 	check(world, boards, judge) {
 		const { health, phone, plan, sensors } = world;
+		for (const { current } of sensors)
+			if (current && (!phone.delivers || tellersOf(current, boards).length < current.knowers.size))
+				current.needsRetry = true;
 		if (!plan.hasAlerts || !phone.delivers) return;
 		if (sensors.filter(({ begins }) => begins.length > 0).length > listedAlarmsMax(world)) return;
 		for (const { current, occurrences, raisers, subject } of sensors)
 			for (const [at, one] of occurrences.entries())
-				for (const id of one.heardMs === Infinity ? tellersOf(one, boards) : []) {
+				for (const id of one.heardMs === Infinity && (phone.answers || !one.needsRetry) ? tellersOf(one, boards) : []) {
 					const isActive = one === current && raisers.has(id);
 					const mayMerge = phone.says(subject) && occurrences[at - 1]?.seenMs === Infinity;
 					const isOwed = isPunctual(world, isActive && !mayMerge ? 32 : 16) || (at === 0 && isActive && !plan.old);

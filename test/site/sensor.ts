@@ -36,6 +36,8 @@ export class Occurrence {
 	/** When the server took the first post about it. */
 	heardMs = Infinity;
 	isReminded = false;
+	/** True if a post about it may have been lost. */
+	needsRetry = false;
 	/** True if its event may have had to wait for room, which the manual allows below level 7. */
 	mayHaveWaited = false;
 	/** True once the owner has tapped "Seen", whatever the page has answered. */
