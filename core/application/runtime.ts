@@ -63,6 +63,8 @@ export class Runtime {
 	declare receipts?: { readonly key: Uint8Array };
 	/** The list of problems/sources.ts. To save RAM, the field is created when it is first needed. */
 	declare problemSources?: object[];
+	/** True once a planned restart has closed the activities, of which the program knows nothing. */
+	declare isWindingDown?: boolean;
 	readonly activities: Activity[] = [];
 
 	constructor(host: Host) {
@@ -151,6 +153,7 @@ export class Runtime {
 				return endMs;
 			},
 		};
+		this.isWindingDown = true;
 		this.closeAll();
 		waiter.turn(this.nowMs);
 		if (!waiter.isOver) this.begin(waiter);

@@ -282,6 +282,15 @@ describe("the record of an output", () => {
 		});
 	});
 
+	it("does not crash a program that joins its job again during a planned restart, and keeps the pin off", async () => {
+		const { a, join, plant } = await site(0);
+		const { isOn, record } = await join(a, 1);
+		await plant.until(isOn);
+		a.runtime.windDown(() => {});
+		a.cluster.lead("pump").output(PIN, { record }).write(1);
+		await assert.rejects(plant.until(isOn, 2000));
+	});
+
 	it("adds what boards have run without a majority", async () => {
 		const { a, b, join, model, plant, shown } = await site(0);
 		const pumps = [await join(a, 1, LONE), await join(b, 1, LONE)];
