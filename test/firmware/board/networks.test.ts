@@ -124,7 +124,8 @@ describe("boards with a second network", () => {
 	});
 
 	it("need the cluster's key and level, keep the network in use, and write nothing for a repeated order", async () => {
-		assert.equal(give((await Site.start(THREE)).boards.all[0]), LEVEL_NOT_SPOKEN);
+		const wire = ({ chip }: Board) => (chip.config["clusterLevel"] = "5");
+		assert.equal(give((await Site.start({ ...THREE, wire })).boards.all[0]), LEVEL_NOT_SPOKEN);
 		const [board] = (await withSecond()).boards.all;
 		const foreign = sealOrder(parseKey("cd".repeat(32)), NEW.ssid);
 		board.chip.writesLeft = 0;
