@@ -160,6 +160,11 @@ export class Ledger {
 		return this.entries.find((one) => one.subject === subject && one.id !== id && one.status === "active")?.problem;
 	}
 
+	/** Only a success ends the alarm about failing posts, so the budget does not hold back a post that can bring one. */
+	private freeMs(entry: Entry, rank: number): number {
+		return entry.failed && this.backoff.isFailing ? 0 : this.budget.freeMs(rank, this.hasQuota(entry));
+	}
+
 	private hasQuota(entry: Entry): boolean {
 		return this.hasPriorities && entry.isAlarm;
 	}
@@ -188,7 +193,7 @@ export class Ledger {
 	 * @returns the most urgent entry whose post is due
 	 */
 	due(nowMs: number, turns: { turnMs(entry: Entry, readyMs: number): number }): Entry | undefined {
-		const { backoff, budget, entries } = this;
+		const { backoff, entries } = this;
 		const mayRetry = backoff.allowsRetry(nowMs);
 		let best: Entry | undefined;
 		let heard: string[] | undefined;
@@ -196,22 +201,21 @@ export class Ledger {
 			const entry = entries[at];
 			const kind = entry.next;
 			if (kind === undefined || (kind === entry.failed && !mayRetry)) continue;
-			const hasQuota = this.hasQuota(entry);
 			// The first post about an alarm of the program has priority over all posts about Balsa's own problems.
-			const headStart = hasQuota && kind === "begin" ? BEGIN + 1 : 0;
+			const headStart = this.hasQuota(entry) && kind === "begin" ? BEGIN + 1 : 0;
 			if (NEWS - headStart >= bestOrder) continue;
 			const readyMs = entry.readyMs(kind, this.remindMs);
 			// Computing a post's priority is slow, so first skip the posts that would not be due even at the highest
 			// priority.
 			if (
 				nowMs < readyMs ||
-				(kind === "begin" && nowMs < turns.turnMs(entry, Math.max(readyMs, budget.freeMs(NEWS, hasQuota))))
+				(kind === "begin" && nowMs < turns.turnMs(entry, Math.max(readyMs, this.freeMs(entry, NEWS))))
 			)
 				continue;
 			heard ??= this.heardSubjects();
 			const rank = this.rankOf(entry, kind, heard);
 			const order = kind === entry.failed ? RETRY : rank - headStart;
-			if (order >= bestOrder || nowMs < turns.turnMs(entry, Math.max(readyMs, budget.freeMs(rank, hasQuota)))) continue;
+			if (order >= bestOrder || nowMs < turns.turnMs(entry, Math.max(readyMs, this.freeMs(entry, rank)))) continue;
 			best = entry;
 			bestOrder = order;
 		}

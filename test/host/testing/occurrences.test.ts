@@ -189,6 +189,18 @@ describe("posts that fail", () => {
 		assert.deepEqual(tries.map(({ from }) => from).sort(), [1, 2]);
 	});
 
+	it("stop being a problem when the server is back, although the limit holds ends back", async () => {
+		const site = await start({ ...AT_LEVEL_6, boards: 1 });
+		await spendTokens(site, 25);
+		site.server.answer = () => 500;
+		site.alarm(1, "pit", "full");
+		await site.boards.advance(MINUTE_MS);
+		site.alarm(1, "pit");
+		site.server.answer = () => 200;
+		await site.boards.advance(6 * MINUTE_MS);
+		await site.site.shows("");
+	});
+
 	it("do not flood a server that never answers while an alarm flaps", async () => {
 		const { alarm, boards, messages, posted, server } = await start({ ...AT_LEVEL_7, boards: 1 });
 		server.answer = () => NO_STATUS;
