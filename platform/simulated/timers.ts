@@ -39,6 +39,11 @@ export class Timers {
 
 	/** @param times the delay, and the interval after it. Without both, the timer waits until it is scheduled again */
 	schedule(timer: Timer, ...times: number[]): void {
+		this.setTimes(timer, times);
+	}
+
+	/** As `schedule`, for a caller that has the times in an array. Spreading it would leave garbage in XS. */
+	setTimes(timer: Timer, times: readonly number[]): void {
 		if (!timer || !this.#timers.includes(timer)) throw new Error("the timer has ended; set a new one");
 		const isPaused = times.length === 0;
 		// As in the SDK, a text such as a key's value counts as its number.

@@ -143,7 +143,7 @@ export const SDK = Object.freeze({
 	timer: Object.freeze({
 		set: (...given) => wiring.platform.timers.set(...given),
 		repeat: (...given) => wiring.platform.timers.repeat(...given),
-		schedule: (...given) => wiring.platform.timers.schedule(...given),
+		schedule: (timer, ...times) => wiring.platform.timers.setTimes(timer, times),
 		clear: (timer) => wiring.platform.timers.clear(timer),
 		delay: (delayMs) => wiring.platform.timers.delay(delayMs),
 	} satisfies Partial<Timers>),

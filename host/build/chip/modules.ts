@@ -11,6 +11,7 @@ import { importsOf, nativesOf } from "../moddable/imports";
 import { isBalsas, type Manifest, readManifest } from "../moddable/manifest";
 import { OTHER_COPY, writeTranslated } from "../moddable/translated";
 import { type Bundle, originsOf } from "../toolchain/bundle";
+import { apply } from "../toolchain/source";
 
 /** The SDK's modules that have a stand-in. */
 const OF_SDK = [
@@ -76,11 +77,10 @@ export function loadedBy(manifest: Manifest, drivers?: Drivers): Map<string, Mod
 				`${importer} imports ${name}, which the manifest does not name. Add a module of your own to "modules" of manifest.json. Of the SDK's modules, only these are simulated: ${OF_SDK.join(", ")}. ${advice}`,
 			);
 		if (!manifest.modules.has(name) && needsC(path)) throw onlyOnChip(path);
-		let { code, origin } = javascriptOf(path);
+		const { code, origin } = javascriptOf(path);
 		const { certain, hasComputed } = importsOf(name, code);
-		for (const { end, name: imported, start } of [...certain].sort((one, other) => other.start - one.start))
-			code = code.slice(0, start) + JSON.stringify(imported) + code.slice(end);
-		loaded.set(name, { path, code, origin });
+		const edits = certain.map(({ end, name, start }) => ({ start, end, text: JSON.stringify(name) }));
+		loaded.set(name, { path, code: apply(code, edits), origin });
 		for (const each of certain) follow(each.name, name);
 		// Balsa computes only the names of modules that the program imports too (firmware/application/standby.ts).
 		if (hasComputed && name !== manifest.first && name !== "balsa-bundle")

@@ -183,12 +183,13 @@ static void writeString(FILE* file, const char* string)
 	fputc('"', file);
 }
 
+/* A string compiles many times faster than a list of numbers. */
 static void writeCode(FILE* file, unsigned module, const txScript* script)
 {
 	const unsigned char* code = (unsigned char*)script->codeBuffer;
-	fprintf(file, "static const unsigned char code%u[%d] = {", module, (int)script->codeSize);
-	for (int i = 0; i < script->codeSize; i++) fprintf(file, "%s%u,", i % 32 ? "" : "\n", code[i]);
-	fprintf(file, "\n};\n");
+	fprintf(file, "static const unsigned char code%u[] = \"", module);
+	for (int i = 0; i < script->codeSize; i++) fprintf(file, "%s\\%o", i % 256 ? "" : "\"\n\"", code[i]);
+	fprintf(file, "\";\n");
 }
 
 /* Returns the number of C functions that the module binds. The buffer has a count, and then (length, id, name) for each. */
