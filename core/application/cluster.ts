@@ -48,7 +48,8 @@ export interface PutOptions extends CallOptions {
 	readonly ttlSeconds?: number;
 }
 
-function wantsBytes(options: { readonly bytes?: boolean }): boolean {
+function wantsBytes(options?: { readonly bytes?: boolean }): boolean {
+	if (options === undefined) return false;
 	checkOptions(options, { bytes: "boolean" });
 	return options.bytes === true;
 }
@@ -142,7 +143,7 @@ export class Cluster {
 	 */
 	get(key: Data): string | undefined;
 	get(key: Data, options: AsBytes): Uint8Array | undefined;
-	get(key: Data, options = {}): string | Uint8Array | undefined {
+	get(key: Data, options?: AsBytes): string | Uint8Array | undefined {
 		const bytes = this.#key(key, "get");
 		const asBytes = wantsBytes(options);
 		this.#checkCopy("get");

@@ -89,7 +89,9 @@ export class Runtime {
 	}
 
 	get holdsJob(): boolean {
-		for (let at = 0; at < this.activities.length; at++) if (this.activities[at].holdsJob) return true;
+		const { activities } = this;
+		// A lease usually begins after the page and the alerts, and XS is slow to find that they lack the property.
+		for (let at = activities.length - 1; at >= 0; at--) if (activities[at].holdsJob) return true;
 		return false;
 	}
 

@@ -47,7 +47,7 @@ import { drawCluster, formatCluster, formatMac, parseAddress, parseMac } from ".
 import { followReturn, journalOwner, refusalStatus, statusWords } from "./journal-owner";
 import { keysLine, parseKey, writeKey } from "./key";
 import { followOrder, passwordAge, stayTogether } from "./networks";
-import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, Panel } from "./panel";
+import { LIGHT_FOLLOWER, LIGHT_LEADER, LIGHT_NO_LEADER, LIGHT_NO_NODE, LIGHT_STEP_MS, Panel } from "./panel";
 import { continueRecovery, objectionTo, recoverByForce, survey } from "./recovery";
 import { checkedLine } from "./serial/checked-line";
 import type { Actions } from "./serial/console";
@@ -58,7 +58,7 @@ import { sendSyslog } from "./syslog";
 import { Task } from "./task";
 import { bytesOf, messageOf } from "./text";
 
-/** How often the board looks at console, button and mDNS. The UART's buffer of 1,024 bytes fills in 89 ms at the earliest. */
+/** How often the board looks at the console and at mDNS. The UART's buffer of 1,024 bytes fills in 89 ms at the earliest. */
 const STEP_MS = 20;
 /** The longest sleep of the replica. One turn a minute costs nothing. */
 const TURN_MS_MAX = 60_000;
@@ -106,6 +106,7 @@ export class Board implements Actions {
 	private panel: Panel | null = null;
 	/** The address that the last step saw. */
 	private lastAddress = "";
+	private slowStepMs = 0;
 	/** When the board next asks whether it hears any member. */
 	private listenMs = SILENCE_MS;
 	private openedFlash: DeviceFlash | null = null;
@@ -289,24 +290,30 @@ export class Board implements Actions {
 
 	/** Does all that the board does besides the node's turns. In steady state it allocates nothing. */
 	private step(): void {
-		const { panel } = this;
 		const nowMs = milliseconds();
 		this.serial.step(nowMs);
+		const { address } = this;
+		if (address !== this.lastAddress) this.onAddress(address);
+		this.network?.step(nowMs);
+		const member = this.node?.member ?? null;
+		// The SDK's engine would copy a literal "" each time.
+		if (member !== null && address) this.discovery.step(member, nowMs);
+		if (nowMs >= this.slowStepMs) this.slowStep(member, nowMs);
+	}
+
+	/** Does what counts in seconds. It runs only as often as the LED can change. */
+	private slowStep(member: Member | null, nowMs: number): void {
+		const { panel } = this;
+		this.slowStepMs = nowMs - (nowMs % LIGHT_STEP_MS) + LIGHT_STEP_MS;
 		if (panel?.wasHeld(nowMs) && this.settings.isKnown) {
 			this.log("the button was held: the board forgets its network, and keeps its journal");
 			this.setNetwork("", "");
 			this.setFixedAddress("");
 			this.restart();
 		}
-		const { address } = this;
-		if (address !== this.lastAddress) this.onAddress(address);
-		this.network?.step(nowMs);
-		const member = this.node?.member ?? null;
 		panel?.show(lightOf(member), nowMs);
 		if (member === null) return;
-		// The SDK's engine would copy a literal "" each time.
-		if (address) this.discovery.step(member, nowMs);
-		if (address && nowMs >= this.listenMs) this.rejoinIfAlone(member, nowMs);
+		if (nowMs >= this.listenMs && this.lastAddress) this.rejoinIfAlone(member, nowMs);
 		if (this.station?.other) stayTogether(this, member, this.spare, nowMs);
 	}
 

@@ -11,7 +11,7 @@ export const LIGHT_NO_LEADER = 0x5555;
 /** One flash in two seconds. */
 export const LIGHT_FOLLOWER = 0x0001;
 export const LIGHT_LEADER = 0xffff;
-const STEP_MS = 125;
+export const LIGHT_STEP_MS = 125;
 const STEPS = 16;
 
 const HOLD_MS = 10_000;
@@ -39,7 +39,7 @@ export class Panel {
 
 	/** @param light one of the patterns above */
 	show(light: number, nowMs: number): void {
-		const lit = (light >> (Math.floor(nowMs / STEP_MS) % STEPS)) & 1;
+		const lit = (light >> (Math.floor(nowMs / LIGHT_STEP_MS) % STEPS)) & 1;
 		if (lit === this.lit) return;
 		this.lit = lit;
 		this.led?.write(config["ledActiveLow"] === "1" ? 1 - lit : lit);

@@ -227,7 +227,7 @@ export class Outputs {
 	extend(untilMs: number): boolean {
 		if (this.untilMs === 0) return true;
 		this.untilMs = untilMs;
-		for (let at = 0; at < this.all.length; at++) if (!this.apply(this.all[at])) return false;
+		for (let at = 0; at < this.all.length; at++) if (!this.all[at].drive(this.driver, untilMs)) return false;
 		return true;
 	}
 

@@ -55,8 +55,9 @@ export class SavedKeys {
 	 * @returns true if a key was put or deleted since the last call
 	 */
 	look(nowMs: number): boolean {
+		if (this.host.node?.member?.machine.revision === this.lookedAt) return false;
 		const store = committedOf(this.host);
-		if (store === null || store.revision === this.lookedAt) return false;
+		if (store === null) return false;
 		const { keys, view } = store;
 		const { checksum, latest, lookedAt } = this;
 		this.lookedAt = store.revision;
@@ -92,6 +93,7 @@ export class SavedKeys {
 	 * @returns when to check again
 	 */
 	save(nowMs: number): number {
+		if (this.saveMs === Infinity) return Infinity;
 		const member = this.host.node?.member;
 		if (!member || committedOf(this.host) === null) return Infinity;
 		const { comparison, raft, snapshots } = member;

@@ -22,7 +22,7 @@ const NO_SLOT = -1;
 const LINE_MS = 2000;
 const CONNECTION_MS = 10_000;
 
-/** TCP port 80 and the name in mDNS. A slot keeps its connection until `free`. */
+/** TCP port 80 and the name in mDNS. A connection takes the first free slot, and keeps it until `free`. */
 export interface Port {
 	/** @returns false if the port cannot be opened */
 	open(name: string): boolean;
@@ -107,7 +107,8 @@ export class Server implements Activity {
 			this.lookMs = nowMs + LOOK_MS;
 			this.site.turn?.(nowMs);
 		}
-		for (let tries = 0; tries < CONNECTIONS; tries++) {
+		// If all slots were free, a new client has the first one.
+		for (let tries = this.lastSlot === NO_SLOT ? 1 : CONNECTIONS; tries > 0; tries--) {
 			this.lastSlot = (this.lastSlot + 1) % CONNECTIONS;
 			const length = this.port.read(this.lastSlot, this.line);
 			if (length === FREE) continue;
