@@ -27,8 +27,13 @@ export class Columns {
 		return new Float64Array(this.buffer, this.take(8 * each), each * this.length);
 	}
 
-	uint32(): Uint32Array {
-		return new Uint32Array(this.buffer, this.take(4), this.length);
+	uint32(each = 1): Uint32Array {
+		return new Uint32Array(this.buffer, this.take(4 * each), each * this.length);
+	}
+
+	/** Use it for masks of 32 bits. XS makes a double of an unsigned word whose highest bit is set. */
+	int32(): Int32Array {
+		return new Int32Array(this.buffer, this.take(4), this.length);
 	}
 
 	/**

@@ -3,7 +3,9 @@
  * here. The address at which members reach the leader may not work for the client (a switch between them, another
  * network).
  */
+
 import { assert } from "../assert";
+import { Columns } from "../columns";
 
 /** Stands for a member index if the member is not listed, or the leader is not known. */
 export const NO_ENDPOINT = -1;
@@ -20,9 +22,11 @@ export class Endpoints {
 	readonly ports: Uint16Array;
 
 	constructor(capacity: number) {
-		this.ids = new Uint8Array(capacity);
-		this.addresses = new Uint32Array(capacity);
-		this.ports = new Uint16Array(capacity);
+		const columns = new Columns(capacity, 7);
+		this.addresses = columns.uint32();
+		this.ports = columns.uint16();
+		this.ids = columns.uint8();
+		columns.end();
 	}
 
 	/** @returns the index of the member with this id, or NO_ENDPOINT */

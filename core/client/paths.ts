@@ -6,6 +6,7 @@
  * A request, and the answer to a get, cannot be made shorter. For these, the client also asks the silent member for its
  * status. If the status arrives but the call's answer does not, the path carries only short datagrams.
  */
+import { Columns } from "../columns";
 import { TOO_LONG_FOR_PATH } from "../reasons";
 import { isPaged, responseKind, STATUS_RESPONSE } from "../wire/client-messages";
 import type { Call } from "./call";
@@ -35,10 +36,12 @@ export class Paths {
 	private readonly onTrial: Uint8Array;
 
 	constructor(members: number) {
-		this.bytes = new Uint16Array(members).fill(PAGE_BYTES_MAX);
-		this.came = new Uint8Array(members);
-		this.wanted = new Uint8Array(members).fill(PAGES_MIN);
-		this.onTrial = new Uint8Array(members);
+		const columns = new Columns(members, 5);
+		this.bytes = columns.uint16().fill(PAGE_BYTES_MAX);
+		this.came = columns.uint8();
+		this.wanted = columns.uint8().fill(PAGES_MIN);
+		this.onTrial = columns.uint8();
+		columns.end();
 	}
 
 	/** @returns the most bytes of the page that a call asks for, 0 for no limit */

@@ -78,33 +78,24 @@ export interface RaftOptions {
 }
 
 export class RaftState {
-	// The tables come first: they are used most, and XS searches an object's fields from the first one on.
+	// What each turn uses comes first, because XS searches an object's fields from the first one on.
+	/** The latest time that the caller has set, in milliseconds since boot. */
+	nowMs = 0;
 	readonly log: Log;
 	readonly outbox: Outbox;
 	readonly persistence: Persistence;
-	/** The write that `takeWrite` took last. */
-	readonly write: Write;
 	readonly progress: Progress;
-	readonly proposals: Proposals;
-	readonly reads: Reads;
 	readonly completions: Completions;
 
 	// rules/membership.ts and rules/peers.ts.
-	readonly limits: Limits;
 	/** The configuration in force: the latest in the log, committed or not (Raft §6). It rolls back with the log. */
 	readonly configuration: Configuration;
-	/** The configuration before the one in force; it is committed. Equal to `configuration` if there is none. */
-	readonly previous: Configuration;
 	/** Which node has which slot. This node and an unknown peer have one too. */
 	readonly slots: PeerSlots;
 	/** This node's own slot, whether it is a member or not. */
 	readonly self: number;
 	/** By slot: FULL_PEER or WITNESS_PEER for nodes that a leader sends its log to, else NO_PEER. */
 	readonly peerKind: Uint8Array;
-	/** True for a node that was formatted to be added: it has no state until a leader sends a snapshot. */
-	isBlank = false;
-	readonly change: Change;
-	readonly trace: Trace;
 
 	// roles.ts. Hard state: durable before anything that relies on it is sent (Raft figure 2).
 	term = 0;
@@ -120,14 +111,6 @@ export class RaftState {
 	commitIndex = 0;
 	/** All entries up to here are applied to the state machine. Only the caller moves it (`Raft.applied`). */
 	appliedIndex = 0;
-	/** rules/pace.ts: true if this follower has deferred entries, and has not asked for them again yet. */
-	hasDeferred = false;
-	/** faulty.ts: the index of the first corrupt entry after the snapshot; Infinity if all entries are intact. */
-	faultyIndex = Infinity;
-	/** faulty.ts: since when the log has had a corrupt entry. */
-	faultySinceMs = 0;
-	/** The latest time that the caller has set, in milliseconds since boot. */
-	nowMs = 0;
 
 	// rules/timers.ts and roles.ts.
 	/** When a follower or candidate asks for votes, or asks for its leader again if it may not campaign. */
@@ -136,6 +119,10 @@ export class RaftState {
 	electionTimeoutMs = 0;
 	/** When a leader was last heard, of this term or an earlier one; -Infinity for never. */
 	leaderHeardMs = -Infinity;
+	/** The term of the leader that this node followed last. */
+	answeredTerm = 0;
+	/** The latest round of that leader that this node has answered. */
+	answeredRound = 0;
 	/** A bit by slot: the nodes that granted the vote or pre-vote that this node asks for now. */
 	votes = 0;
 	/** The number of this node's latest pre-vote. It counts up from a random start. */
@@ -156,6 +143,24 @@ export class RaftState {
 	/** True while appends are due. They are sent with the turn's effects, so several proposals of a turn share them. */
 	appendsDue = false;
 
+	readonly limits: Limits;
+	/** The write that `takeWrite` took last. */
+	readonly write: Write;
+	readonly proposals: Proposals;
+	readonly reads: Reads;
+	/** The configuration before the one in force; it is committed. Equal to `configuration` if there is none. */
+	readonly previous: Configuration;
+	/** True for a node that was formatted to be added: it has no state until a leader sends a snapshot. */
+	isBlank = false;
+	readonly change: Change;
+	readonly trace: Trace;
+	/** rules/pace.ts: true if this follower has deferred entries, and has not asked for them again yet. */
+	hasDeferred = false;
+	/** faulty.ts: the index of the first corrupt entry after the snapshot; Infinity if all entries are intact. */
+	faultyIndex = Infinity;
+	/** faulty.ts: since when the log has had a corrupt entry. */
+	faultySinceMs = 0;
+
 	/** The nodes that count in quorums. */
 	readonly voters: Voters;
 	/** By slot: 1 for a node that counts in quorums. The same array as `voters.either`. */
@@ -173,10 +178,6 @@ export class RaftState {
 	readonly lease: Lease;
 	readonly transfer = new Transfer();
 	readonly quiescence = new Quiescence();
-	/** The term of the leader that this node followed last. */
-	answeredTerm = 0;
-	/** The latest round of that leader that this node has answered. */
-	answeredRound = 0;
 	/**
 	 * Milliseconds added to each election timeout: a member of a lower priority than others waits longer
 	 * (rules/successors.ts).

@@ -10,8 +10,10 @@
  * The cluster's id is part of each derivation. So a secret that two clusters share gives them different keys. Key files
  * hold derived keys for years. Any other label, salt or length needs a new DERIVATION (core/journal/secret.ts).
  */
+
 import { assert } from "../assert";
 import { compare, copy } from "../bytes";
+import { Columns } from "../columns";
 import { type Cipher, HASH_BYTES, KEY_BYTES, SEAL_TAG_BYTES } from "../ports";
 
 const SECRET_BYTES = 32;
@@ -107,7 +109,7 @@ export interface Directory {
 
 export class Keys {
 	/** By index: the id of the cluster key, 0 for none. New frames use index CURRENT. */
-	readonly ids = new Uint8Array(KEYS_MAX);
+	readonly ids: Uint8Array;
 	/** By index: the secret. */
 	readonly secrets: Uint8Array[] = [];
 	/** By index: the group key. */
@@ -119,9 +121,9 @@ export class Keys {
 	/** null while no client has rights of its own. */
 	directory: Directory | null = null;
 	/** The key of the last user, cached to save a derivation. */
-	private readonly userKey = new Uint8Array(2 * KEY_BYTES);
+	private readonly userKey: Uint8Array;
 	/** The `info` from which `userKey` was derived. */
-	private readonly userInfo = new Uint8Array(SALT_AT + SALT_BYTES);
+	private readonly userInfo: Uint8Array;
 	private readonly salt: Uint8Array;
 	readonly cipher: Cipher;
 
@@ -130,6 +132,11 @@ export class Keys {
 		this.clusterHigh = clusterHigh;
 		this.clusterLow = clusterLow;
 		this.salt = clusterSalt(this);
+		const columns = new Columns(1, 2 * KEY_BYTES + SALT_AT + SALT_BYTES + KEYS_MAX);
+		this.userKey = columns.uint8(2 * KEY_BYTES);
+		this.userInfo = columns.uint8(SALT_AT + SALT_BYTES);
+		this.ids = columns.uint8(KEYS_MAX);
+		columns.end();
 	}
 
 	/**

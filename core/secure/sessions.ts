@@ -83,9 +83,9 @@ export class Sessions {
 	/** By row: the highest sequence number received. */
 	readonly highest: Uint32Array;
 	/** By row: the newer half of the replay window. Bit n is set if frame `highest - n` was received. */
-	readonly recent: Uint32Array;
+	readonly recent: Int32Array;
 	/** By row: the older half of the replay window. Bit n is set if frame `highest - 32 - n` was received. */
-	readonly earlier: Uint32Array;
+	readonly earlier: Int32Array;
 	/** By the lower bits of an id: the row where a node was found last. Look there before you call `find` or `take`. */
 	readonly hints = new Uint8Array(HINTS);
 	private next = 0;
@@ -96,12 +96,12 @@ export class Sessions {
 	 */
 	constructor(count: number) {
 		this.count = count;
-		this.table = new Uint8Array(count * ROW);
-		const columns = new Columns(count, COLUMN_BYTES);
+		const columns = new Columns(count, COLUMN_BYTES + ROW);
 		this.highest = columns.uint32();
-		this.recent = columns.uint32();
-		this.earlier = columns.uint32();
+		this.recent = columns.int32();
+		this.earlier = columns.int32();
 		this.incarnations = columns.uint16();
+		this.table = columns.uint8(ROW);
 		this.ids = columns.uint8();
 		this.flags = columns.uint8();
 		columns.end();

@@ -4,7 +4,9 @@
  * the node refuses the earlier ticket and issues that client a new one. So a frame is accepted at most once, however
  * late it is replayed, and the node does not have to remember every client.
  */
+
 import { copy } from "../bytes";
+import { Columns } from "../columns";
 import type { Entropy, Network } from "../ports";
 import { DROP_KEY, DROP_REPLAY, DROP_SHORT, DROP_TAG } from "../wire/drops";
 import { BODY_OFFSET, CLIENT_ID, RECEIVER_AT, SENDER_AT, writeHeader } from "../wire/frame";
@@ -87,8 +89,10 @@ export class Visitors {
 		let rows = ROWS_MIN;
 		while (2 * rows <= Math.min(clients, ROWS_MAX)) rows *= 2;
 		this.rows = rows;
-		this.senders = new Float64Array(2 * rows);
-		this.frames = new Uint32Array(3 * rows);
+		const columns = new Columns(rows, 28);
+		this.senders = columns.float64(2);
+		this.frames = columns.uint32(3);
+		columns.end();
 		this.issued = entropy.random32() * TICKETS_OF_A_BOOT;
 		this.keys = keys;
 		this.self = self;

@@ -48,7 +48,8 @@ export class Arena implements Engine {
 	constructor(limits: Limits) {
 		this.keys = new Keys(limits, new Work());
 		this.history = new History(this.keys, limits);
-		this.lengths = new DataView(this.keys.pairLengths.buffer);
+		const { buffer, byteLength, byteOffset } = this.keys.pairLengths;
+		this.lengths = new DataView(buffer, byteOffset, byteLength);
 		this.addsHashes = (limits.commandKeys ?? 0) > 0;
 	}
 

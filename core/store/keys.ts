@@ -77,14 +77,14 @@ export class Keys {
 		this.capacity = capacityBytes(limits);
 		assert(this.capacity >= reserveBytes(limits), "live bytes do not hold a pair and the reserve");
 		this.countMax = limits.keys;
-		const columns = new Columns(slots, 20);
+		const columns = new Columns(slots, limits.leases < 0x100 ? 23 : 24);
 		this.createRevisions = columns.float64();
 		this.modRevisions = columns.float64();
 		this.versions = columns.uint32();
+		this.pairLengths = columns.uint16();
+		this.leases = limits.leases < 0x100 ? columns.uint8() : columns.uint16();
 		columns.end();
-		this.leases = limits.leases < 0x100 ? new Uint8Array(slots) : new Uint16Array(slots);
 		this.leaseIds = new Float64Array(limits.leases + 1);
-		this.pairLengths = new Uint16Array(slots);
 		this.offsets = bytes <= 0x10000 ? new Uint16Array(slots) : new Uint32Array(slots);
 		this.starts = new DataView(this.offsets.buffer);
 		this.sorted = new Uint16Array(slots);

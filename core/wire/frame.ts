@@ -22,7 +22,9 @@
  * The first ten bytes are the same for every datagram from one member to another. So the frame builds
  * them once, then copies and compares them: on an interpreter, that is one native call for all fields.
  */
+
 import { appendCrc32c, CRC32C_RESIDUE, compare, copy, crc32c, isFrame, wrapFrame } from "../bytes";
+import { Columns } from "../columns";
 import { NOBODY } from "../configuration";
 import { DATAGRAM_BYTES } from "../limits";
 import {
@@ -174,8 +176,10 @@ export class Frame {
 		this.memberSeed = this.seed;
 		this.hearsEveryNode = slots === 0;
 		this.isClusterless = clusterHigh === 0 && clusterLow === 0;
-		this.incoming = new Uint8Array((1 + slots) * BODY_OFFSET);
-		this.outgoing = new Uint8Array((1 + slots) * BODY_OFFSET);
+		const columns = new Columns(1 + slots, 2 * BODY_OFFSET);
+		this.incoming = columns.uint8(BODY_OFFSET);
+		this.outgoing = columns.uint8(BODY_OFFSET);
+		columns.end();
 		this.setPeer(CLIENT_SLOT, CLIENT_ID, 0);
 		// No frame has a header of zeros, so at a client every frame goes through `checkOther`.
 		if (this.hearsEveryNode) this.incoming.fill(0);

@@ -1,15 +1,16 @@
 /**
  * The leader's latest rounds and when it opened each, for leases. The rule and its proof are in rules/lease.ts.
  */
+import { Columns } from "../../columns";
 
 /** How many rounds are remembered. Only heartbeat rounds are stored, and a lease never needs more than this many. */
 const ROUNDS = 16;
 
 export class Lease {
 	/** A ring of the latest rounds. */
-	private readonly rounds = new Float64Array(ROUNDS);
+	private readonly rounds: Float64Array;
 	/** When each round of the ring was opened. */
-	private readonly openedMs = new Float64Array(ROUNDS);
+	private readonly openedMs: Float64Array;
 	private head = 0;
 	/** Sequence of the latest TimeoutNow, or 0. */
 	lastOrder = 0;
@@ -19,7 +20,11 @@ export class Lease {
 	readonly answered: Float64Array;
 
 	constructor(slots: number) {
-		this.answered = new Float64Array(slots);
+		const columns = new Columns(1, 8 * (2 * ROUNDS + slots));
+		this.rounds = columns.float64(ROUNDS);
+		this.openedMs = columns.float64(ROUNDS);
+		this.answered = columns.float64(slots);
+		columns.end();
 	}
 
 	/** The node starts to lead a new term. */

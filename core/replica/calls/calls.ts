@@ -86,8 +86,10 @@ export class Calls {
 		this.operations = columns.uint8();
 		columns.end();
 		this.strings = new CallStrings(reads, watches, keyBytes + 1);
-		this.revisions = new Float64Array(keeping + 1);
-		this.flags = new Uint8Array(keeping + 1);
+		const kept = new Columns(keeping + 1, 9);
+		this.revisions = kept.float64();
+		this.flags = kept.uint8();
+		kept.end();
 		this.free = new Uint16Array(writes + keeping);
 		for (let i = 0; i < this.free.length; i++) this.free[i] = i + 1;
 		this.reads = reads;

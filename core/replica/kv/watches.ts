@@ -24,6 +24,7 @@
 import { assert } from "../../assert";
 import { stringHeaderBytes } from "../../byte-string";
 import { compare } from "../../bytes";
+import { Columns } from "../../columns";
 import type { Limits } from "../../limits";
 import type { Raft } from "../../raft/raft";
 import { BAD_REQUEST, COMPACTED, DONE, NO_STATE } from "../../reasons";
@@ -76,8 +77,10 @@ export class Watches implements HistoryReader {
 		this.range = new Range(store.keys.bytes);
 		this.answers = answers;
 		this.changes = new Changes(store.keys, store.history, store.view);
-		this.waiting = new Uint16Array(limits.watches);
-		this.deadlinesMs = new Float64Array(limits.watches);
+		const columns = new Columns(limits.watches, 10);
+		this.deadlinesMs = columns.float64();
+		this.waiting = columns.uint16();
+		columns.end();
 		store.history.reader = this;
 	}
 

@@ -3,16 +3,16 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { measureMemory } from "../../../host/build/chip/memory";
 
-/** The free bytes that `measureMemory` of 04afc065 gives for this folder's program. Measure again if that changes. */
+/** The free bytes that `measureMemory` of 24c49dbc gives for this folder's program. Measure again if that changes. */
 const RELEASED = [
-	{ problems: 0, untilMs: 30_000, slots: 34_096, chunks: 33_648 },
-	{ problems: 5, untilMs: 45_000, slots: 32_784, chunks: 32_852 },
-	{ problems: 80, untilMs: 60_000, slots: 11_968, chunks: 21_160 },
+	{ problems: 0, untilMs: 30_000, slots: 34_944, chunks: 35_068 },
+	{ problems: 5, untilMs: 45_000, slots: 33_344, chunks: 34_028 },
+	{ problems: 80, untilMs: 60_000, slots: 17_184, chunks: 22_232 },
 ];
 /** An object with four fields. */
 const PROBLEM_BYTES_MIN = 5 * 16;
 
-describe("a program with the page and the alerts has as much free in each pool as with 0.5.0", () => {
+describe("a program with the page and the alerts has as much free in each pool as with 0.6.0", () => {
 	let output = "";
 	before(async () => {
 		({ output } = await measureMemory(join(import.meta.dirname, "manifest.json"), { minutes: 1 }));
