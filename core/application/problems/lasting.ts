@@ -50,3 +50,7 @@ export function noteLasting(runtime: Runtime, code: ProblemCode, name: string, t
 export function pendingName(code: string): string {
 	return `\t${code}`;
 }
+
+export function isPendingMarker({ code, name }: Finding): boolean {
+	return code === "SITE_CLEARED" && name[0] === "\t";
+}

@@ -18,6 +18,7 @@ import { Request } from "../calls";
 import { isLasting } from "../errors";
 import { incarnationOf } from "../member/roster";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
+import { isPendingMarker } from "./lasting";
 import { NONE, ownProblems, type ProgramFailure, withPending } from "./own";
 
 /** What list.ts adds on a board whose program follows the list. Other programs do not have its code. */
@@ -89,7 +90,9 @@ export class Reporter extends Request implements Activity {
 	}
 
 	problemReport(): Uint8Array {
-		return encodeReport(this.own, RECORD_BYTES_MAX);
+		// A computer shows each SITE_CLEARED as an alarm that is about to end.
+		const shown = this.own.filter((one) => !isPendingMarker(one));
+		return encodeReport(shown, RECORD_BYTES_MAX);
 	}
 
 	/** Updates the report for the leader from the board's current problems. */

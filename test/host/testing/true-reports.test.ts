@@ -4,6 +4,7 @@ import { sealUrl, URLS } from "../../../core/application/alerts/records";
 import { EVENTS } from "../../../core/application/events/lines";
 import { LINKS_KEY, type LoneState } from "../../../core/application/page/protocol";
 import { HIGHEST_LEVEL } from "../../../core/level";
+import { decodeReport } from "../../../core/text/problem-report";
 import { eventsIn } from "../../../host/entities/events";
 import type { sendAlerts } from "../../../host/exports/alerts";
 import type { Board } from "../../../host/testing/board";
@@ -142,6 +143,18 @@ describe("a warning", () => {
 		assert.equal(one.taken.at(-1)?.state, "alive");
 		one.alarm(1, "pit", "full");
 		await one.site.shows(/^ALARM/);
+	});
+
+	it("is not reported to a computer until it has lasted", async () => {
+		const { boards } = await start(RADIO);
+		boards.all[2].chip.hearFrame = () => {};
+		const codes = new Set<string>();
+		await boards.until(() => {
+			const report = boards.all[0].runtime?.problemReport() as Uint8Array;
+			for (const { code } of decodeReport(report, 0, report.length)) codes.add(code);
+			return codes.size > 0;
+		}, 330_000);
+		assert.deepEqual([...codes], ["NO_SPARE_PATH"]);
 	});
 
 	it("tells of another meeting channel, and of one board without Wi-Fi", async () => {
