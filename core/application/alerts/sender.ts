@@ -19,7 +19,7 @@ import { NO_STATE, type View } from "../view";
 import { FAILING_MS, RETRY_MS_MAX, RETRY_MS_MIN } from "./backoff";
 import { END_MS, type Entry, isSent, type Kind, SEEN, type Status, UNSENT } from "./entry";
 import { Ledger } from "./ledger";
-import { blamesServer, isDelivered, NO_STATUS, outcomeText, type Post, type Poster, UNDER_WAY } from "./post";
+import { blamesServer, isDelivered, NO_STATUS, NO_URL, outcomeText, type Post, type Poster, UNDER_WAY } from "./post";
 import { TRIAL, URLS } from "./records";
 import { SavedAlertState } from "./saved-state";
 import { Shards } from "./shards";
@@ -320,7 +320,8 @@ class Sender implements Activity, Reminders {
 	private postTrial(trial: Trial): void {
 		const board = this.runtime.host.id;
 		this.post(trial.url, this.wording.sign("A trial message", "trial", board), (outcome) => {
-			trial.answer = bytesOf(`${board} ${outcome}`);
+			// An emulated board reports success for a post without a URL.
+			trial.answer = bytesOf(`${board} ${trial.url.isUnreadable ? NO_URL : outcome}`);
 		});
 	}
 

@@ -77,7 +77,7 @@ function projectFiles(name: string, main: string, from: Example): Record<string,
 			include: [isTyped ? "**/*.ts" : "**/*.js"],
 			exclude: ["build", "node_modules", "**/*.test.*"],
 		}),
-		".gitignore": ["/node_modules/", "/build/", "/cluster.key", "/cluster.env", "/links.json", ""].join("\n"),
+		".gitignore": ["/node_modules/", "/build/", "/*.key", "/*.balsa", "/cluster.env", "/links.json", ""].join("\n"),
 	};
 }
 

@@ -14,6 +14,8 @@ import type { Target } from "../../connect/target";
 import { failureOf, refused } from "../../terminal/exit";
 
 const SALT_BYTES = 12;
+const NO_PAGE_ADVICE =
+	"Call servePage in the program (docs/view.md). After `balsa secret rotate`, give the new key with --secret-file.";
 const RETRY_MS = 250;
 
 export interface Links {
@@ -76,7 +78,7 @@ export async function linksOf(
 	const signal = AbortSignal.any([found.signal, AbortSignal.timeout(options.timeout)]);
 	const { address, name } = await Promise.any(addresses.map((each) => nameAt(each, read, signal)))
 		.catch(({ errors }: AggregateError) => {
-			const advice = errors.find((each) => typeof each === "string") ?? "Call servePage in the program (docs/view.md).";
+			const advice = errors.find((each) => typeof each === "string") ?? NO_PAGE_ADVICE;
 			const revoked = options.revoke ? "the earlier links are revoked, but " : "";
 			throw refused(`NO_PAGE: ${revoked}no member serves the page. ${inert(advice)}`);
 		})

@@ -82,6 +82,14 @@ describe("the alerts during a rotation of the cluster key", () => {
 		await site.shows("ALARM balsa/alerts at 1");
 		await flood();
 	});
+
+	it("fail a trial of a URL that the board cannot open, although a simulated board needs none", async () => {
+		const { boards, put } = await start({ key: true });
+		await put(KEY, sealUrl(NODE_CIPHER, NEW, () => 7, "https://phone.invalid/") as Uint8Array);
+		await put(TRIAL, "problems");
+		await boards.advance(10_000);
+		assert.equal(boards.all[0].cluster.get(TRIAL), `1 ${NO_URL}`);
+	});
 });
 
 describe("the alerts of a restored cluster", () => {
