@@ -10,7 +10,8 @@
 
 #include "range.h"
 
-static const uint32_t crcTable[4][256] = {
+/* It is weak, so that an image has one copy, however many files include it. */
+__attribute__((weak)) const uint32_t balsaCrcTable[4][256] = {
 	{
 		0x00000000, 0xf26b8303, 0xe13b70f7, 0x1350f3f4, 0xc79a971f, 0x35f1141c, 0x26a1e7e8, 0xd4ca64eb,
 		0x8ad958cf, 0x78b2dbcc, 0x6be22838, 0x9989ab3b, 0x4d43cfd0, 0xbf284cd3, 0xac78bf27, 0x5e133c24,
@@ -161,11 +162,11 @@ static uint32_t crcUpdate(uint32_t crc, const uint8_t *at, uint32_t size)
 {
 	for (uint32_t rest = size > CRC_WORDS_ABOVE ? 3 : size; size > rest; size -= 4, at += 4) {
 		crc ^= wordAt(at);
-		crc = crcTable[3][crc & 0xff] ^ crcTable[2][crc >> 8 & 0xff] ^ crcTable[1][crc >> 16 & 0xff] ^
-			crcTable[0][crc >> 24];
+		crc = balsaCrcTable[3][crc & 0xff] ^ balsaCrcTable[2][crc >> 8 & 0xff] ^ balsaCrcTable[1][crc >> 16 & 0xff] ^
+			balsaCrcTable[0][crc >> 24];
 	}
 	for (; size > 0; size--)
-		crc = (crc >> 8) ^ crcTable[0][(crc ^ *at++) & 0xff];
+		crc = (crc >> 8) ^ balsaCrcTable[0][(crc ^ *at++) & 0xff];
 	return crc;
 }
 

@@ -18,7 +18,8 @@ import { type Contents, isBalsas } from "./manifest";
 
 const RUNTIME = join(ROOT, "platform/moddable/translated");
 /** The files whose classes no user of the module "balsa" sees, and which get no object of the SDK. */
-const INNER = /^core\/(client|journal|lsm|raft|replica|secure|store|wire)\/(?!recipes)/;
+const INNER =
+	/^core\/(client|journal|lsm|raft|replica|secure|store|wire|application\/(alerts|events|member|page|problems))\/(?!recipes)/;
 
 /** A module with natives stays as it is. So does one without exports, which is there only for what its top level does. */
 function isBundled(path: string): boolean {

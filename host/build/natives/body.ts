@@ -1,6 +1,6 @@
 /** The code of one function while it is written, with its registers. platform/moddable/translated/code.h has the format. */
 import type { Node } from "@babel/types";
-import type { Class, Owners } from "./classes";
+import type { Guess, Owners } from "./classes";
 
 /** Thrown for a function that stays with the engine's interpreter. */
 export class Untranslatable extends Error {}
@@ -19,8 +19,8 @@ export interface Program {
 	readonly owners: Owners;
 	/** For each call of a private method that needs no search: the place of that method. */
 	readonly targets: ReadonlyMap<Node, string>;
-	/** @returns the place of a list of those among the classes that have a translated method or getter of this name */
-	listOf(kind: "method" | "get", name: string, classes: readonly Class[]): string | undefined;
+	/** @returns the place of a list of the classes that have a translated method or getter of this name, the likely first */
+	listOf(kind: "method" | "get", name: string, guess: ReturnType<Guess>): string | undefined;
 }
 
 /** In a method, it is `this`. */

@@ -146,10 +146,10 @@ export class Expressions {
 
 	private listOf(kind: "get" | "method", { object, property }: Access): string | undefined {
 		const { name } = nameOf(property);
-		const { likely, possible } = this.guess(object, name);
+		const guess = this.guess(object, name);
 		// A field is read far more often than a getter of the same name, and should not pay for the search.
-		if (kind === "get" && likely.every(({ fields }) => fields.includes(name))) return undefined;
-		return this.body.program.listOf(kind, name, [...new Set([...likely, ...possible])]);
+		if (kind === "get" && guess.likely.every(({ fields }) => fields.includes(name))) return undefined;
+		return this.body.program.listOf(kind, name, guess);
 	}
 
 	/** @returns how many properties are likely to stand before this one */

@@ -9,7 +9,7 @@ import { isValidIdentifier, type Node } from "@babel/types";
 import type { Bundle } from "../toolchain/bundle";
 import { apply } from "../toolchain/source";
 import { bytesOf, type Part, type Program, sizeOf, Untranslatable } from "./body";
-import { type Class, type Owners, ownersIn } from "./classes";
+import { type Class, type Guess, type Owners, ownersIn } from "./classes";
 import { type Declaration, type Declarations, findDeclarations } from "./declarations";
 import { OPERATORS } from "./operators";
 import { numberFields } from "./private-fields";
@@ -58,6 +58,15 @@ function codeOf({ innerName, node, objection, owner = "" }: Declaration, program
 	});
 }
 
+interface Row {
+	/** Its place among the constants. */
+	readonly prototype: number;
+	readonly place: string;
+}
+
+/** A list with more rows of unlikely classes shares them with other lists. */
+const OWN_ROWS_MAX = 3;
+
 class Linker implements Program {
 	/** By expression: its place. */
 	readonly constants = new Map(Object.values(OPERATORS).map((text, place) => [`(a, b, c) => ${text}`, place]));
@@ -95,20 +104,31 @@ class Linker implements Program {
 		return this.declarations.constants.has(name) ? "constant" : "variable";
 	}
 
-	listOf(kind: string, name: string, classes: readonly Class[]): string | undefined {
-		const rows = classes.flatMap((each) => {
+	listOf(kind: string, name: string, { likely, possible }: ReturnType<Guess>): string | undefined {
+		const [first, all] = [this.rowsOf(kind, name, likely), this.rowsOf(kind, name, possible)];
+		const others = all.filter(({ prototype }) => first.every((row) => row.prototype !== prototype));
+		if (all.length === 0) return undefined;
+		// Dozens of classes have a method such as `begin`, and a whole list for each likely class would cost flash.
+		if (first.length > 0 && others.length > OWN_ROWS_MAX) return this.addList(name, first, this.addList(name, all));
+		return this.addList(name, [...first, ...others]);
+	}
+
+	private rowsOf(kind: string, name: string, classes: readonly Class[]): Row[] {
+		return classes.flatMap((each) => {
 			const method = each.methods.get(name);
 			const isKnown = this.isFrozen && this.declarations.meaning.isFoundByClass(name, each.name);
 			const declaration = isKnown && method?.kind === kind ? this.chosen.get(method) : undefined;
 			return declaration ? [{ prototype: this.constant(`${each.name}.prototype`), place: placeOf(declaration) }] : [];
 		});
-		if (rows.length === 0) return undefined;
-		const rowOf = ({ place, prototype }: (typeof rows)[0], i: number) => [
-			...bytesOf(prototype, 2),
-			{ place },
-			rows.length - 1 - i,
+	}
+
+	/** @param next the place of a list in which the search goes on @returns the list's own place */
+	private addList(name: string, rows: readonly Row[], next?: string): string {
+		const parts: Part[] = [
+			{ name },
+			...rows.flatMap(({ place, prototype }) => [...bytesOf(prototype, 2), { place }, 1]),
 		];
-		const parts = [{ name }, ...rows.flatMap(rowOf)];
+		parts.splice(-1, 1, ...(next === undefined ? [0] : [-1, { place: next }, 0]));
 		const key = JSON.stringify(parts);
 		this.lists.set(rows[0].place, (this.lists.get(rows[0].place) ?? new Map()).set(key, parts));
 		return key;
@@ -222,7 +242,7 @@ export function translateToNatives(
 	const linker = new Linker(declarations, chosen, isPreloaded, direct);
 	const blocks = linker.blocks();
 	const offsets = offsetsOf(blocks);
-	const reached = findReached(declarations.program, chosen, foreign);
+	const reached = findReached(declarations.program, chosen, foreign, isInner);
 	// Compact code calls a function by its place. It looks a method up if it has guessed the class wrong.
 	const natives = chosen.filter((each) => (each.owner === undefined ? reached.has(each) : !direct.has(each)));
 	const c = `${linesOfC(blocks, offsets, natives).join("\n")}\n`;

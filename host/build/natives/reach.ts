@@ -19,11 +19,15 @@ function handedOutBy(program: t.Program): Set<string> {
 	return names;
 }
 
-/** @param foreign the names by which other modules may call a method */
+/**
+ * @param foreign the names by which other modules may call a method
+ * @param isInner says whether no program sees the classes of a file. A trace then shows only the caller of their methods
+ */
 export function findReached(
 	program: t.Program,
 	translated: readonly Declaration[],
 	foreign: Iterable<string>,
+	isInner: (file: string) => boolean,
 ): Set<Declaration> {
 	const handedOut = handedOutBy(program);
 	const compact = new Set<t.Node>(
@@ -39,7 +43,7 @@ export function findReached(
 			methods.add(node.callee.property.name);
 	});
 	// A method without `this` also works as a callback.
-	const isReached = ({ name, node, owner }: Declaration) =>
-		owner === undefined ? variables.has(name) : methods.has(name) || !hasThis(node);
+	const isReached = ({ name, node, owner, title }: Declaration) =>
+		owner === undefined ? variables.has(name) : (methods.has(name) && !isInner(title.split(" ")[0])) || !hasThis(node);
 	return new Set(translated.filter(isReached));
 }

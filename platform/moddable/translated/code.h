@@ -12,7 +12,8 @@
  *   label     half of a distance, as a byte    words     a count, and as many values
  *
  * A list has the classes with a certain method or getter. It begins with the name. Each row then has the constant that is
- * a class's prototype, the place of the function, and the number of rows that follow.
+ * a class's prototype, the place of the function, and what follows: 0 for nothing, 1 for a row, and -1 for the place of
+ * another list, in which the search goes on.
  */
 #ifndef BALSA_CODE_H
 #define BALSA_CODE_H

@@ -81,8 +81,11 @@ ALWAYS_INLINE int findFunction(const txSlot* object, const txU1* code, const txU
 {
 	if (RARELY(object->kind != XS_REFERENCE_KIND || object->value.reference->flag & XS_EXOTIC_FLAG)) return 0;
 	const txSlot *prototype = object->value.reference->value.instance.prototype, *constants = constantAt(0);
-	for (; constants[U2(2)].value.reference != prototype; pc += 6)
-		if (pc[7] == 0) return 0;
+	while (constants[U2(2)].value.reference != prototype) {
+		if (BYTE(7) > 0) pc += 6;
+		else if (BYTE(7) < 0) pc = PLACE(8);
+		else return 0;
+	}
 	return *function = PLACE(4), 1;
 }
 

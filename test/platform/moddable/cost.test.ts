@@ -6,13 +6,13 @@ import { describeRiscv } from "../../xs-tools";
 
 const MARGIN = 1.05;
 /** Instructions of an entry without a key. */
-const ENTRY = 492_896;
+const ENTRY = 493_146;
 /** By load: instructions, and the misses of a C3. Those of the larger caches move by a fifth with the code's addresses. */
 const COUNTS = {
-	put: [738_953, 13_330],
-	get: [504_074, 10_019],
-	"watch event": [135_724, 2_006],
-	"idle second": [3_468_175, 60_808],
+	put: [739_196, 13_330],
+	get: [504_439, 10_019],
+	"watch event": [135_774, 2_006],
+	"idle second": [3_470_080, 60_808],
 };
 /** By load and chip: at most half of the modelled time of the plain image. */
 const MILLISECONDS_MAX = {

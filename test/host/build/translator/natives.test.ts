@@ -25,6 +25,13 @@ function both(object) { return 100 * object.size() + object.twice; }
 function filled() { const bytes = new Uint8Array(3); fill(bytes, 1, 2, 6); return bytes[0] + bytes[2]; }
 export const sizes = () => [...all().map((each) => both(each)), filled()].join();`;
 
+/** The name of the parameter suggests one class, so its list has one row, and goes on in the list of all. */
+const MANY = `
+${[..."ABCDEF"].map((name, at) => `class ${name} { count = 1; size() { return this.count + ${at}; } }`).join("\n")}
+function sizeOf(c) { return c.size(); }
+const all = () => [new A(), new B(), new C(), new D(), new E(), new F(), { size: () => 9 }];
+export const sizes = () => all().map((each) => sizeOf(each)).join();`;
+
 /** The pool has no room for two large buffers, so the collector must not find the first in the registers of `waits`. */
 const COLLECTED = `
 function large() { return new ArrayBuffer(150_000); }
@@ -93,6 +100,9 @@ describe("the translator to compact code", () => {
 		assert.deepEqual(namesOf(/\w+(?=", \{ \w+: Object)/g), ["outer", "foreign", "toJSON", "callback", "size"]);
 		// The JavaScript of `first` stays in the namespace's copy, and calls `middle`.
 		assert.deepEqual(namesOf(/^\w+(?= = Object)/gm), ["middle", "first"]);
+		const always = () => true;
+		const hidden = translateToNatives({ code, natives: [], origin: () => undefined }, always, true, [], always).install;
+		assert.match(hidden, /"outer", \{ value: \$natives/);
 	});
 });
 
@@ -120,6 +130,12 @@ describeXs("a translated native", () => {
 	it("finds the method and the getter of each frozen class, and calls a function in C", async () => {
 		const classes = new TestProgram("classes", CLASSES, "board.print(subject.sizes())");
 		assert.deepEqual(await classes.run("board", TRANSLATED), ["102,102,510,708,918,304,6"]);
+	});
+
+	it("finds the method of a class that the build has not guessed, in a shared list", async () => {
+		assert.match(translate(MANY).c, /^NAME\(xsID_size\),(\d+,){5}255,/m);
+		const many = new TestProgram("many-classes", MANY, "board.print(subject.sizes())");
+		assert.deepEqual(await many.run("board", TRANSLATED), ["1,2,3,4,5,6,9"]);
 	});
 
 	it("survives the collector on the board's plain engine, and ends by name at the end of the stack", async () => {
