@@ -9,6 +9,8 @@ import { RELEASES, type Release } from "./released";
 
 /** The longest value of each profile. Long values fill the log soonest. */
 const VALUE_BYTES: { readonly [profile: string]: number } = { F: 256, M: 512 };
+/** The mixes of all releases make more writes than profile M has keys, so the oldest keys are deleted. */
+const KEYS_MAX = 200;
 
 /** Begins a watch. @returns what ends it when it has that many events, and gives them */
 function watch(cluster: MixedCluster, client: Build, key: string, revision: number) {
@@ -175,7 +177,8 @@ function describeMixes(): void {
 		for (const id of IDS) {
 			const client = builds[(id + round) % builds.length];
 			await cluster.lead(id, client);
-			written.push(`mix/${100 + written.length}`);
+			if (written.length === KEYS_MAX) await cluster.done(client, `del ${written.shift()}`);
+			written.push(`mix/${100 + round}/${id}`);
 			await cluster.done(client, `put ${written.at(-1)} x`);
 			assert.equal(await cluster.done(client, "get mix/ --prefix --keys-only"), `${written.join("\n")}\n`);
 		}

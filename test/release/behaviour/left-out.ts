@@ -106,7 +106,7 @@ const INTERNAL: readonly Group[] = [
 			["0.4.0 0.5.0 0.6.0", "test/host/testing/expiry.test.ts"],
 			["0.4.0 0.5.0 0.6.0", "takes a late offer at its true age"],
 			["0.5.0 0.6.0", "test/core/application/renewals.test.ts"],
-			["0.6.0", "reads only the waiters of a job and of a share"],
+			["0.5.0 0.6.0", "reads only the waiters of a job and of a share"],
 		],
 	},
 	{
