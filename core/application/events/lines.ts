@@ -71,7 +71,7 @@ export function stampOf(serial: number, utcMs: number): string {
 
 /** @returns the serial number in an event's timestamp; 0 for the end of an event that has not ended */
 export function serialOf(stamp: string): number {
-	return Number.parseInt(stamp, 36) || 0;
+	return stamp === "" || stamp === STANDING ? 0 : Number.parseInt(stamp, 36) || 0;
 }
 
 /** @returns the time in an event's timestamp, in milliseconds since 1970; 0 if it is unknown */
@@ -80,7 +80,8 @@ export function utcMsOf(stamp: string): number {
 }
 
 export function textOfLine({ begin, board, end, kind, name, text }: Line): string {
-	return `${kind}\t${board}\t${begin}\t${end}\t${name}\t${text}\n`;
+	// A template would make a string for each part, and that garbage causes collections in a long turn.
+	return kind.concat(`\t${board}\t`, begin, "\t", end, "\t", name, "\t", text, "\n");
 }
 
 /** Parses the events in one stored value. It skips the padding and any malformed lines. */

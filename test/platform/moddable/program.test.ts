@@ -36,7 +36,18 @@ describeRiscv("a program on RV32IMC", () => {
 
 	before(async () => {
 		const image = await buildProgram();
-		for (const suite of ["calls", "store", "keys", "recipes", "queue", "page", "pump", "well", "old-well"] as const)
+		for (const suite of [
+			"calls",
+			"store",
+			"keys",
+			"recipes",
+			"queue",
+			"page",
+			"events",
+			"pump",
+			"well",
+			"old-well",
+		] as const)
 			rows.push(...(await measureSuite(image, suite)));
 	});
 
