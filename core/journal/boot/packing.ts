@@ -66,15 +66,23 @@ function copyRepairs(journal: Journal, sector: number, bytes: Uint8Array, packed
 	return needed;
 }
 
+/** Reads a sector's header, and leaves its bytes in the scratch buffer. @returns false if it is damaged */
+function readHeader({ log, medium }: Journal, sector: number, header: SectorHeader): boolean {
+	medium.load(log.ring.placeOf(sector), SECTOR_HEADER_BYTES);
+	return header.read(medium.scratch, medium.scratchView, medium.seed);
+}
+
 /**
- * Does the first step for as many of the last sectors as fit into one.
- * @returns false if even the last sector alone leaves too little room; then nothing was written
+ * Does the first step for as many of the last sectors as fit into one. The new sector gets the header of the first of
+ * them, so it cannot begin with one whose header has rotted.
+ * @returns false if no such sectors leave enough room; then nothing was written
  */
 export function* beginPacking(journal: Journal, layout: Layout, limits: Limits): Slices<boolean> {
 	const { hardState, log, medium } = journal;
 	const { ring } = log;
 	const bytes = new Uint8Array(medium.sectorSize);
 	const packed = new Log(medium, layout, limits);
+	const header = new SectorHeader();
 	let sector = NO_SECTOR;
 	// The oldest sector is never packed, because the log begins in it, perhaps in the middle.
 	for (let next = ring.headSequence; next > ring.tailSequence; next--) {
@@ -83,16 +91,14 @@ export function* beginPacking(journal: Journal, layout: Layout, limits: Limits):
 		const isWhole = ring.lowOf(next) + journal.readCount > log.lastIndex;
 		const repairs = copyRepairs(journal, next, bytes, null);
 		if (!isWhole || packedBytesMax(length, limits, medium.sectorSize) + repairs + ROOM_BYTES > medium.sectorSize) break;
-		if (length + repairs > 0) sector = next;
+		if (length + repairs > 0 && readHeader(journal, next, header)) sector = next;
 	}
 	if (sector === NO_SECTOR) return false;
 
 	yield 0;
-	const header = new SectorHeader();
 	const sectorStart = layout.spare * medium.sectorSize;
-	medium.load(ring.placeOf(sector), SECTOR_HEADER_BYTES);
-	// The cells may read differently than during the replay. Nothing is written yet, so the next boot can try again.
-	if (!header.read(medium.scratch, medium.scratchView, medium.seed)) return false;
+	// The cells may read differently than a moment ago. Nothing is written yet, so the next boot can try again.
+	if (!readHeader(journal, sector, header)) return false;
 	const headerBytes = medium.scratch.slice(0, SECTOR_HEADER_BYTES);
 	medium.erase(sectorStart, REGION_LOG);
 	medium.beginSector(sectorStart, headerBytes, SECTOR_HEADER_BYTES);

@@ -59,6 +59,22 @@ describe("journal without a free sector", () => {
 		}
 	});
 
+	it("is packed although the header of one of its sectors has rotted", () => {
+		// The first sector has no record, from which a boot could restore its header.
+		for (let rotten = 2; rotten <= planLayout(formatted(), LIMITS).logSectors; rotten++) {
+			const [flash, model] = [formatted(), new Model()];
+			for (let boot = 0, hasRotted = false; boot < 40; boot++) {
+				const journal = opened(flash);
+				assert.equal(model.difference(journal), "");
+				assert(journal.roomBytes > 0, `sector ${rotten}, boot ${boot}`);
+				write(journal, model, new Random(1), 0);
+				if (hasRotted || journal.log.ring.freeSectors > 0) continue;
+				flash.bytes[journal.log.ring.placeOf(rotten) + 8] ^= 1;
+				hasRotted = true;
+			}
+		}
+	});
+
 	it("continues in its last sector when the others are full", () => {
 		const flash = formatted();
 		const model = new Model();
