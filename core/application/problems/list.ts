@@ -4,7 +4,7 @@ import { SHARING } from "../../client/keys";
 import { bytesOf } from "../../client/recipes/names";
 import { OPERATIONS_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
 import { BAD_REQUEST, DONE } from "../../reasons";
-import { decodeReport, NAME_BYTES_MAX } from "../../text/problem-report";
+import { decodeReport, encodeReport, NAME_BYTES_MAX } from "../../text/problem-report";
 import {
 	ALARM_BYTES_MAX,
 	ALL_BOARDS,
@@ -17,6 +17,7 @@ import {
 	PROBLEMS,
 	type Problem,
 	type ProblemCode,
+	RELAYED_BYTES_MAX,
 	THE_SITE,
 } from "../../wire/problems";
 import { textOf } from "../data";
@@ -28,6 +29,7 @@ import { noteLasting, pendingName } from "./lasting";
 import { NONE } from "./own";
 import { isSame, type Reader, Reporter } from "./reporter";
 import { SiteAlarms } from "./site-alarms";
+import { isSummary, withSummary } from "./summary";
 
 /** A board reports NO_MAJORITY after this long without an answer from a leader. Several elections fit into this time. */
 const NO_MAJORITY_MS = 15_000;
@@ -199,8 +201,16 @@ export class ProblemList implements Reader {
 		return this.isDisowned || this.runtime.host.id === 0 || isOutside(this.runtime.host);
 	}
 
-	get wholeBytes(): number {
+	/** The size up to which a report is certainly complete. A longer one may have lost a site-wide alarm by truncation. */
+	private get wholeBytes(): number {
 		return wholeReportBytes(this.runtime.host, ALARM_BYTES_MAX);
+	}
+
+	/** The other boards must hear of each raised alarm. So the texts are shortened, and if need be a summary is added. */
+	encode(own: readonly Finding[]): Uint8Array {
+		if (own[0]?.code !== "SITE_RAISED") return encodeReport(own, RELAYED_BYTES_MAX);
+		const report = encodeReport(own, RELAYED_BYTES_MAX, this.wholeBytes);
+		return report.length > this.wholeBytes ? encodeReport(withSummary(own), RELAYED_BYTES_MAX, 0) : report;
 	}
 
 	/**
@@ -227,7 +237,8 @@ export class ProblemList implements Reader {
 
 	private mayHideRaise({ at, problems }: Part): boolean {
 		if (this.answer[at + 1] === MEMBER_UNSURE) return true;
-		return reportBytesAt(this.answer, at) > this.wholeBytes && problems[problems.length - 1]?.code === "SITE_RAISED";
+		const endsAmongRaises = problems[problems.length - 1]?.code === "SITE_RAISED";
+		return endsAmongRaises && reportBytesAt(this.answer, at) > this.wholeBytes && !isSummary(problems[0]);
 	}
 
 	turn(own: readonly Finding[], nowMs: number): void {

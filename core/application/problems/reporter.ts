@@ -23,8 +23,8 @@ import { NONE, ownProblems, type ProgramFailure, withPending } from "./own";
 
 /** What list.ts adds on a board whose program follows the list. Other programs do not have its code. */
 export interface Reader {
-	/** The size up to which a report is certainly complete. A longer one may have lost a site-wide alarm by truncation. */
-	readonly wholeBytes: number;
+	/** @returns the report for the leader */
+	encode(own: readonly Finding[]): Uint8Array;
 	/** @returns the board's own problems, together with what it reports about site-wide alarms */
 	look(own: readonly Finding[]): readonly Finding[];
 	turn(own: readonly Finding[], nowMs: number): void;
@@ -101,10 +101,7 @@ export class Reporter extends Request implements Activity {
 		if (this.hasLooked && isSame(own, this.own)) return;
 		// Copy the problems, because the text of an alarm may change in place, which the next comparison would miss.
 		this.own = own.map(({ code, name, text }) => ({ code, name, text }));
-		// Shorten long texts, because other boards end no site-wide alarm while a report is so long that it may be
-		// truncated.
-		const wantedBytes = own[0]?.code === "SITE_RAISED" ? this.reader?.wholeBytes : undefined;
-		this.report = encodeReport(own, RELAYED_BYTES_MAX, wantedBytes) as typeof this.report;
+		this.report = (this.reader?.encode(own) ?? encodeReport(own, RELAYED_BYTES_MAX)) as typeof this.report;
 		this.hasLooked = true;
 		this.runtime.host.wake();
 	}

@@ -7,8 +7,8 @@
  *   SITE_HELD      my program does not say, but I have its key, or have seen it raised
  *
  * It ends when for END_MS some board reports SITE_CLEARED, and none SITE_RAISED. A restart or a silence only takes reports
- * away, so it cannot end an alarm that nobody clears. A report that is cut off among its raises may hide more of them, so it
- * objects to each end.
+ * away, so it cannot end an alarm that nobody clears. A report that is cut off among its raises and has no summary
+ * (summary.ts) may hide more of them, so it objects to each end.
  */
 import { bytesOf, keyOf } from "../../client/recipes/names";
 import { SITE_LEVEL } from "../../level";
@@ -19,6 +19,7 @@ import { hasStore, levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { TokenBucket } from "../token-bucket";
 import { NO_STATE, type View } from "../view";
+import { hashOf, isSummary } from "./summary";
 import { Writer } from "./writer";
 
 const PREFIX = "balsa/alerts/site/";
@@ -36,7 +37,7 @@ class SiteAlarm {
 	word: "SITE_RAISED" | "SITE_CLEARED" | undefined = undefined;
 	wordMs = 0;
 	/** What the other boards report about the alarm. Raised takes precedence over cleared, and cleared over held. */
-	heard: Problem | undefined = undefined;
+	heard: string | undefined = undefined;
 	/** The modification revision of the alarm's key; 0 if the alarm is not stored. */
 	revision = 0;
 	/** True from a raise until the store has the alarm, or it has ended. */
@@ -50,6 +51,12 @@ class SiteAlarm {
 
 	get isHeld(): boolean {
 		return this.isUnstored || this.revision > 0;
+	}
+
+	/** Takes what the summaries of the other boards say about the alarm. */
+	hear(hashes: string): void {
+		for (const code of ["SITE_RAISED", "SITE_CLEARED"])
+			if (this.heard !== "SITE_RAISED" && hashes.includes(hashOf(code, this.name))) this.heard = code;
 	}
 }
 
@@ -113,11 +120,16 @@ export class SiteAlarms {
 		this.standing = reported.filter(({ code }) => code !== "SITE_CLEARED").map(({ name }) => name);
 		for (const one of reported) {
 			const alarm = one.code === "SITE_CLEARED" ? this.find(one.name) : this.alarmOf(one.name, 2 * ALARMS_MAX);
-			if (alarm === undefined || alarm.heard?.code === "SITE_RAISED") continue;
-			if (one.code !== "SITE_HELD" || !alarm.heard) alarm.heard = one;
+			if (alarm === undefined || alarm.heard === "SITE_RAISED") continue;
+			if (one.code !== "SITE_HELD" || !alarm.heard) alarm.heard = one.code;
 			const isNews = one.code === "SITE_RAISED" && alarm.word !== "SITE_RAISED" && !one.text.endsWith("…");
 			if (isNews || alarm.text === "") alarm.text = one.text;
 		}
+		const hashes = reported
+			.filter(isSummary)
+			.map(({ name }) => name)
+			.join("");
+		if (hashes !== "") for (const alarm of this.alarms) alarm.hear(hashes);
 	}
 
 	/**
@@ -144,7 +156,7 @@ export class SiteAlarms {
 		const [raised, cleared, rest]: Finding[][] = [[], [], []];
 		for (const { heard, isHeld, name, text, word } of this.alarms) {
 			if (arePlain || word === "SITE_RAISED") raised.unshift({ code: arePlain ? "ALARM" : "SITE_RAISED", name, text });
-			else if (word && heard?.code !== "SITE_RAISED") cleared.unshift({ code: word, name, text });
+			else if (word && heard !== "SITE_RAISED") cleared.unshift({ code: word, name, text });
 			else if (word || isHeld) rest.push({ code: word ?? "SITE_HELD", name, text });
 		}
 		return raised.concat(cleared, own, rest);
@@ -163,7 +175,7 @@ export class SiteAlarms {
 	}
 
 	private judge(alarm: SiteAlarm, isSure: boolean, nowMs: number): void {
-		const heard = alarm.heard?.code;
+		const { heard } = alarm;
 		const isRaised = alarm.word === "SITE_RAISED" || heard === "SITE_RAISED";
 		if (isRaised) alarm.isUnstored = alarm.revision === 0;
 		// This board cleared the alarm long ago, and another still raises it. If the old call still counted, a restart of

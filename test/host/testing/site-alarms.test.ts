@@ -102,6 +102,32 @@ describe("an alarm of the site", () => {
 		for (const name of Object.keys(alarms.get(2) ?? {})) alarm(2, name);
 		await site.shows("", boards.all, MINUTE_MS);
 	});
+
+	for (const { members, rooms, raisers, clearers, isFull } of [
+		{ members: 5, rooms: 8, raisers: [1, 2, 3, 4, 5], clearers: [], isFull: false },
+		{ members: 7, rooms: 16, raisers: [1, 2], clearers: [3], isFull: false },
+		{ members: 3, rooms: 16, raisers: [1, 2], clearers: [], isFull: true },
+	])
+		it(`ends alone among ${rooms} whose names fit no report of ${members} boards`, async () => {
+			const { alarm, boards, fill, site } = await start({ ...AT_LEVEL_6, boards: members }, { ofSite: true });
+			const names = Array.from({ length: rooms }, (_, at) => `the sensor in the room number ${10 + at}`);
+			const listed = () =>
+				Array.from(site.lists.values(), (lists) => lists[lists.length - 1].filter(({ code }) => code === "ALARM"));
+			if (isFull) await fill();
+			for (const name of names) {
+				for (const id of clearers) alarm(id, name);
+				for (const id of raisers) alarm(id, name, "cold");
+				await boards.advance(2000);
+			}
+			// The oldest alarms are those that a report leaves out.
+			alarm(1, names[1]);
+			for (const id of raisers) alarm(id, names[0]);
+			await boards.advance(30_000);
+			for (let second = 0; second < 40; second++) {
+				for (const list of listed()) assert.deepEqual(list.map(({ name }) => name).sort(), names.slice(1));
+				await boards.advance(1000);
+			}
+		});
 });
 
 describe("the problems of a node", () => {
