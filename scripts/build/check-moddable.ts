@@ -70,7 +70,8 @@ function printSizes(build: Build): void {
 /** @param folder what `checkModules` has left @returns what is wrong there */
 function judge(sdk: string, folder: string, manifest: string, target: string, isPlain: boolean): string[] {
 	const build = buildIn(folder, target);
-	const built = isPlain ? manifest : join(folder, "translated/manifest.json");
+	const written = join(folder, isPlain ? "plain" : "translated", "manifest.json");
+	const built = isPlain && !existsSync(written) ? manifest : written;
 	if (!existsSync(built)) return ["Balsa's functions were not translated"];
 	printSizes(build);
 	const { creation, first, modules } = readManifest(built, target);
@@ -100,13 +101,13 @@ function settingsCase(sdk: string, scratch: string, target: string): Case {
 	return { title: `settings ${target}`, check };
 }
 
-/** The firmware of `npm run build:esp32`. */
+/** The firmware of `npm run build:esp32`, and that of `mcconfig` alone. */
 function firmwareCases(sdk: string, scratch: string, name: string, manifest: string): Case[] {
 	const [folder, target] = [join(scratch, name), "esp32"];
 	return [false, true].map((interpreter) => ({
 		title: `${name} ${target} ${interpreter ? "plain" : "default"}`,
 		async check() {
-			await checkModules(sdk, scratch, folder, { interpreter, manifest, target, warn: console.error });
+			await checkModules(sdk, scratch, folder, { isWhole: interpreter, manifest, target, warn: console.error });
 			const bytes = interpreter ? 0 : compileForRiscv(sdk, join(folder, "translated"), buildIn(folder, target));
 			if (bytes > 0) console.log(`  ${bytes} bytes of compact code, compiled for RISC-V`);
 			return judge(sdk, folder, manifest, target, interpreter);
