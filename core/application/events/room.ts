@@ -6,7 +6,7 @@
  *   3. Balsa's own active problems
  *   4. an active or recent alarm that another board's line also tells of
  *   5. the last four lines, so that a crowd of active problems leaves room for news
- *   6. the other active alarms
+ *   6. the other active or recent alarms
  *   7. the newest four alarms
  *
  * Any two lines fit into a shard, so the last class never has to give way.
@@ -74,10 +74,33 @@ function withoutCopies(alarms: readonly Line[]): Line[] {
 	return kept;
 }
 
+/**
+ * A board may drop out of an alarm that another one keeps, and raise it again. That gives a distinct line, but no new
+ * occurrence, so it must not push an older one out.
+ * @param alarms the newest first
+ * @returns the lines of the newest four occurrences that are not among the newest distinct lines, and with them the other
+ * boards' lines that show why
+ */
+function displacedAmong(alarms: readonly Line[], distinct: readonly Line[]): Line[] {
+	if (distinct.length === alarms.length || distinct.length <= RECENT_ALARMS) return [];
+	const [older, newer, occurrences, bridges]: Line[][] = [alarms.slice().reverse(), [], [], []];
+	while (older.length > 0 && occurrences.length < RECENT_ALARMS) {
+		const line = older.pop() as Line;
+		const serial = serialOf(line.begin);
+		const bridge = older.find((one) => isSameSubject(one, line) && serial < (serialOf(one.end) || Infinity));
+		if (distinct.includes(line)) newer.unshift(line);
+		if (!bridge) occurrences.push(newer.find((one) => isSameSubject(one, line)) as Line);
+		else if (line === newer[0]) bridges.push(bridge);
+	}
+	const displaced = occurrences.filter((line) => distinct.indexOf(line) >= RECENT_ALARMS);
+	return displaced.length > 0 ? displaced.concat(bridges) : [];
+}
+
 function victimsAmong(lines: readonly Line[]): Line[] {
 	const alarms = newestFirst(lines.filter(isAlarm), ({ begin }) => serialOf(begin));
 	const distinct = withoutCopies(alarms);
-	const [newest, recent] = [distinct.slice(0, RECENT_ALARMS), alarms.slice(0, RECENT_ALARMS)];
+	const newest = distinct.slice(0, RECENT_ALARMS);
+	const recent = displacedAmong(alarms, distinct).concat(alarms.slice(0, RECENT_ALARMS));
 	const [surplus, past, faults, copies, last, active, newer]: Line[][] = [[], [], [], [], [], [], []];
 	for (const line of newestFirst(lines, lastSerialOf)) {
 		const isRepeated = repeatIn(newer, line, REPEATS - 1);
