@@ -7,11 +7,11 @@ import { targetIn } from "../project";
 import { BuildFailed, configure } from "./build";
 import { extrasOf } from "./extras";
 import { findStack, hasTree } from "./findings";
-import { withPlainJson } from "./json-modules";
 import { contentsOf, isBalsas, partsOf, readManifest } from "./manifest";
+import { withPlainJson } from "./overlays/json-modules";
+import { withoutUnused } from "./overlays/unused-modules";
 import { findUnchecked, PORTABLE_IMAGE } from "./release";
 import { type Settings, writeSettings } from "./sdkconfig";
-import { withoutUnused } from "./unused-modules";
 
 export interface Order {
 	/** Its path. */

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { loadedBy, translate } from "../../../../host/build/chip/modules";
 import { readManifest } from "../../../../host/build/moddable/manifest";
+import { withoutUnused } from "../../../../host/build/moddable/overlays/unused-modules";
 import { findObstacle } from "../../../../host/build/moddable/translated";
-import { withoutUnused } from "../../../../host/build/moddable/unused-modules";
 import { shareNames } from "../../../../host/build/toolchain/names";
 import { ROOT } from "../../../../host/paths";
 

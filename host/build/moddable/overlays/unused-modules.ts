@@ -4,7 +4,7 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
-import { type Contents, isBalsas } from "./manifest";
+import { type Contents, isBalsas } from "../manifest";
 
 /** A program with one of these may compute the name of any module. */
 const COMPUTED = /\bimport\s*\(|\b(importNow|(Shared)?Worker|Compartment)\b/;
