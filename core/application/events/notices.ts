@@ -87,6 +87,8 @@ export class Notices {
 	/** True from cluster level 7 on, where the program's alarms have priority over Balsa's own problems. */
 	hasPriorities = false;
 	private readonly id: number;
+	/** The serial number of the newest end of a site-wide alarm that the board has read. */
+	private endSerial = Infinity;
 
 	constructor(id: number) {
 		this.id = id;
@@ -105,6 +107,24 @@ export class Notices {
 	noteStored(notice: Notice): void {
 		if (!notice.isProblem) this.forget(notice);
 		else if (this.hasPriorities) notice.isListed = true;
+	}
+
+	/**
+	 * A board that was cut off keeps a site-wide alarm for some seconds after its return. If the others have recorded the
+	 * end meanwhile, it waits to see whether the alarm lasts, so that it does not record it again.
+	 * @param steadyMs since when the board has had a leader
+	 */
+	readEnds(lines: readonly Line[], steadyMs: number, nowMs: number): void {
+		const known = this.endSerial;
+		this.endSerial = 0;
+		for (const line of lines) {
+			const serial = line.board === THE_SITE && isAlarm(line) ? serialOf(line.end) : 0;
+			this.endSerial = Math.max(this.endSerial, serial);
+			const notice = serial > known && nowMs < steadyMs + END_MS ? this.find(line) : undefined;
+			if (notice?.goneMs !== Infinity) continue;
+			notice.isListed = false;
+			notice.heldMs = nowMs + END_MS;
+		}
 	}
 
 	/**

@@ -178,7 +178,9 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		const [shards, members] = [this.shardsIn(view), memberIdsOf(host)];
 		this.missing = shards.indexOf(undefined);
 		this.waitMs = LOOK_MS * members.filter((id) => id < host.id).length;
-		this.notices.readLines(linesIn(shards.join("\n")), members, nowMs);
+		const lines = linesIn(shards.join("\n"));
+		this.notices.readEnds(lines, this.steadyMs, nowMs);
+		this.notices.readLines(lines, members, nowMs);
 		this.problems = undefined;
 	}
 

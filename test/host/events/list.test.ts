@@ -93,6 +93,29 @@ describe("the list of events", function () {
 		);
 	});
 
+	for (const [raisers, awayMs] of [
+		[[1, 2], 90_000],
+		[[1, 2], 53_000],
+		[[1], 90_000],
+	] as const)
+		it(`has an alarm of boards ${raisers} once if board 1 is cut off until ${awayMs} ms after its cause`, async () => {
+			const { alarm, boards, words } = await site({ ofSite: true });
+			// The second time, the list already has an earlier occurrence.
+			for (let night = 0; night < 2; night++) {
+				boards.split(boards.all[0]);
+				for (const id of raisers) alarm(id, "pit", "full");
+				await boards.advance(30_000);
+				for (const id of raisers) alarm(id, "pit");
+				await boards.advance(awayMs);
+				boards.heal();
+				await boards.advance(90_000);
+			}
+			assert.deepEqual(
+				(await words()).filter((line) => line.includes("pit")),
+				["pit: full", "Over: pit", "pit: full", "Over: pit"],
+			);
+		});
+
 	it("has the change that crashes the program, and goes on without the program", async () => {
 		const more = ({ cluster, Timer }: Kit) =>
 			Timer.repeat(() => assert.ok(cluster.get("speed") !== "0", "planted"), 1000);
