@@ -5,7 +5,7 @@ import { MembersPage } from "../../../core/client/administration";
 import type { Call } from "../../../core/client/call";
 import { isTooLong } from "../../../core/client/paths";
 import { BAD_REQUEST, DONE } from "../../../core/reasons";
-import { requestId } from "../../../core/wire/client-messages";
+import { ADDRESS_COLUMNS, requestId } from "../../../core/wire/client-messages";
 import { PAGE_BROKEN, PAGE_PAIR, PageReader } from "../../../core/wire/page";
 import { PEER_NAMES } from "../../../core/wire/status";
 import { BadNumber } from "../arguments";
@@ -217,4 +217,20 @@ export function membersOf(call: Call | undefined): { membership?: Membership } {
 	if (!page.read(call.answer, call.answerOffset, call.answerLength))
 		throw new Error("a node sent a members page that is not in its one encoding");
 	return { membership: new Membership(page, call.leader, call.term) };
+}
+
+/** Reads where a node reaches the other members now. A node with an older build sends other bytes, or none. */
+export function addressesOf(call: Call | undefined): { addresses: { id: number; address: number; port: number }[] } {
+	if (call?.reason !== DONE) return { addresses: [] };
+	const fields = new Float64Array(ADDRESS_COLUMNS);
+	const end = call.answerOffset + call.answerLength;
+	const read = (at: number, count: number) => readIntegers(call.answer, at, end, new DataView(fields.buffer), 0, count);
+	const addresses = [];
+	let at = read(call.answerOffset, 2);
+	if (fields[0] !== 0) return { addresses: [] };
+	while (at >= 0 && at < end) {
+		at = read(at, ADDRESS_COLUMNS);
+		if (at >= 0) addresses.push({ id: fields[0], address: fields[1], port: fields[2] });
+	}
+	return { addresses };
 }

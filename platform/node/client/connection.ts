@@ -15,7 +15,12 @@ import { LEADER } from "../../../core/raft/data/role";
 import { DONE, NO_LEADER } from "../../../core/reasons";
 import { ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal";
 import { clientKey } from "../../../core/secure/keys";
-import { MEMBERS_OF_ANY, OPERATION_MEMBERS } from "../../../core/wire/client-messages";
+import {
+	MEMBERS_OF_ANY,
+	OPERATION_MEMBERS,
+	OPERATION_PEERS,
+	PEERS_ADDRESSES,
+} from "../../../core/wire/client-messages";
 import { timeoutOf } from "../arguments";
 import { Alarm } from "../drivers/alarm";
 import { NODE_CIPHER } from "../drivers/cipher";
@@ -27,6 +32,7 @@ import { addressName, addressNumber, directSocket, type Endpoint } from "../driv
 import type { ClientSecret } from "../files/secret-file";
 import {
 	type Answer,
+	addressesOf,
 	answerOf,
 	badRequest,
 	type MembersAnswer,
@@ -431,10 +437,20 @@ export class Connection {
 		void this.#searchMembers();
 		// The members take turns, because a blank or a dead one tells nothing.
 		const asked = this.#namesakeSearches++ % this.#client.members.count;
-		const verb: Verb = (client, call) => client.ask(call, client.question(OPERATION_MEMBERS, MEMBERS_OF_ANY), asked);
+		const verb =
+			(operation: number, limit: number): Verb =>
+			(client, call) =>
+				client.ask(call, client.question(operation, limit), asked);
 		try {
-			const { membership } = await this.call(MEET_MS, verb, membersOf);
-			await Promise.all(membership?.rows.map((row) => this.#tryNamesake(row)) ?? []);
+			const { membership } = await this.call(MEET_MS, verb(OPERATION_MEMBERS, MEMBERS_OF_ANY), membersOf);
+			const rows = membership?.rows ?? [];
+			await Promise.all(rows.map((row) => this.#tryNamesake(row)));
+			// The configuration has only the first address of a member that has moved.
+			const current = membership && (await this.call(MEET_MS, verb(OPERATION_PEERS, PEERS_ADDRESSES), addressesOf));
+			for (const place of current?.addresses ?? [])
+				for (const row of rows)
+					if (row.id === place.id && (row.address !== place.address || row.port !== place.port))
+						await this.#tryNamesake({ ...row, ...place });
 		} catch {
 			// The page does not decode, or the client was closed.
 		}
