@@ -9,7 +9,7 @@ import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
 import type { Judge, SitePromise } from "./judge";
 import { subjectOf } from "./phone";
-import { STEP_MS, type World } from "./world";
+import { OLD_BOARD, STEP_MS, type World } from "./world";
 
 /** A board looks once a second, rounds to seconds, and may have got the time over a slow link. */
 const SLACK_MS = 4000;
@@ -151,17 +151,20 @@ class History {
 	}
 }
 
-function* factsOf({ browser, health, plan, sensors }: World, { all, network }: Boards): Generator<string> {
+function* factsOf({ browser, health, plan, replaced, sensors }: World, { all, network }: Boards): Generator<string> {
 	yield `wish ${browser.wish}`;
 	if (browser.taps.has("button")) yield "wish PRESS";
 	for (const { isBad, subject } of sensors) yield `${subject} may ${isBad ? "stand" : "end"}`;
 	if (plan.freeKeys !== undefined || sensors.length > 16) yield "0 may forget";
 	for (const board of all) {
-		const { id, runtime } = board;
+		const { id } = board;
 		if (!health.reachable.includes(board)) yield `NO_ANSWER ${id} may stand`;
 		if (board.isOn || !network.members.includes(board)) yield `NO_ANSWER ${id} may end`;
 		if (!health.works(id) || plan.alarms?.areOfHolder || sensors.length > 16) yield `${id} may forget`;
 		for (const job of board.jobs.keys()) yield `${id} holds ${job}`;
+	}
+	// In a live replacement, the old board is the member at first.
+	for (const { runtime } of [...all, ...network.boards.filter(({ id }) => id === OLD_BOARD && !replaced)]) {
 		const list = runtime && (Reporter.find(runtime)?.reader as ProblemList | undefined);
 		for (const { board, code, name } of list?.problems ?? []) yield `${board} ${code} ${name}`;
 	}
