@@ -107,11 +107,12 @@ export class Budget {
 	}
 
 	/**
-	 * @returns the earliest time at which a recurring alarm can be posted again without using the tokens kept for new
-	 * problems
+	 * @returns the earliest time at which a returning alarm can be posted again. It may use the tokens kept for new
+	 * problems only within its quota, or without a quota at its first return
 	 */
-	recurrenceMs(hasQuota: boolean): number {
-		return Math.min(this.freeMs(END), hasQuota ? this.quotaOf(BEGIN).freeMs(QUOTA) : Infinity);
+	recurrenceMs(hasQuota: boolean, isFirstReturn: boolean): number {
+		if (hasQuota) return Math.min(this.freeMs(END), this.quotaOf(BEGIN).freeMs(QUOTA));
+		return this.freeMs(isFirstReturn ? BEGIN : END);
 	}
 
 	/** Charges a post to the token buckets. Other boards' posts are charged too, so a bucket may go into debt. */

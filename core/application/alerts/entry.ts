@@ -55,6 +55,8 @@ export class Entry {
 	declare failed?: Kind;
 	/** Marks an alarm that has left the list before the owner has heard of it. */
 	declare isMissed?: true;
+	/** True once the problem has returned before its end was posted. */
+	declare hasReturned?: true;
 	/** True if the owner tapped "Seen" on the page before the first post about the problem was delivered. */
 	declare isSeenEarly?: true;
 	/** True if this board posted the problem while it had no majority, so that the other boards do not know of the post. */
@@ -105,6 +107,7 @@ export class Entry {
 			this.isMissed = true;
 			this.close();
 		}
+		if (status === "active" && this.state === UNCERTAIN) this.hasReturned = true;
 		delete this.isSeenEarly;
 		this.status = status;
 		this.statusMs = nowMs;

@@ -129,7 +129,7 @@ export class Ledger {
 		for (let at = 0; at < entries.length; at++) {
 			const entry = entries[at];
 			if ((entry.status !== "cleared" && entry.status !== "absent") || nowMs < entry.statusMs + goneMs) continue;
-			const mayRecur = entry.isAlarm && nowMs >= budget.recurrenceMs(this.hasPriorities);
+			const mayRecur = entry.isAlarm && nowMs >= budget.recurrenceMs(this.hasPriorities, !entry.hasReturned);
 			if (entry.state === SEEN || (mayRecur && isSent(entry.state))) entry.close();
 		}
 	}

@@ -39,6 +39,18 @@ describe("an occurrence of an alarm", () => {
 		assert.deepEqual(messages(), ["pit: full", "pit: again"]);
 	});
 
+	it("is posted at its first return, although the limit holds its end back, and then counts as flapping", async () => {
+		const site = await start(AT_LEVEL_6);
+		await spendTokens(site, 20);
+		for (let flood = 1; flood <= 4; flood++) {
+			site.alarm(2, "pit", `flood ${flood}`);
+			await site.boards.advance(20_000);
+			site.alarm(2, "pit");
+			await site.boards.advance(MINUTE_MS);
+		}
+		assert.deepEqual(site.messages(), ["pit: flood 1 (board 2)", "pit: flood 2 (board 2)"]);
+	});
+
 	it('keeps a "Seen" that comes before its post', async () => {
 		const site = await start({ ...AT_LEVEL_6, boards: 1 }, WITH_REMINDERS);
 		site.server.answer = () => 500;
