@@ -122,7 +122,9 @@ export class SiteAlarms {
 			const alarm = one.code === "SITE_CLEARED" ? this.find(one.name) : this.alarmOf(one.name, 2 * ALARMS_MAX);
 			if (alarm === undefined || alarm.heard === "SITE_RAISED") continue;
 			if (one.code !== "SITE_HELD" || !alarm.heard) alarm.heard = one.code;
-			const isNews = one.code === "SITE_RAISED" && alarm.word !== "SITE_RAISED" && !one.text.endsWith("…");
+			// A crowded report shortens its texts, or has none.
+			const isWhole = one.text !== "" && !one.text.endsWith("…");
+			const isNews = one.code === "SITE_RAISED" && alarm.word !== "SITE_RAISED" && isWhole;
 			if (isNews || alarm.text === "") alarm.text = one.text;
 		}
 		const hashes = reported

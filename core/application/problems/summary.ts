@@ -6,7 +6,7 @@
  */
 import { crc32c } from "../../bytes";
 import { countedBytes, NAME_BYTES_MAX } from "../../text/problem-report";
-import type { Finding } from "../../wire/problems";
+import type { Finding, Problem } from "../../wire/problems";
 
 const MARK = "\t\t";
 const HASHES_MAX = 20;
@@ -28,6 +28,6 @@ export function withSummary(own: readonly Finding[]): readonly Finding[] {
 	];
 }
 
-export function isSummary({ name }: { readonly name: string }): boolean {
-	return name.startsWith(MARK);
+export function isSummary({ code, name }: Problem): boolean {
+	return code === "SITE_CLEARED" && name.startsWith(MARK);
 }

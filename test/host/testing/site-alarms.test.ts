@@ -127,6 +127,7 @@ describe("an alarm of the site", () => {
 				for (const list of listed()) assert.deepEqual(list.map(({ name }) => name).sort(), names.slice(1));
 				await boards.advance(1000);
 			}
+			for (const { text } of isFull ? [] : listed().flat()) assert.equal(text, "cold");
 		});
 });
 
