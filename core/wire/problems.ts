@@ -102,4 +102,6 @@ export const MEMBER_KNOWN = 0;
 /** The member may be restarting, or has had no time to report to this leader. What was known of it still holds. */
 export const MEMBER_UNSURE = 1;
 export const MEMBER_SILENT = 2;
+/** From level 7 on, it replaces MEMBER_UNSURE for a member that misses this leader's heartbeats. */
+export const MEMBER_UNHEARD = 3;
 export const MEMBER_HEAD_BYTES = 4;

@@ -2,7 +2,7 @@
  * What a site promises. Each check compares the modelled world with what a person can observe: pins, posts, the page, and
  * the wear of the flash. A clause that names a cause needs level 6 (plan.ts).
  */
-import { PROBLEMS_LEVEL } from "../../core/level";
+import { OPERATIONS_LEVEL, PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
 import { TRUE_EVENTS } from "./events";
 import { FALLING_MS } from "./garage";
@@ -106,19 +106,22 @@ const WORK_GETS_DONE: SitePromise = {
 
 const TRUE_WORDS: SitePromise = {
 	sentence:
-		'While a majority works, the page is true within 45 s. From level 5 on, "All is well" and a closed contact never outlast a problem by more than 45 s, except that a majority that returns needs 30 s to miss a dead board. A board that knows of its replacement is not heard.',
+		'While a majority works, the page is true within 45 s. From level 5 on, "All is well" and a closed contact never outlast a problem by more than 45 s, except that a majority that returns needs 30 s to miss a dead board. Below level 7, each new leader does. A board that knows of its replacement is not heard.',
 	check(world, boards, judge) {
 		const { browser, health, nowMs, phone, plan } = world;
 		if (phone.words.has(UNWIRED) || browser.problems?.includes(UNWIRED)) judge.fail("a replaced board is heard");
 		const content = nowMs <= phone.alive.atMs + STEP_MS ? phone.alive.sender : boards.high(PINS.contact)[0]?.id;
-		const isLeaderNew =
+		const term = Math.max(...health.reachable.map(({ member }) => member?.raft.term ?? 0));
+		const countsAgain = judge.lasted(`term ${term}`) < 30 * SECOND && plan.level < OPERATIONS_LEVEL;
+		const isMajorityNew =
 			2 * health.reachable.length <= boards.network.members.length || judge.lasted("a majority") < 30 * SECOND;
 		for (const [subject, stands] of truthOf(world, boards)) {
-			const mayBeMissed = isLeaderNew && subject.startsWith("NO_ANSWER");
+			const isDeath = stands && subject.startsWith("NO_ANSWER");
+			const mayBeMissed = isDeath && (isMajorityNew || countsAgain);
 			if (stands && plan.level >= PROBLEMS_LEVEL && judge.lasted(subject) > 45 * SECOND && content && !mayBeMissed)
 				judge.fail(`board ${content} shows that all is well, despite ${subject}`);
 			if (health.hasMajority && browser.problems?.includes(subject) === !stands && isListed(world, stands))
-				judge.allow(45 * SECOND, `the page is wrong about ${subject}`);
+				judge.allow(isDeath && countsAgain ? Infinity : 45 * SECOND, `the page is wrong about ${subject}`);
 		}
 	},
 };

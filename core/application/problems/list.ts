@@ -28,6 +28,7 @@ import type { Runtime } from "../runtime";
 import { noteLasting, pendingName } from "./lasting";
 import { NONE } from "./own";
 import { isSame, type Reader, Reporter } from "./reporter";
+import { reportBytesAt, type Silences, timeSilences } from "./silences";
 import { SiteAlarms } from "./site-alarms";
 import { isSummary, withSummary } from "./summary";
 
@@ -60,10 +61,6 @@ interface Part {
 	/** The offset of this member's part in the leader's answer. */
 	readonly at: number;
 	readonly problems: readonly Problem[];
-}
-
-function reportBytesAt(answer: Uint8Array, at: number): number {
-	return 256 * answer[at + 2] + answer[at + 3];
 }
 
 function partAt(answer: Uint8Array, at: number): Uint8Array {
@@ -116,6 +113,7 @@ export class ProblemList implements Reader {
 	private readonly runtime: Runtime;
 	private readonly reporter: Reporter;
 	declare private site?: SiteAlarms;
+	declare private silences?: Silences | undefined;
 	private followers = 0;
 	/** This board's own problems when the list was last built; undefined if the list must be built again. */
 	private own: readonly Finding[] | undefined = undefined;
@@ -266,6 +264,8 @@ export class ProblemList implements Reader {
 		if (reason !== DONE && !this.hasMajority)
 			host.print(`boards share their problems only from cluster level ${PROBLEMS_LEVEL} on; see \`balsa status\``);
 		if (!this.hasMajority) this.own = undefined;
+		const silences = timeSilences(bytes, offset, offset + length, nowMs, this.hasMajority ? this.silences : undefined);
+		if (silences !== this.silences) this.silences = silences;
 		this.answeredMs = nowMs;
 		this.hasMajority = true;
 		this.wasRemoved = false;

@@ -4,12 +4,19 @@
  */
 import { compare, copy } from "../../bytes";
 import { NOBODY } from "../../configuration";
-import { PROBLEMS_LEVEL } from "../../level";
+import { OPERATIONS_LEVEL, PROBLEMS_LEVEL } from "../../level";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
 import { BAD_REQUEST, DONE, LEVEL_NOT_SPOKEN } from "../../reasons";
 import { REQUEST_LIMIT } from "../../wire/client-messages";
-import { MEMBER_HEAD_BYTES, MEMBER_KNOWN, MEMBER_SILENT, MEMBER_UNSURE, RELAYED_BYTES_MAX } from "../../wire/problems";
+import {
+	MEMBER_HEAD_BYTES,
+	MEMBER_KNOWN,
+	MEMBER_SILENT,
+	MEMBER_UNHEARD,
+	MEMBER_UNSURE,
+	RELAYED_BYTES_MAX,
+} from "../../wire/problems";
 import type { Answers } from "./answers";
 import { PAGE_BYTES } from "./responder";
 
@@ -18,9 +25,9 @@ const REPORT_LIFE_MS = 12_000;
 /** How long a new leader waits for the reports. */
 const SETTLING_MS = 10_000;
 /** A member that has missed so many milliseconds of heartbeats may be unable to repeat its report. */
-const UNSURE_MS = 2000;
+export const UNHEARD_MS = 2000;
 /** Longer than a planned restart takes, including the search for the access point. */
-const SILENT_MS = 20_000;
+export const SILENT_MS = 20_000;
 
 interface Report {
 	/** As `Configuration.identityOf`, because a slot may pass to another member. */
@@ -82,8 +89,9 @@ function reportOf({ reports }: Relay, raft: Raft, slot: number): Uint8Array | un
 function stateOf(relay: Relay, raft: Raft, slot: number): number {
 	const silentMs = slot === raft.self ? 0 : raft.nowMs - raft.progress.contactMs[slot];
 	if (silentMs >= SILENT_MS) return MEMBER_SILENT;
-	const isUnsure = silentMs >= UNSURE_MS || raft.nowMs < relay.sinceMs + SETTLING_MS;
-	return isUnsure && reportOf(relay, raft, slot) === undefined ? MEMBER_UNSURE : MEMBER_KNOWN;
+	if (silentMs < UNHEARD_MS && raft.nowMs >= relay.sinceMs + SETTLING_MS) return MEMBER_KNOWN;
+	if (reportOf(relay, raft, slot) !== undefined) return MEMBER_KNOWN;
+	return silentMs >= UNHEARD_MS && raft.configuration.level >= OPERATIONS_LEVEL ? MEMBER_UNHEARD : MEMBER_UNSURE;
 }
 
 /** @returns bytes of the page, which the members with problems share equally */

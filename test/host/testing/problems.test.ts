@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import type { Board } from "../../../host/testing/board";
 import { Random } from "../../../sim/random";
-import { AT_LEVEL_6, start } from "./alert-site";
+import { AT_LEVEL_6, AT_LEVEL_7, start } from "./alert-site";
 import { CONTACT, type Kit, ProblemSite } from "./problem-site";
 
 const seed = Number(process.env["BALSA_SEED"] ?? 1);
@@ -102,6 +102,26 @@ describe("the list of problems and the fault contacts", () => {
 		await s.shows(`ALARM water at ${id}, JOB_WITHOUT_MAJORITY sump at ${id}, NO_MAJORITY at ${id}`, [alone], 0);
 		s.boards.heal();
 		await s.shows(`ALARM water at ${id}`);
+	});
+
+	it("have a dead member although no leader lasts, but not a living one that never reports", async () => {
+		const s = await ProblemSite.start({ ...AT_LEVEL_7, boards: 5, seed }, (one) => one.deaf.add(4));
+		const listeners = s.boards.all.slice(0, 3);
+		const changeLeaders = async (count: number) => {
+			for (let round = 0; round < count; round++) {
+				s.leader?.pause(2500);
+				await s.boards.advance(8000);
+			}
+		};
+		await s.shows("", listeners);
+		await changeLeaders(6);
+		for (const board of listeners) assert.deepEqual(s.lists.get(board), [[]]);
+		s.boards.all[4].cutPower();
+		await changeLeaders(5);
+		await s.shows("NO_ANSWER at 5", listeners, 0);
+		s.boards.all[4].powerOn();
+		await changeLeaders(2);
+		await s.shows("", listeners, 0);
 	});
 
 	it("have a program that has ended, and one that is left out", async () => {

@@ -1,0 +1,27 @@
+/** Each new leader counts a member's silence from its election. So the boards count it too, across the leaders. */
+import { SILENT_MS, UNHEARD_MS } from "../../replica/calls/problem-relay";
+import { MEMBER_HEAD_BYTES, MEMBER_KNOWN, MEMBER_SILENT, MEMBER_UNHEARD, MEMBER_UNSURE } from "../../wire/problems";
+
+/** By a member's id: since when the leaders have not heard it. */
+export type Silences = Record<number, number | undefined>;
+
+export function reportBytesAt(answer: Uint8Array, at: number): number {
+	return 256 * answer[at + 2] + answer[at + 3];
+}
+
+/**
+ * Replaces each MEMBER_UNHEARD in a leader's answer by MEMBER_UNSURE, or by MEMBER_SILENT if it has lasted.
+ * @param known the result for the previous answer
+ */
+export function timeSilences(answer: Uint8Array, offset: number, end: number, nowMs: number, known?: Silences) {
+	let silences: Silences | undefined;
+	for (let at = offset; at + MEMBER_HEAD_BYTES <= end; at += MEMBER_HEAD_BYTES + reportBytesAt(answer, at)) {
+		const isUnheard = answer[at + 1] === MEMBER_UNHEARD;
+		const sinceMs = known?.[answer[at]] ?? (isUnheard ? nowMs - UNHEARD_MS : undefined);
+		if (sinceMs === undefined || answer[at + 1] === MEMBER_KNOWN) continue;
+		silences ??= {};
+		silences[answer[at]] = sinceMs;
+		if (isUnheard) answer[at + 1] = nowMs < sinceMs + SILENT_MS ? MEMBER_UNSURE : MEMBER_SILENT;
+	}
+	return silences;
+}
