@@ -47,15 +47,13 @@ export function moveEffects(raft: Raft, driver: Driver): boolean {
 		// A follower's only message usually waits for the write below.
 		const mayLeave = outbox.count === 1 ? outbox.after[outbox.head] <= persistence.durableSequence : outbox.count > 1;
 		if (mayLeave) driver.sender.send();
-		const isWritten = !persistence.isDirty && persistence.writtenIndex === log.lastIndex;
-		wrote = !isWritten && driver.writer.write();
+		wrote = (persistence.isDirty || persistence.writtenIndex !== log.lastIndex) && driver.writer.write();
 		// The leader is waiting for the acknowledgement, so a follower sends it before it applies entries. The exception is
 		// a follower whose own callers are waiting for those entries.
 		if (wrote && raft.role === FOLLOWER && !slots.changed)
 			if (raft.followerReads.count + raft.proposals.count + completions.count === 0) driver.sender.send();
 		// An entry that is now durable may be committed. Applying sends nothing, so it needs no further pass.
-		const applied = raft.appliedIndex < raft.commitIndex && driver.applier.apply();
-		if (wrote || applied) worked = true;
+		if ((raft.appliedIndex < raft.commitIndex && driver.applier.apply()) || wrote) worked = true;
 		if (completions.count > 0) driver.takeCompletions();
 	}
 	return worked;

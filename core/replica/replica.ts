@@ -384,12 +384,10 @@ export class Replica {
 	 * @returns true if no datagram is left
 	 */
 	private drainInbox(member: Member): boolean {
-		const { frame, inbox, ports } = this;
-		const { network } = ports;
+		const { frame, inbox } = this;
+		const { network } = this.ports;
 		const { work } = member;
 		const reserve = work.left >> 1;
-		// Leases need the time at which each datagram was handled, not the time at which the turn began.
-		const leasing = member.raft.configuration.leaseMs > 0;
 		for (let i = 0; i < DATAGRAMS_PER_TURN && work.left > reserve; i++) {
 			const length = network.receive(inbox);
 			if (length === 0) return true;
@@ -399,7 +397,8 @@ export class Replica {
 			this.status.datagramsReceived++;
 			const reason = frame.check(inbox, length);
 			if (reason === ACCEPTED) {
-				if (leasing) member.raft.setTime(ports.clock.milliseconds());
+				// Leases need the time at which each datagram was handled, not the time at which the turn began.
+				if (member.raft.configuration.leaseMs > 0) member.raft.setTime(this.ports.clock.milliseconds());
 				member.receive(frame.bodyEnd);
 			} else if (reason === DROP_RECEIVER) member.overhear(length);
 			else if (reason === DROP_TAG) member.hello.mistagged(inbox);
