@@ -105,3 +105,8 @@ export const MEMBER_SILENT = 2;
 /** From level 7 on, it replaces MEMBER_UNSURE for a member that misses this leader's heartbeats. */
 export const MEMBER_UNHEARD = 3;
 export const MEMBER_HEAD_BYTES = 4;
+
+/** A member that has missed so many milliseconds of heartbeats may be unable to repeat its report. */
+export const UNHEARD_MS = 2000;
+/** Longer than a planned restart takes, including the search for the access point. */
+export const SILENT_MS = 20_000;

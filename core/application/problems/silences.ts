@@ -1,6 +1,13 @@
 /** Each new leader counts a member's silence from its election. So the boards count it too, across the leaders. */
-import { SILENT_MS, UNHEARD_MS } from "../../replica/calls/problem-relay";
-import { MEMBER_HEAD_BYTES, MEMBER_KNOWN, MEMBER_SILENT, MEMBER_UNHEARD, MEMBER_UNSURE } from "../../wire/problems";
+import {
+	MEMBER_HEAD_BYTES,
+	MEMBER_KNOWN,
+	MEMBER_SILENT,
+	MEMBER_UNHEARD,
+	MEMBER_UNSURE,
+	SILENT_MS,
+	UNHEARD_MS,
+} from "../../wire/problems";
 
 /** By a member's id: since when the leaders have not heard it. */
 export type Silences = Record<number, number | undefined>;

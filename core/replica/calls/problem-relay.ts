@@ -16,6 +16,8 @@ import {
 	MEMBER_UNHEARD,
 	MEMBER_UNSURE,
 	RELAYED_BYTES_MAX,
+	SILENT_MS,
+	UNHEARD_MS,
 } from "../../wire/problems";
 import type { Answers } from "./answers";
 import { PAGE_BYTES } from "./responder";
@@ -24,10 +26,6 @@ import { PAGE_BYTES } from "./responder";
 const REPORT_LIFE_MS = 12_000;
 /** How long a new leader waits for the reports. */
 const SETTLING_MS = 10_000;
-/** A member that has missed so many milliseconds of heartbeats may be unable to repeat its report. */
-export const UNHEARD_MS = 2000;
-/** Longer than a planned restart takes, including the search for the access point. */
-export const SILENT_MS = 20_000;
 
 interface Report {
 	/** As `Configuration.identityOf`, because a slot may pass to another member. */
