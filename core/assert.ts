@@ -3,10 +3,17 @@
  * stops the node and reports the reason. Bad input from a peer or from flash never reaches an assertion.
  */
 
+/** Assigning an error's name throws on an engine whose built-ins are frozen, and a field may compile to an assignment. */
+export function nameError(error: Error, name: string): void {
+	Object.defineProperty(error, "name", { value: name, configurable: true, enumerable: true, writable: true });
+}
+
 /** Thrown by `assert`. The platform prints it with its stack and restarts the board. */
 class AssertionFailed extends Error {
-	// The name is a field because assigning it in the constructor throws on an engine whose built-ins are frozen.
-	override readonly name = "AssertionFailed";
+	constructor(reason: string) {
+		super(reason);
+		nameError(this, "AssertionFailed");
+	}
 }
 
 /**

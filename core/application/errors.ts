@@ -1,4 +1,5 @@
 /** The error of a failed call, and the handling of exceptions in the program's callbacks. */
+import { nameError } from "../assert";
 import { DONE, OUTCOME_UNKNOWN, reasonName, SESSION_LIMIT } from "../reasons";
 import { ERROR_NAMES } from "../text/thrown";
 import type { Runtime } from "./runtime";
@@ -30,7 +31,7 @@ const OWN_CODES: readonly string[] = Object.freeze(["CLOSED", "TIMEOUT", "CANCEL
  * }
  */
 export class ClusterError extends Error {
-	override readonly name = "ClusterError";
+	declare readonly name: "ClusterError";
 	/**
 	 * Says why the call failed. These are the usual codes, and docs/reference/errors.md has the rarer ones:
 	 *
@@ -48,9 +49,9 @@ export class ClusterError extends Error {
 	 * - `CANCELLED`: the option `signal` has ended the call, and nothing was applied.
 	 * - `CLOSED`: the program has called `close()`. A new `Cluster` needs a restart of the board.
 	 */
-	readonly code: string;
+	declare readonly code: string;
 	/** True if the write may have been applied, or may still be applied later. False if it certainly was not. */
-	readonly mayHaveHappened: boolean;
+	declare readonly mayHaveHappened: boolean;
 	readonly #reason: number;
 
 	/**
@@ -63,6 +64,7 @@ export class ClusterError extends Error {
 		const isUnknown = reason === OUTCOME_UNKNOWN;
 		const outcome = isUnknown ? "may have happened; read to find out" : "did not happen";
 		super(`${code}: ${subject} ${goesOn ? "is late; the board keeps trying" : outcome}`);
+		nameError(this, "ClusterError");
 		this.code = code;
 		this.mayHaveHappened = isUnknown || goesOn;
 		this.#reason = reason;

@@ -4,7 +4,7 @@
  * does. It ends with 1 after a problem, and with 3 without an SDK.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { type Build, BuildFailed, buildIn, configure, run, withSdk } from "../../host/build/moddable/build";
 import { checkModules } from "../../host/build/moddable/check";
 import { chipOf } from "../../host/build/moddable/chips";
@@ -25,6 +25,7 @@ import { writePreload } from "../../host/build/moddable/preload";
 import { findUnchecked } from "../../host/build/moddable/release";
 import { compileForRiscv } from "../../host/build/moddable/riscv";
 import { writeSettings } from "../../host/build/moddable/sdkconfig";
+import { assignsFields } from "../../host/build/toolchain/plain-fields";
 import { ROOT } from "../../host/paths";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { loadEach, measureExamples, testExamples } from "./check-drivers";
@@ -67,11 +68,21 @@ function printSizes(build: Build): void {
 	console.log(`  ${creationOf(makefile)}`);
 }
 
+/** `checkModules` runs tsc by itself, so this asks make how it would run it. */
+function findFieldOptions({ bytecode, environment, linked, makefile }: Build): string[] {
+	const calls = run("make", ["-nB", "-f", makefile, linked], environment, dirname(makefile)).matchAll(
+		/^tsc (.*)-p (\S+)/gm,
+	);
+	const wrong = Array.from(calls, ([call, options, path]) =>
+		options.includes("--useDefineForClassFields false") === assignsFields(path, join(bytecode, "core")) ? [] : call,
+	);
+	return wrong.length === 0 ? ["make does not call tsc"] : wrong.flat().slice(0, 1);
+}
+
 /** @param folder what `checkModules` has left @returns what is wrong there */
 function judge(sdk: string, folder: string, manifest: string, target: string, isPlain: boolean): string[] {
 	const build = buildIn(folder, target);
-	const written = join(folder, isPlain ? "plain" : "translated", "manifest.json");
-	const built = isPlain && !existsSync(written) ? manifest : written;
+	const built = isPlain ? manifest : join(folder, "translated/manifest.json");
 	if (!existsSync(built)) return ["Balsa's functions were not translated"];
 	printSizes(build);
 	const { creation, first, modules } = readManifest(built, target);
@@ -101,13 +112,13 @@ function settingsCase(sdk: string, scratch: string, target: string): Case {
 	return { title: `settings ${target}`, check };
 }
 
-/** The firmware of `npm run build:esp32`, and that of `mcconfig` alone. */
+/** The firmware of `npm run build:esp32`. */
 function firmwareCases(sdk: string, scratch: string, name: string, manifest: string): Case[] {
 	const [folder, target] = [join(scratch, name), "esp32"];
 	return [false, true].map((interpreter) => ({
 		title: `${name} ${target} ${interpreter ? "plain" : "default"}`,
 		async check() {
-			await checkModules(sdk, scratch, folder, { isWhole: interpreter, manifest, target, warn: console.error });
+			await checkModules(sdk, scratch, folder, { interpreter, manifest, target, warn: console.error });
 			const bytes = interpreter ? 0 : compileForRiscv(sdk, join(folder, "translated"), buildIn(folder, target));
 			if (bytes > 0) console.log(`  ${bytes} bytes of compact code, compiled for RISC-V`);
 			return judge(sdk, folder, manifest, target, interpreter);
@@ -140,6 +151,10 @@ function* casesOf(sdk: string, scratch: string, applications: boolean): Generato
 	yield { title: "partitions", check: () => findPartitions(table("partitions"), "factory") };
 	yield { title: "partitions for updates", check: () => findPartitions(table("partitions-ota"), "ota_1", 8) };
 	yield* BOARDS.map((board) => settingsCase(sdk, scratch, `esp32/${board}`));
+	yield {
+		title: "options of tsc",
+		check: () => findFieldOptions(configure(sdk, scratch, MANIFEST, "options", "esp32")),
+	};
 	yield* firmwareCases(sdk, scratch, "firmware", MANIFEST);
 	if (!applications) return;
 	yield* firmwareCases(sdk, scratch, "firmware-f", PROFILE_F);

@@ -5,6 +5,8 @@
  * Recipes wait for minutes and act seldom. So they are asynchronous functions, which allocate some objects for each step.
  * A node's own work stays free of allocations.
  */
+
+import { nameError } from "../../assert";
 import { isChangeable } from "../../command";
 import {
 	CONFLICT,
@@ -62,13 +64,15 @@ export function checkDriver(driver: Driver): void {
 
 /** The error of a recipe that cannot do its work. */
 export class RecipeFailure extends Error {
-	override name = "RecipeFailure";
+	/** It is "RecipeFailure". */
+	declare name: string;
 	/** A number of core/reasons.ts. After OUTCOME_UNKNOWN, the change may have happened. */
-	readonly reason: number;
+	declare readonly reason: number;
 
 	/** @param problem which argument is wrong */
 	constructor(reason: number, problem = "") {
 		super(problem === "" ? reasonName(reason) : `${reasonName(reason)}: ${problem}`);
+		nameError(this, "RecipeFailure");
 		this.reason = reason;
 	}
 }

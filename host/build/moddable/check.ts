@@ -1,6 +1,7 @@
 /** The part of a build that needs no ESP-IDF: the SDK checks the types, compiles the modules and preloads them. */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { assignsFields } from "../toolchain/plain-fields";
 import { type Build, configure, JOBS, run } from "./build";
 import { findSmallHeap } from "./heap";
 import { type Order, prepare } from "./prepare";
@@ -8,15 +9,20 @@ import { type Order, prepare } from "./prepare";
 /** The makefile's rule for a module in TypeScript, with the output and the source. */
 const TYPED = /^\$\(TMP_DIR\)(\/tsc\/\S+) : (\S+)/gm;
 
-/** The makefile starts tsc for each module, which takes minutes for the plain image. One run leaves it nothing to do. */
-function compileTypeScript({ bytecode, environment, makefile }: Build): void {
-	const rules = Array.from(readFileSync(makefile, "utf8").matchAll(TYPED));
+/**
+ * The makefile starts tsc for each module, which takes minutes for the plain image. One run for each way to compile
+ * fields leaves it nothing to do.
+ */
+function compileTypeScript({ bytecode, environment, makefile }: Build, assigns: boolean): void {
+	const text = readFileSync(makefile, "utf8");
+	const core = `${/^BALSA_CORE = (.*)/m.exec(text)?.[1]}`;
+	const rules = Array.from(text.matchAll(TYPED)).filter(([, , source]) => assignsFields(source, core) === assigns);
 	const [work, base] = [dirname(makefile), join(bytecode, "tsconfig-base.json")];
 	if (rules.length < 2 || !existsSync(base)) return;
 	const compilerOptions = { rootDir: "/", outDir: join(work, "all"), sourceMap: false };
 	const files = rules.map(([, , source]) => source);
 	writeFileSync(join(work, "tsconfig.json"), JSON.stringify({ extends: base, compilerOptions, files }));
-	run("tsc", [], environment, work);
+	run("tsc", assigns ? ["--useDefineForClassFields", "false"] : [], environment, work);
 	for (const [, output, source] of rules) {
 		mkdirSync(dirname(work + output), { recursive: true });
 		copyFileSync(compilerOptions.outDir + source.replace(/ts$/, "js"), work + output);
@@ -33,7 +39,7 @@ export async function checkModules(sdk: string, scratch: string, folder: string,
 	mkdirSync(header, { recursive: true });
 	// ESP-IDF's own configuration step would write this file; the script's part of the build only waits for it.
 	writeFileSync(join(header, "sdkconfig.h"), "");
-	compileTypeScript(build);
+	for (const assigns of [true, false]) compileTypeScript(build, assigns);
 	const printed = run("make", [JOBS, "-f", build.makefile, build.linked], build.environment, dirname(build.makefile));
 	writeFileSync(join(folder, "build.log"), printed);
 }

@@ -7,9 +7,8 @@ import { targetIn } from "../project";
 import { BuildFailed, configure } from "./build";
 import { extrasOf } from "./extras";
 import { findStack, hasTree } from "./findings";
+import { withPlainJson } from "./json-modules";
 import { contentsOf, isBalsas, partsOf, readManifest } from "./manifest";
-import { withPlainJson } from "./overlays/json-modules";
-import { withoutUnused } from "./overlays/unused-modules";
 import { findUnchecked, PORTABLE_IMAGE } from "./release";
 import { type Settings, writeSettings } from "./sdkconfig";
 
@@ -21,8 +20,6 @@ export interface Order {
 	readonly flash?: string;
 	/** True for the plain image, in which no function is translated. */
 	readonly interpreter?: boolean;
-	/** True for the plain image with all modules of the manifest, as `mcconfig` alone builds it. */
-	readonly isWhole?: boolean;
 	/** For the tools; by default that of this process. */
 	readonly environment?: NodeJS.ProcessEnv;
 	warn(line: string): void;
@@ -87,15 +84,13 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 	const own = variant.isClient ? [] : [...contents.modules.values()].filter((path) => !isBalsas(path));
 	for (const note of findLowLevel(own, Object(readManifest(manifest, target).config).clusterLevel)) warn(note);
 	plain.manifest = withPlainJson(join(work, "json"), manifest, contents, warn);
-	if (order.isWhole) return plain;
-	const pruned = () => ({ ...plain, manifest: withoutUnused(join(work, "plain"), plain.manifest, contents) });
-	if (interpreter || unchecked !== undefined) return pruned();
+	if (interpreter || unchecked !== undefined) return plain;
 	// The parser and the bundler are optional dependencies.
 	const { findObstacle, writeTranslated } = await import("./translated");
 	const obstacle = findObstacle(contents);
 	if (obstacle !== undefined) {
 		warn(`Balsa's functions are not translated, so the image is slower: ${obstacle}`);
-		return pruned();
+		return plain;
 	}
 	await writeTranslated(join(work, "translated"), plain.manifest, contents);
 	return { ...plain, manifest: join(work, "translated/manifest.json") };

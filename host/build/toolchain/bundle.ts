@@ -1,10 +1,11 @@
 /** Bundles TypeScript to one ES module for the bytecode compiler. Modules with native functions stay separate. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { basename, join, relative, resolve } from "node:path";
-import { build, type Plugin } from "esbuild";
+import { build, type Plugin, transform } from "esbuild";
 import { ROOT } from "../../paths";
 import { inlineFormulas } from "./formulas";
+import { assignsFields } from "./plain-fields";
 import { inlineConstants, openCalls } from "./rewrite";
 
 /** A JavaScript module whose functions are written in C; it is not bundled. */
@@ -65,6 +66,18 @@ export function nativeModules(modules: readonly NativeModule[], used = new Set<s
 	};
 }
 
+const ASSIGNED_FIELDS: Plugin = {
+	name: "assigned-fields",
+	setup({ onLoad }) {
+		onLoad({ filter: /\/core\/.*\.ts$/ }, async ({ path }) => {
+			if (!assignsFields(path, join(ROOT, "core"))) return undefined;
+			const tsconfigRaw = { compilerOptions: { useDefineForClassFields: false } };
+			const options = { loader: "ts", sourcefile: basename(path), sourcemap: "inline", tsconfigRaw } as const;
+			return { contents: (await transform(readFileSync(path), options)).code };
+		});
+	},
+};
+
 export interface Bundle {
 	/** One module. */
 	code: string;
@@ -78,7 +91,7 @@ export interface Bundle {
  * @param entry path of a TypeScript file
  * @param preload true if the bundle goes to the read-only heap. Variables at the top level that esbuild turned into
  * `var` then become constants again. They need no memory for changes, and a change throws
- * @param isPlain true to leave out the transformations of formulas.ts and rewrite.ts
+ * @param isPlain true to compile as `mcconfig` does, without the transformations of formulas.ts and rewrite.ts
  */
 export async function bundle(
 	entry: string,
@@ -100,7 +113,7 @@ export async function bundle(
 		write: false,
 		outfile: "main.js",
 		logLevel: "silent",
-		plugins: [...plugins, nativeModules(modules, used)],
+		plugins: [...plugins, nativeModules(modules, used), ...(isPlain ? [ASSIGNED_FIELDS] : [])],
 	});
 	const output = (suffix: string) => result.outputFiles.find(({ path }) => path.endsWith(suffix))?.text ?? "";
 	const inlined = isPlain

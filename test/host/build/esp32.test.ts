@@ -213,10 +213,10 @@ describe("the builds for an ESP32", () => {
 				readFileSync(join(sdks, "project/build/image/work/translated/manifest.json"), "utf8"),
 			);
 			assert.deepEqual(Object.keys(modules), ["balsa", "core/reply", "*", "~"]);
-			assert.match(run("main.ts"), /is slower: .*main.ts needs the types of core\/reply.*plain\/manifest.json/s);
-			assert.match(run("main.js", " --interpreter"), /manifest \S+\/plain\/manifest.json/);
+			assert.match(run("main.ts"), /is slower: .*main.ts needs the types of core\/reply.*project\/manifest.json/s);
+			assert.match(run("main.js", " --interpreter"), /manifest \S+\/project\/manifest.json/);
 			write("tools/VERSION", "9.5.0\n");
-			assert.match(run("main.js"), /UNCHECKED_SDK: .* is 9.5.0.*manifest \S+\/plain\/manifest.json/s);
+			assert.match(run("main.js"), /UNCHECKED_SDK: .* is 9.5.0.*manifest \S+\/project\/manifest.json/s);
 		});
 
 		it("refuse profile F with a stack of 512 slots, and warn of a stack that is too small for any member", () => {

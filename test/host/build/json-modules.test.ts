@@ -4,8 +4,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadedBy } from "../../../host/build/chip/modules";
 import { bundleProgram } from "../../../host/build/emulated/program";
+import { withPlainJson } from "../../../host/build/moddable/json-modules";
 import { readManifest } from "../../../host/build/moddable/manifest";
-import { withPlainJson } from "../../../host/build/moddable/overlays/json-modules";
 import { Boards } from "../../../host/testing/boards";
 import { projects } from "../testing/project";
 

@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { loadedBy, translate } from "../../../../host/build/chip/modules";
 import { readManifest } from "../../../../host/build/moddable/manifest";
-import { withoutUnused } from "../../../../host/build/moddable/overlays/unused-modules";
 import { findObstacle } from "../../../../host/build/moddable/translated";
 import { shareNames } from "../../../../host/build/toolchain/names";
 import { ROOT } from "../../../../host/paths";
@@ -34,20 +33,6 @@ describe("the modules of an image", () => {
 		return [...manifest.modules].flatMap(([name, path]) => (/module-\d+\.js$/.test(path) ? name : []));
 	}
 
-	const plainOf = (path: string) =>
-		readManifest(withoutUnused(join(folder, "plain"), path, readManifest(path, TARGET)), TARGET);
-
-	it("are only the imported ones in the plain form, unless the program may compute a name", () => {
-		const recipesOf = (main: string) => {
-			const { modules } = plainOf(project({ "main.js": main }));
-			return ["counter", "line", "lock"].filter((name) => modules.has(`core/client/recipes/${name}`));
-		};
-		assert.deepEqual(recipesOf('import "core/reply";'), []);
-		assert.deepEqual(recipesOf("import './core/client/recipes/lock.js';"), ["line", "lock"]);
-		for (const main of ["import(name);", "Modules.importNow(name);"])
-			assert.deepEqual(recipesOf(main), ["counter", "line", "lock"]);
-	});
-
 	for (const name of ["pump", "sensor"])
 		it(`are all there for the ${name}, in the default and in the plain form, and no class is kept from translation`, async () => {
 			const path = join(ROOT, "examples", name, "manifest.json");
@@ -57,7 +42,7 @@ describe("the modules of an image", () => {
 				translated.natives.refused.filter((line) => line.includes("the top level uses its class")),
 				[],
 			);
-			for (const manifest of [readManifest(path, TARGET), plainOf(path), translated.manifest]) {
+			for (const manifest of [readManifest(path, TARGET), translated.manifest]) {
 				const loaded = loadedBy({ ...manifest, preload: [] });
 				for (const each of ["main", "balsa", "platform/moddable/natives"]) assert.ok(loaded.get(each), each);
 			}

@@ -1,7 +1,12 @@
 /** Fields that move into the constructor give the same objects. */
 import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { parse } from "@babel/parser";
+import { type Class, type Identifier, isClass, traverseFast } from "@babel/types";
 import { importsOf } from "../../../../host/build/moddable/imports";
 import { assignFields } from "../../../../host/build/toolchain/fields";
+import { ROOT } from "../../../../host/paths";
 
 const BASE = "const top = 5; class Base { constructor(base) { this.base = base; } m() {} }\n";
 const MOVED = {
@@ -44,4 +49,50 @@ describe("the fields of a class", () => {
 
 	for (const [title, text] of Object.entries(KEPT))
 		it(`stay, with ${title}`, () => assert.equal(assignFields(BASE + text, overrides), BASE + text));
+});
+
+describe("the fields of the core's classes, which the plain image assigns", () => {
+	const nameOf = (node: unknown) => (node as Identifier | null)?.name;
+	const membersOf = ({ body }: Class, type: string) =>
+		body.body.flatMap((each) =>
+			each.type === type && "key" in each && !each.static && !Object(each).declare ? `${nameOf(each.key)}` : [],
+		);
+
+	function classesIn(folder: string): Class[] {
+		const found: Class[] = [];
+		for (const file of readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })) {
+			if (!/(?<!\.d)\.ts$/.test(file)) continue;
+			const tree = parse(readFileSync(join(ROOT, folder, file), "utf8"), {
+				sourceType: "module",
+				sourceFilename: file.split("/")[0],
+				plugins: ["typescript"],
+			});
+			traverseFast(tree, (node) => void (isClass(node) && found.push(node)));
+		}
+		return found;
+	}
+
+	/** Two layers may use the same name, and then the class's own layer counts. */
+	function parentsOf({ loc, superClass }: Class, all: readonly Class[]): Class[] {
+		const named = all.filter(({ id }) => superClass && nameOf(id) === nameOf(superClass));
+		const near = named.filter((other) => other.loc?.filename === loc?.filename);
+		return near.length > 0 ? near : named;
+	}
+
+	it("hide nothing of a prototype, because that is frozen on a chip", () => {
+		const core = classesIn("core");
+		const all = [...core, ...classesIn("firmware"), ...classesIn("platform/moddable")];
+		const hidden = all.flatMap((node) => {
+			const line = new Set([node]);
+			for (const each of line) for (const parent of parentsOf(each, all)) line.add(parent);
+			const builtIn = [...line].some(({ superClass }) => nameOf(superClass)?.endsWith("Error")) ? Error : Object;
+			const methods = [...line].flatMap((each) => membersOf(each, "ClassMethod"));
+			return [...line]
+				.flatMap((each) => (core.includes(each) ? membersOf(each, "ClassProperty") : []))
+				.filter((field) => methods.includes(field) || field in builtIn.prototype)
+				.map((field) => `${nameOf(node.id)}.${field}`);
+		});
+		assert.ok(core.length > 200);
+		assert.deepEqual(hidden, []);
+	});
 });

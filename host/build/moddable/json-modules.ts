@@ -1,9 +1,9 @@
 /** The SDK reads a module in JSON only as UTF-8 without a byte order mark, so it gets a copy of any other such file. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Warn } from "../../../../platform/node/drivers/names";
-import { readJsonModule } from "../../../system/text-file";
-import type { Contents } from "../manifest";
+import type { Warn } from "../../../platform/node/drivers/names";
+import { readJsonModule } from "../../system/text-file";
+import type { Contents } from "./manifest";
 
 /**
  * @param folder for the copies
