@@ -160,8 +160,10 @@ export class Wait {
 
 	/** Asks the leader how many keys have a prefix. A store on flash counts a large range in parts. */
 	async count(prefix: Uint8Array): Promise<number> {
-		const [reader, to] = [new PageReader(), endOf(prefix)];
-		let [from, total] = [prefix, 0];
+		const reader = new PageReader();
+		const to = endOf(prefix);
+		let from = prefix;
+		let total = 0;
 		const verb: Verb = (client, call) => client.range(call, 0, from, 0, from.length, to, 0, to.length, 0, COUNT_ONLY);
 		const readPart = ({ answer, answerLength, answerOffset, count, more }: Call) => {
 			total += count;
@@ -188,7 +190,8 @@ export class Wait {
 			}
 			return;
 		}
-		const [reader, to] = [new PageReader(), endOf(prefix)];
+		const reader = new PageReader();
+		const to = endOf(prefix);
 		let from = prefix;
 		const readPage = ({ answer, answerLength, answerOffset, more }: Call) => {
 			for (reader.begin(answerOffset, answerLength); reader.next(answer) === PAGE_PAIR; ) {

@@ -175,7 +175,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 
 	private readShards(view: View, nowMs: number): void {
 		const { host } = this.runtime;
-		const [shards, members] = [this.shardsIn(view), memberIdsOf(host)];
+		const shards = this.shardsIn(view);
+		const members = memberIdsOf(host);
 		this.missing = shards.indexOf(undefined);
 		this.waitMs = LOOK_MS * members.filter((id) => id < host.id).length;
 		const lines = linesIn(shards.join("\n"));

@@ -83,7 +83,10 @@ function withoutCopies(alarms: readonly Line[]): Line[] {
  */
 function displacedAmong(alarms: readonly Line[], distinct: readonly Line[]): Line[] {
 	if (distinct.length === alarms.length || distinct.length <= RECENT_ALARMS) return [];
-	const [older, newer, occurrences, bridges]: Line[][] = [alarms.slice().reverse(), [], [], []];
+	const older: Line[] = alarms.slice().reverse();
+	const newer: Line[] = [];
+	const occurrences: Line[] = [];
+	const bridges: Line[] = [];
 	while (older.length > 0 && occurrences.length < RECENT_ALARMS) {
 		const line = older.pop() as Line;
 		const serial = serialOf(line.begin);
@@ -101,7 +104,13 @@ function victimsAmong(lines: readonly Line[]): Line[] {
 	const distinct = withoutCopies(alarms);
 	const newest = distinct.slice(0, RECENT_ALARMS);
 	const recent = displacedAmong(alarms, distinct).concat(alarms.slice(0, RECENT_ALARMS));
-	const [surplus, past, faults, copies, last, active, newer]: Line[][] = [[], [], [], [], [], [], []];
+	const surplus: Line[] = [];
+	const past: Line[] = [];
+	const faults: Line[] = [];
+	const copies: Line[] = [];
+	const last: Line[] = [];
+	const active: Line[] = [];
+	const newer: Line[] = [];
 	for (const line of newestFirst(lines, lastSerialOf)) {
 		const isRepeated = repeatIn(newer, line, REPEATS - 1);
 		newer.push(line);

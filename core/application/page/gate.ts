@@ -113,7 +113,8 @@ export class Gate {
 	/** @returns true if the board has no leader, and the token is valid according to the last state that the board knows */
 	admitsAlone(token = ""): boolean {
 		const { calls, host } = this.runtime;
-		const [keys, salt] = [clusterKeysOf(host), this.saved?.get(this.key)?.value];
+		const keys = clusterKeysOf(host);
+		const salt = this.saved?.get(this.key)?.value;
 		if (calls.link.hasLeader || !keys || !salt) return false;
 		return tokensOf(keys.cipher, keys.clients[CURRENT], salt)?.some((each) => isSame(token, each)) === true;
 	}

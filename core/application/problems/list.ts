@@ -308,7 +308,12 @@ export class ProblemList implements Reader {
 		this.level = levelOf(host);
 		this.hasUrl = this.reminders?.hasUrl;
 		this.version++;
-		const [alarms, others, full, offline, misses, heard]: Problem[][] = [[], [], [], [], [], []];
+		const alarms: Problem[] = [];
+		const others: Problem[] = [];
+		const full: Problem[] = [];
+		const offline: Problem[] = [];
+		const misses: Problem[] = [];
+		const heard: Problem[] = [];
 		for (const problem of this.reported(own)) {
 			if (problem.code === "ALARM") alarms.push(problem);
 			else if (problem.code === "NO_SPACE") full[0] = problemOf(THE_SITE, problem as Finding);

@@ -155,7 +155,9 @@ export class SiteAlarms {
 		const { arePlain } = this;
 		if (!arePlain) this.advance(isSure, this.runtime.nowMs);
 		// A long report is truncated, so the entries that can raise or end an alarm come first.
-		const [raised, cleared, rest]: Finding[][] = [[], [], []];
+		const raised: Finding[] = [];
+		const cleared: Finding[] = [];
+		const rest: Finding[] = [];
 		for (const { heard, isHeld, name, text, word } of this.alarms) {
 			if (arePlain || word === "SITE_RAISED") raised.unshift({ code: arePlain ? "ALARM" : "SITE_RAISED", name, text });
 			else if (word && heard !== "SITE_RAISED") cleared.unshift({ code: word, name, text });

@@ -74,7 +74,8 @@ class Button extends BackgroundRequest implements Activity {
 	}
 
 	begin(client: Client, call: number): number {
-		const [key, value] = [this.key, bytesOf(TAKEN)];
+		const key = this.key;
+		const value = bytesOf(TAKEN);
 		return client.compareAndPut(call, this.revision, key, 0, key.length, value, 0, value.length);
 	}
 

@@ -186,7 +186,8 @@ export class Claim<Value> implements Item<Value> {
 		const sums = Object.values(changes.add ?? {}).map(adding);
 		let removesNote = true;
 		const plan = async (draft: Draft) => {
-			const [claim, mark] = [this.#key(CLAIM), this.#mark];
+			const claim = this.#key(CLAIM);
+			const mark = this.#mark;
 			if (!this.#isOwn(await wait.read(claim))) return undefined;
 			draft.expect(claim, TARGET_VALUE, mark);
 			draft.remove(claim, removesNote ? nextKey(this.#key(NOTE)) : undefined).remove(this.#offer.item.key);

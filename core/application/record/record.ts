@@ -101,7 +101,8 @@ class Recorder implements Activity, OutputMaker {
 
 	makeOutput(outputs: Outputs, pin: number, offLevel: number, restMs: number): RecordedOutput {
 		const job = this.runtime.activities.find((one) => (one as Campaign).outputs === outputs) as Campaign | undefined;
-		const [key, name] = [textOf(this.watch.key), textOf(this.watch.name)];
+		const key = textOf(this.watch.key);
+		const name = textOf(this.watch.name);
 		if (this.isOver && !this.runtime.isWindingDown)
 			throw new Error(`the record ${key} was closed with its Cluster; call outputRecord again`);
 		if (job?.place.constructor !== Place || textOf(job.name) !== name)

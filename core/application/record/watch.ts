@@ -84,7 +84,8 @@ export class RecordWatch implements Listener {
 		for (const kind of [EXCLUDING, SHARING])
 			for (const waiter of waitersIn(view, this.name, kind)) this.queue.push(waiter.createRevision);
 		this.queue.sort((a, b) => a - b);
-		const [enrolled, front] = [this.value?.enrolled ?? 0, this.front || Infinity];
+		const enrolled = this.value?.enrolled ?? 0;
+		const front = this.front || Infinity;
 		if (before.some((position) => position > enrolled && position < front)) this.offSinceMs = Infinity;
 	}
 

@@ -165,7 +165,8 @@ export class Zone {
 export function zoneNote(text: string): string {
 	const [, sign, hours, minutes = ""] = /^(?:UTC|GMT)([-+]?)(\d\d?)(?::(\d\d))?$/i.exec(text) ?? [];
 	if (hours === undefined || Number(hours + minutes) === 0) return "";
-	const [isAhead, offset] = [sign !== "-", Number(minutes) > 0 ? `${Number(hours)}:${minutes}` : `${Number(hours)}`];
+	const isAhead = sign !== "-";
+	const offset = Number(minutes) > 0 ? `${Number(hours)}:${minutes}` : `${Number(hours)}`;
 	const name = `<${isAhead ? "+" : "-"}${hours.padStart(2, "0")}${Number(minutes) > 0 ? minutes : ""}>`;
 	const [is, meant] = isAhead ? ["behind", "ahead of"] : ["ahead of", "behind"];
 	return `the zone "${text}" is ${offset} h ${is} UTC, because POSIX counts westwards. For ${offset} h ${meant} UTC, write "${name}${isAhead ? "-" : ""}${offset}"`;

@@ -43,7 +43,8 @@ function within({ least, most }: Waiter, level: number): number {
 
 /** @returns the highest whole number in a range that fits, or the lowest if none does */
 function highest(from: number, to: number, fits: (level: number) => boolean): number {
-	let [level, tooHigh] = [from, to + 1];
+	let level = from;
+	let tooHigh = to + 1;
 	while (level + 1 < tooHigh) {
 		const middle = Math.floor((level + tooHigh) / 2);
 		if (fits(middle)) level = middle;
