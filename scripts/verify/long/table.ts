@@ -59,10 +59,11 @@ const UPDATES = timed(...verify("updates.ts"));
 
 const LARGE: Readonly<Record<string, Large>> = {
 	site: {
-		portions: 40,
-		seeds: 50,
-		minutes: 3,
-		command: (seed, seeds) => `npm run check -- site --seed ${seed} --seeds ${seeds}`,
+		portions: 10,
+		seeds: 200,
+		minutes: 10,
+		// The portions already share the cores, and each further process must warm up.
+		command: (seed, seeds) => `npm run check -- site --jobs 1 --seed ${seed} --seeds ${seeds}`,
 	},
 	takeover: {
 		portions: 10,
