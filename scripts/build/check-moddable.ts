@@ -42,6 +42,8 @@ const OF_EXTRAS = EXTRAS.map(({ manifest }) => join(ROOT, manifest));
 const TARGETS = ["esp32/esp32c3", "esp32/esp32c6", "esp32/esp32s3"];
 /** All four chips, with either console, with settings of their own or none, and with PSRAM. */
 const BOARDS = ["esp32c3_cdc", "xiao_esp32c3", "xiao_esp32s3", "esp32c6", "m5stack_core2", "esp32s3", "wrover_kit"];
+/** `linkedBytes` of the well's plain image with release 0.6.0. It has all modules of a member, so it grows most. */
+const RELEASED_WELL_BYTES = 1_486_903;
 const PASSED = "the settings are right and the modules compile; `npm run build:esp32` makes an image";
 
 interface Case {
@@ -58,6 +60,19 @@ function settingsOf({ makefile, sdkconfig }: Build, isFirmware = true, hasMoreRa
 	return [...findPreloads(text), ...findDevice(text, read(sdkconfig), hasMoreRam), ...findStack(text), ...rainbow];
 }
 
+/** @returns the flash that the output of XS's linker takes for slots, keys, texts and preloaded bytecode */
+function linkedBytes({ linked }: Build): number {
+	const text = read(linked);
+	const { keys, slotBytes } = findLink(text);
+	const literals = [...new Set(text.match(/"(?:[^"\\\n]|\\.)*"/g))];
+	return literals.reduce((sum, each) => sum + each.replace(/\\x../g, " ").length - 1, slotBytes + 4 * keys);
+}
+
+function findGrowth(build: Build): string[] {
+	const excess = linkedBytes(build) - RELEASED_WELL_BYTES;
+	return excess > 0 ? [`the image has ${excess} bytes more than with 0.6.0, so a released program may not fit`] : [];
+}
+
 function printSizes(build: Build): void {
 	const makefile = read(build.makefile);
 	const modules = ownModules(makefile);
@@ -65,6 +80,7 @@ function printSizes(build: Build): void {
 	const { aliasBytes, keys, slotBytes } = findLink(read(build.linked));
 	console.log(`  ${bytes} bytes of bytecode in ${modules.length} modules, and ${keys} keys`);
 	console.log(`  ${slotBytes} bytes of preloaded slots in flash, and ${aliasBytes} bytes of aliases in RAM`);
+	console.log(`  ${linkedBytes(build)} bytes of flash for all that is preloaded`);
 	console.log(`  ${creationOf(makefile)}`);
 }
 
@@ -137,7 +153,9 @@ function projectCases(sdk: string, scratch: string, name: string): Case[] {
 			}
 			project ??= writeProject(scratch, name);
 			run(BALSA, ["esp32", "build", target, "--check", ...(isPlain ? ["--interpreter"] : [])], process.env, project);
-			return judge(sdk, join(project, "build/check"), join(project, "manifest.json"), target, isPlain);
+			const folder = join(project, "build/check");
+			const growth = name === "well" && isPlain ? findGrowth(buildIn(folder, target)) : [];
+			return [...judge(sdk, folder, join(project, "manifest.json"), target, isPlain), ...growth];
 		},
 	});
 	const example = join(ROOT, "examples", name, "manifest.json");
