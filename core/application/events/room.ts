@@ -2,7 +2,7 @@
  * Decides which lines give way to a new one. They do so in this order, and within each class the oldest first:
  *
  *   1. those with enough newer repeats
- *   2. other past events
+ *   2. other past events, and last of them the spare alarms
  *   3. Balsa's own active problems
  *   4. an active or recent alarm that another board's line also tells of
  *   5. the last four lines, so that a crowd of active problems leaves room for news
@@ -27,6 +27,11 @@ import {
 /** How many repeats of one event are kept when room is short. Older repeats are evicted first. */
 export const REPEATS = 3;
 const RECENT_ALARMS = 4;
+/**
+ * One occurrence gets several distinct lines if boards join it late, or record it after an outage. The lines do not show
+ * that, so from level 7 on so many further alarms stay, in case the newest four are one.
+ */
+const SPARE_ALARMS = RECENT_ALARMS - 1;
 const LAST_LINES = 4;
 /**
  * The room for active problems below level 7. They cannot be evicted there, because older firmware would add them
@@ -74,36 +79,11 @@ function withoutCopies(alarms: readonly Line[]): Line[] {
 	return kept;
 }
 
-/**
- * A board may drop out of an alarm that another one keeps, and raise it again. That gives a distinct line, but no new
- * occurrence, so it must not push an older one out.
- * @param alarms the newest first
- * @returns the lines of the newest four occurrences that are not among the newest distinct lines, and with them the other
- * boards' lines that show why
- */
-function displacedAmong(alarms: readonly Line[], distinct: readonly Line[]): Line[] {
-	if (distinct.length === alarms.length || distinct.length <= RECENT_ALARMS) return [];
-	const older: Line[] = alarms.slice().reverse();
-	const newer: Line[] = [];
-	const occurrences: Line[] = [];
-	const bridges: Line[] = [];
-	while (older.length > 0 && occurrences.length < RECENT_ALARMS) {
-		const line = older.pop() as Line;
-		const serial = serialOf(line.begin);
-		const bridge = older.find((one) => isSameSubject(one, line) && serial < (serialOf(one.end) || Infinity));
-		if (distinct.includes(line)) newer.unshift(line);
-		if (!bridge) occurrences.push(newer.find((one) => isSameSubject(one, line)) as Line);
-		else if (line === newer[0]) bridges.push(bridge);
-	}
-	const displaced = occurrences.filter((line) => distinct.indexOf(line) >= RECENT_ALARMS);
-	return displaced.length > 0 ? displaced.concat(bridges) : [];
-}
-
-function victimsAmong(lines: readonly Line[]): Line[] {
+function victimsAmong(lines: readonly Line[], sparesMax: number): Line[] {
 	const alarms = newestFirst(lines.filter(isAlarm), ({ begin }) => serialOf(begin));
 	const distinct = withoutCopies(alarms);
 	const newest = distinct.slice(0, RECENT_ALARMS);
-	const recent = displacedAmong(alarms, distinct).concat(alarms.slice(0, RECENT_ALARMS));
+	const recent = alarms.slice(0, RECENT_ALARMS);
 	const surplus: Line[] = [];
 	const past: Line[] = [];
 	const faults: Line[] = [];
@@ -121,23 +101,25 @@ function victimsAmong(lines: readonly Line[]): Line[] {
 		else if (isPast) (isRepeated ? surplus : past).push(line);
 		else (isAlarm(line) ? copies : faults).push(line);
 	}
-	return newest.concat(active, last, copies, faults, past, surplus).reverse();
+	const spares = distinct.filter((line) => past.includes(line)).slice(0, sparesMax);
+	const rest = past.filter((line) => !spares.includes(line));
+	return newest.concat(active, last, copies, faults, spares, rest, surplus).reverse();
 }
 
 /**
  * Adds a line to a shard, and evicts other lines from that shard if necessary. @returns undefined if no room can be
  * made
  */
-export function withLine(shards: Shards, added: Line, mayDropActive = false): Edit | undefined {
+export function withLine(shards: Shards, added: Line, hasPriorities = false): Edit | undefined {
 	const all = linesOf(shards);
 	const standing = all.concat(added).filter(({ end }) => end === STANDING);
-	if (!mayDropActive && added.end === STANDING && bytesOfLines(standing).length > STANDING_BYTES_MAX) return undefined;
+	if (!hasPriorities && added.end === STANDING && bytesOfLines(standing).length > STANDING_BYTES_MAX) return undefined;
 	const edits = shards.flatMap((lines, shard) => (lines ? { shard, lines: lines.concat(added) } : []));
 	const sizes = edits.map(({ lines }) => bytesOfLines(lines).length);
 	const roomy = edits.find((_, at) => sizes[at] <= SHARD_BYTES);
 	if (roomy) return roomy;
-	for (const victim of victimsAmong(all.concat(added))) {
-		if (victim === added || (victim.end === STANDING && !mayDropActive)) continue;
+	for (const victim of victimsAmong(all.concat(added), hasPriorities ? SPARE_ALARMS : 0)) {
+		if (victim === added || (victim.end === STANDING && !hasPriorities)) continue;
 		const at = edits.findIndex(({ lines }) => lines.includes(victim));
 		const { lines } = edits[at];
 		sizes[at] -= bytesOfLines(lines.splice(lines.indexOf(victim), 1)).length;

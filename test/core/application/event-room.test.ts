@@ -28,6 +28,10 @@ describe("the newest four alarms in a full list of events", () => {
 		assert.match(keptAfter("a+1 a-1 b+1 b-1 x+1 x+2 x+3 c+1 c-1 x-1 x-3 x+1 x+3 x-1 x-2 x-3"), /^abcx/);
 	});
 
+	it("stay when boards that were cut off add their lines of an alarm that has ended", () => {
+		assert.match(keptAfter("a+1 a-1 b+1 b-1 c+1 c-1 x+1 x-1 x+2 x-2 x+3 x-3 x+4 x-4"), /^abcx/);
+	});
+
 	it("stay when that alarm is older than all of them", () => {
 		assert.match(keptAfter("x+2 x+1 a+1 a-1 b+1 b-1 c+1 c-1 d+1 d-1 x-1 x+1"), /^abcdx/);
 		assert.match(keptAfter("x+2 x+1 a+1 a-1 b+1 b-1 c+1 c-1 d+1 d-1 x-1 x+1 x-1 x-2"), /^abcdx/);
@@ -37,7 +41,7 @@ describe("the newest four alarms in a full list of events", () => {
 		assert.match(keptAfter(`x+2${" x+1 x-1".repeat(12)}`), /^x{5,6}$/);
 	});
 
-	it("are the only past ones that stay", () => {
-		assert.equal(keptAfter("a+1 a-1 b+1 b-1 c+1 c-1 d+1 d-1 e+1 e-1"), "bcde");
+	it("stay with at most three older ones", () => {
+		assert.equal(keptAfter([..."abcdefghi"].map((name) => `${name}+1 ${name}-1`).join(" ")), "cdefghi");
 	});
 });
