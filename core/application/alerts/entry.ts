@@ -31,6 +31,8 @@ export type Kind = "begin" | "reminder" | "end";
 
 /** A problem counts as ended once it has been gone for this long. A restart or an election hides it for a shorter time. */
 export const END_MS = 30_000;
+/** A post that the store lacks for longer than this was sent in an outage. */
+const RECORDING_MS = 10_000;
 const DAY_MS = 86_400_000;
 
 export function isSent(state: State): boolean {
@@ -121,6 +123,16 @@ export class Entry {
 	acknowledge(): void {
 		if (isSent(this.state)) this.state = SEEN;
 		else this.isSeenEarly = true;
+	}
+
+	/**
+	 * Call it when the entry's shard has changed, but not its line. After an outage, that line may be of a later
+	 * occurrence, whose first reminder must not be lost to one from the outage.
+	 */
+	dropOutdatedReminder(nowMs: number): void {
+		const { recorded, sentMs = 0, state } = this;
+		const isReminded = state === REMINDED || state === REMINDED_AGAIN;
+		if (isReminded && recorded === SENT && nowMs >= sentMs + RECORDING_MS) this.state = SENT;
 	}
 
 	delivered(kind: Kind, nowMs: number): void {

@@ -80,7 +80,9 @@ export class Ledger {
 			// If two shards record the same problem, the shard with the lower index wins.
 			const isHere =
 				entry.shard === shard || (state !== UNSENT && (entry.recorded === UNSENT || shard < (entry.shard ?? 0)));
-			if (!isHere || (state === entry.recorded && shard === entry.shard)) continue;
+			const isSame = state === entry.recorded && shard === entry.shard;
+			if (isSame) entry.dropOutdatedReminder(nowMs);
+			if (isSame || !isHere) continue;
 			const isPost = !isFirst && state !== entry.state && state !== UNCERTAIN && state !== SEEN;
 			if (isPost) {
 				this.spend(entry, state === UNSENT ? "end" : state === SENT ? "begin" : "reminder", 1, nowMs);

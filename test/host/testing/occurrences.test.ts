@@ -99,6 +99,22 @@ describe("an occurrence of an alarm", () => {
 		}
 	});
 
+	it("is repeated although a board that was cut off has sent a reminder of the one before", async () => {
+		const { alarm, boards, posted } = await start(AT_LEVEL_7, { ...WITH_REMINDERS, ofSite: true });
+		alarm(1, "pit", "full");
+		await boards.advance(20_000);
+		boards.split(boards.all[2]);
+		alarm(1, "pit");
+		await posted("Over: pit", 2 * MINUTE_MS);
+		await posted("Still: pit: full", 2 * MINUTE_MS);
+		await boards.advance(10_000);
+		alarm(1, "pit", "again");
+		await posted("pit: again");
+		await boards.advance(5000);
+		boards.heal();
+		await posted("Still: pit: again", 3 * MINUTE_MS);
+	});
+
 	it("has its text in its end if it came and went without the internet", async () => {
 		const { alarm, boards, posted } = await start({ ...AT_LEVEL_7, boards: 1 });
 		boards.setInternet(false);
