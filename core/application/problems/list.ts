@@ -19,6 +19,7 @@ import {
 	type ProblemCode,
 	RELAYED_BYTES_MAX,
 	THE_SITE,
+	UNHEARD_MS,
 } from "../../wire/problems";
 import { textOf } from "../data";
 import { waitersIn } from "../job/waiters";
@@ -114,6 +115,8 @@ export class ProblemList implements Reader {
 	private readonly reporter: Reporter;
 	declare private site?: SiteAlarms;
 	declare private silences?: Silences | undefined;
+	/** When the first answer came after a boot or an outage, for as long as the answers may hide a dead member. */
+	declare private doubtMs?: number;
 	private followers = 0;
 	/** This board's own problems when the list was last built; undefined if the list must be built again. */
 	private own: readonly Finding[] | undefined = undefined;
@@ -158,7 +161,8 @@ export class ProblemList implements Reader {
 	/** True if the board knows that the site has no problem, apart from warnings. */
 	get isWell(): boolean {
 		const { problems } = this;
-		return problems !== undefined && (problems.length === 0 || !problems.some(isFault));
+		if (problems === undefined || this.doubtMs !== undefined) return false;
+		return problems.length === 0 || !problems.some(isFault);
 	}
 
 	/** Says what has become of a problem that the list does not have. Only a whole and recent report clears it. */
@@ -266,11 +270,19 @@ export class ProblemList implements Reader {
 		if (!this.hasMajority) this.own = undefined;
 		const silences = timeSilences(bytes, offset, offset + length, nowMs, this.hasMajority ? this.silences : undefined);
 		if (silences !== this.silences) this.silences = silences;
+		if (!this.hasMajority && levelOf(host) >= OPERATIONS_LEVEL) this.doubtMs = nowMs;
 		this.answeredMs = nowMs;
 		this.hasMajority = true;
 		this.wasRemoved = false;
 		if (compare(this.answer, 0, this.answer.length, bytes, offset, length) !== 0)
 			this.take(new Uint8Array(bytes.subarray(offset, offset + length)));
+		if (this.doubtMs !== undefined && !this.mayHideDeath(nowMs - this.doubtMs)) delete this.doubtMs;
+	}
+
+	/** A new leader needs UNHEARD_MS to tell a dead member from one that has not reported yet. */
+	private mayHideDeath(waitedMs: number): boolean {
+		const isUnsure = this.parts.some(({ at }) => this.answer[at + 1] === MEMBER_UNSURE);
+		return isUnsure && (waitedMs < UNHEARD_MS || this.silences !== undefined);
 	}
 
 	/** Forgets the other boards' problems when no leader answers, because that knowledge is outdated. */

@@ -124,6 +124,18 @@ describe("the list of problems and the fault contacts", () => {
 		await s.shows("", listeners, 0);
 	});
 
+	it("keep the contact of a restarted leader open while a member is dead", async () => {
+		const s = await ProblemSite.start({ ...AT_LEVEL_7, boards: 5, seed });
+		const [dead] = s.boards.all.filter((board) => board !== s.leader);
+		const living = s.boards.all.filter((board) => board !== dead);
+		dead.cutPower();
+		await s.shows(`NO_ANSWER at ${dead.id}`, living);
+		s.leader.powerOn();
+		assert.ok(!(await s.boards.pass(() => living.some((board) => board.pin(CONTACT) === 1), 40_000)));
+		dead.powerOn();
+		await s.shows("", s.boards.all, 10_000);
+	});
+
 	it("have a program that has ended, and one that is left out", async () => {
 		const { id, others, sick, site: s } = await site();
 		s.main = async (_, board) => board === sick && planted();
@@ -277,33 +289,37 @@ describe("the list of problems and the fault contacts", () => {
 		assert.equal(await requestsIn(20_000), 0);
 	});
 
-	it(`keep the contacts closed, and give nothing to post, for ${MINUTES} minutes of loss, elections and rolling restarts`, async function () {
-		this.timeout(60_000 + 1000 * MINUTES);
-		let restarting: Board | undefined;
-		let isWatching = false;
-		const rule = (): boolean =>
-			!isWatching || s.boards.all.every((board) => board === restarting || board.pin(CONTACT) === 1);
-		const options = { ...AT_LEVEL_6, seed, radio: "realistic" as const, rule };
-		const posting = await start(options, { alerts: { remindMinutes: 1 }, more: ({ cluster }) => cluster.lead("pump") });
-		const s: ProblemSite = posting.site;
-		const { boards } = s;
-		const random = new Random(seed);
-		for (const board of boards.all) board.setLink({ loss: 0.05 });
-		await s.shows("");
-		isWatching = true;
-		for (const endMs = boards.nowMs + 60_000 * MINUTES; boards.nowMs < endMs; ) {
-			const { leader } = s;
-			leader?.setLink({ loss: 1 });
-			await boards.advance(random.between(3000, 6000));
-			leader?.setLink({ loss: 0.05 });
-			await boards.advance(random.between(10_000, 60_000));
-			for (restarting of boards.all) {
-				await s.restart(restarting);
-				await boards.until(() => restarting?.pin(CONTACT) === 1);
+	for (const [level, wiring] of Object.entries({ 6: AT_LEVEL_6, 7: AT_LEVEL_7 }))
+		it(`keep the contacts closed, and give nothing to post, for ${MINUTES} minutes of loss, elections and rolling restarts at level ${level}`, async function () {
+			this.timeout(60_000 + 1000 * MINUTES);
+			let restarting: Board | undefined;
+			let isWatching = false;
+			const rule = (): boolean =>
+				!isWatching || s.boards.all.every((board) => board === restarting || board.pin(CONTACT) === 1);
+			const options = { ...wiring, seed, radio: "realistic" as const, rule };
+			const posting = await start(options, {
+				alerts: { remindMinutes: 1 },
+				more: ({ cluster }) => cluster.lead("pump"),
+			});
+			const s: ProblemSite = posting.site;
+			const { boards } = s;
+			const random = new Random(seed);
+			for (const board of boards.all) board.setLink({ loss: 0.05 });
+			await s.shows("");
+			isWatching = true;
+			for (const endMs = boards.nowMs + 60_000 * MINUTES; boards.nowMs < endMs; ) {
+				const { leader } = s;
+				leader?.setLink({ loss: 1 });
+				await boards.advance(random.between(3000, 6000));
+				leader?.setLink({ loss: 0.05 });
+				await boards.advance(random.between(10_000, 60_000));
+				for (restarting of boards.all) {
+					await s.restart(restarting);
+					await boards.until(() => restarting?.pin(CONTACT) === 1);
+				}
+				restarting = undefined;
+				await boards.advance(random.between(10_000, 60_000));
 			}
-			restarting = undefined;
-			await boards.advance(random.between(10_000, 60_000));
-		}
-		assert.deepEqual(posting.messages(), []);
-	});
+			assert.deepEqual(posting.messages(), []);
+		});
 });
