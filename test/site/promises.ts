@@ -143,7 +143,7 @@ const PAGE_WORKS: SitePromise = {
 
 const BOUNDS: SitePromise = {
 	sentence:
-		"When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site, a record or a further control one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage. After a restore or a recovery, the count of doses may begin again.",
+		"When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site, a record, a further control or the total of a further phase one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage. After a restore or a recovery, the count of doses may begin again.",
 	check({ garage, health, idleWrites, keys, losses, nowMs, orders, phone, plan, workMs }, _, judge) {
 		if (idleWrites > 10 * plan.boards + (plan.boards * (nowMs - workMs)) / (10 * SECOND))
 			judge.fail(`the boards have written ${idleWrites} times without a reason`);
@@ -156,7 +156,9 @@ const BOUNDS: SitePromise = {
 		// A sheet of the ledger has room for at least five lines.
 		const sheets = Math.min(5, Math.floor(phone.messages.length / 5));
 		const controls = Number(plan.hasButton) + Number(Boolean(plan.night));
-		if (keys > plan.boards * (jobs + 2) + 3 * undone + alarms + records + controls + sheets + (plan.events ? 4 : 0) + 6)
+		const totals = plan.chargers?.meter ? Math.max(0, plan.chargers.phases.length - 1) : 0;
+		const singles = alarms + records + controls + totals + sheets;
+		if (keys > plan.boards * (jobs + 2) + 3 * undone + singles + (plan.events ? 4 : 0) + 6)
 			judge.fail(`the store has ${keys} keys`);
 		const repeats = plan.queue?.countOutages ? 0 : health.dropouts;
 		for (const [at, { doses, jams }] of orders.entries())
