@@ -41,6 +41,8 @@ const NEEDED = "needed";
 const LAST_ERROR = "error";
 /** A setting, from the first retry of a program until it runs well: how many retries count for the backoff. */
 const RETRIES = "retries";
+/** A setting, while a program is left out: the revision at which its last try has crashed, if it could read the store. */
+const CRASH_REVISION = "crashRevision";
 /** A program that is tried again is listed as left out for so long, so that a failed try closes no contact. */
 const PROBATION_MS = 30_000;
 /** How often the supervisor looks whether a program that has failed has anything left to run. */
@@ -86,6 +88,7 @@ export class Supervisor extends Crashes {
 		this.ownCallbacks = platform.callbackCount();
 		if (this.count > 0) this.recallCrash();
 		if (!this.isLastTry && !this.isLooping) this.noteIfPossible("", RETRIES);
+		if (!this.isLooping) this.noteIfPossible("", CRASH_REVISION);
 		// The old image must not take the end of a trial for a crash of its own.
 		if (isOnTrial) this.noteError("");
 		else this.noteIfPossible("", LAST_ERROR);
@@ -97,6 +100,10 @@ export class Supervisor extends Crashes {
 
 	get retries(): number {
 		return Number(this.store.read(RETRIES));
+	}
+
+	get crashRevision(): number {
+		return Number(this.store.read(CRASH_REVISION) || Infinity);
 	}
 
 	/** @returns the failure for the list of problems. From OPERATIONS_LEVEL on, the restart of a retry is no new crash */
@@ -187,6 +194,8 @@ export class Supervisor extends Crashes {
 	/** Call it before a crash restarts the board. */
 	onCrash(error: string): void {
 		this.noteError(error);
+		const side = this.isLastTry ? this.runtime?.side : undefined;
+		if (side?.isMember && side.isReady) this.noteIfPossible(`${side.applied}`, CRASH_REVISION);
 	}
 
 	/** Restarts the board after a crash. */

@@ -22,7 +22,12 @@ export class Changes implements Activity {
 	readonly outlivesProgram = true;
 	private readonly runtime: Runtime;
 	private readonly keys: readonly string[];
-	private readonly program: { readonly isLeftOut: boolean; readonly retries: number; retry(retries: number): void };
+	private readonly program: {
+		readonly isLeftOut: boolean;
+		readonly retries: number;
+		readonly crashRevision: number;
+		retry(retries: number): void;
+	};
 	/** The checksum of each control's value, once it has been read. */
 	private readonly checksums: number[] = [];
 	private at = 0;
@@ -49,13 +54,18 @@ export class Changes implements Activity {
 		return this.dueMs;
 	}
 
+	/** What the program's last try has seen. The log of this boot may already have a change that came too late for it. */
+	private get triedRevision(): number {
+		return Math.min(this.runtime.side.bootRevision, this.program.crashRevision);
+	}
+
 	/** True if a person made the change on the page. The page signals that by rewriting LINKS_KEY while a program fails. */
 	private get isByPerson(): boolean {
 		const { side } = this.runtime;
-		return this.hasChanged && (side.local()?.find(bytesOf(LINKS_KEY))?.modRevision ?? 0) > side.bootRevision;
+		return this.hasChanged && (side.local()?.find(bytesOf(LINKS_KEY))?.modRevision ?? 0) > this.triedRevision;
 	}
 
-	/** @returns true if the next key has changed since the boot */
+	/** @returns true if the next key has changed since the program's last try */
 	private readNext(): boolean {
 		const { at, checksums, keys } = this;
 		const { side } = this.runtime;
@@ -65,7 +75,7 @@ export class Changes implements Activity {
 		const before = checksums[at];
 		checksums[at] = entry ? crc32c(0, entry.value, 0, entry.value.length) : -1;
 		this.at = (at + 1) % keys.length;
-		return before === undefined ? (entry?.modRevision ?? 0) > side.bootRevision : before !== checksums[at];
+		return before === undefined ? (entry?.modRevision ?? 0) > this.triedRevision : before !== checksums[at];
 	}
 
 	close(): void {

@@ -51,6 +51,35 @@ describe("the page and the alerts", () => {
 			assert.deepEqual(noted(), []);
 		});
 
+	it("try a program again, once, whose last crash came between the arrival of a change and its commit", async () => {
+		let [victim, tries] = [0, 0];
+		const { boards, put, site } = await start(
+			{},
+			{
+				entities: { speed: NUMBER },
+				more({ cluster, Timer }, board) {
+					if (board.id !== victim) return;
+					const isLast = ++tries === 5;
+					Timer.repeat(() => {
+						const raft = board.member?.raft;
+						const isArriving = cluster.get("armed") && raft && raft.log.lastIndex > raft.appliedIndex;
+						if (isLast ? isArriving : cluster.isReady) throw new Error("planted");
+					}, 2);
+				},
+			},
+		);
+		victim = 1 + (site.leader.id % 3);
+		boards.all[victim - 1].powerOn();
+		await boards.until(() => tries === 5);
+		await boards.advance(15_000);
+		await put("armed", "yes");
+		await boards.advance(1000);
+		await put("speed", "3");
+		await boards.until(() => tries === 6, 30_000);
+		await boards.advance(3 * MINUTE_MS);
+		assert.equal(tries, 6);
+	});
+
 	it("give four phones a hundred entities each within two seconds", async () => {
 		const { boards, tokens } = await start({}, { entities: { ...MANY, speed: NUMBER } });
 		await boards.advance(5000);
