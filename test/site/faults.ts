@@ -120,6 +120,8 @@ const failingHolder: SiteFault = async (stage, dice, world) => {
 		`its program ${kind}`,
 		kind === "throws" ? dice.between(500, 8000) : blockMs + dice.below(2000),
 	);
+	// A program in safe mode has not run into the trap, which must not outlast the fault.
+	if (kind !== "is held up") health.traps.delete(board.id);
 };
 
 /** A board misses writes, and then catches up over a slow link. */
