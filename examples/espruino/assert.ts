@@ -2,3 +2,7 @@
 export function assert(condition: boolean, reason: string): void {
 	if (!condition) throw new Error(reason);
 }
+
+export function nameError(error: Error, name: string): void {
+	error.name = name;
+}
