@@ -18,15 +18,16 @@ export function reportBytesAt(answer: Uint8Array, at: number): number {
 
 /**
  * Replaces each MEMBER_UNHEARD in a leader's answer by MEMBER_UNSURE, or by MEMBER_SILENT if it has lasted.
- * @param known the result for the previous answer
+ * @param known the result for the previous answer. It is changed in place, so that a dead member causes no garbage
  */
 export function timeSilences(answer: Uint8Array, offset: number, end: number, nowMs: number, known?: Silences) {
 	let silences: Silences | undefined;
 	for (let at = offset; at + MEMBER_HEAD_BYTES <= end; at += MEMBER_HEAD_BYTES + reportBytesAt(answer, at)) {
+		if (known && answer[at + 1] === MEMBER_KNOWN) known[answer[at]] = undefined;
 		const isUnheard = answer[at + 1] === MEMBER_UNHEARD;
 		const sinceMs = known?.[answer[at]] ?? (isUnheard ? nowMs - UNHEARD_MS : undefined);
-		if (sinceMs === undefined || answer[at + 1] === MEMBER_KNOWN) continue;
-		silences ??= {};
+		if (sinceMs === undefined) continue;
+		silences ??= known ?? {};
 		silences[answer[at]] = sinceMs;
 		if (isUnheard) answer[at + 1] = nowMs < sinceMs + SILENT_MS ? MEMBER_UNSURE : MEMBER_SILENT;
 	}
