@@ -6,8 +6,9 @@ import { type Finding, PROBLEM_CODES } from "../wire/problems";
 export const NAME_BYTES_MAX = 64;
 const TEXT_BYTES_MAX = 120;
 
-const MARK = "…";
-const MARK_BYTES = 3;
+/** Ends a text that was cut short. */
+export const MARK = "…";
+export const MARK_BYTES = 3;
 /** What a cut may have left of a number, or of a character. */
 const TORN = "0123456789.,:+-' \ufffd";
 

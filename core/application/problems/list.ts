@@ -4,7 +4,7 @@ import { SHARING } from "../../client/keys";
 import { bytesOf } from "../../client/recipes/names";
 import { OPERATIONS_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
 import { BAD_REQUEST, DONE } from "../../reasons";
-import { decodeReport, encodeReport, NAME_BYTES_MAX } from "../../text/problem-report";
+import { decodeReport, encodeReport, MARK_BYTES, NAME_BYTES_MAX } from "../../text/problem-report";
 import {
 	ALARM_BYTES_MAX,
 	ALL_BOARDS,
@@ -243,6 +243,12 @@ export class ProblemList implements Reader {
 		return endsAmongRaises && reportBytesAt(this.answer, at) > this.wholeBytes && !isSummary(problems[0]);
 	}
 
+	private crowdedBoards(): number[] {
+		return this.parts
+			.filter(({ at, problems }) => reportBytesAt(this.answer, at) + MARK_BYTES * problems.length > this.wholeBytes)
+			.map(({ board }) => board);
+	}
+
 	turn(own: readonly Finding[], nowMs: number): void {
 		if (!this.hasMajority) this.followJoin(nowMs);
 		if (this.hasMajority !== false && nowMs >= this.answeredMs + NO_MAJORITY_MS) this.loseMajority();
@@ -336,7 +342,7 @@ export class ProblemList implements Reader {
 			else if (problem.board !== host.id) heard.push(problem);
 		}
 		const site = levelOf(host) >= SITE_LEVEL ? this.siteAlarms : undefined;
-		site?.hear(heard);
+		site?.hear(heard, this.crowdedBoards());
 		const list = (this.site?.problems() ?? [])
 			.concat(alarms, others, full, offline, brokenPaths(misses))
 			.map((one) => this.ranked(one));

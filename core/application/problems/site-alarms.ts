@@ -12,7 +12,7 @@
  */
 import { bytesOf, keyOf } from "../../client/recipes/names";
 import { SITE_LEVEL } from "../../level";
-import { relayed } from "../../text/problem-report";
+import { MARK, relayed } from "../../text/problem-report";
 import { type Finding, type Problem, THE_SITE } from "../../wire/problems";
 import { textOf } from "../data";
 import { hasStore, levelOf } from "../member/roster";
@@ -114,17 +114,19 @@ export class SiteAlarms {
 		return true;
 	}
 
-	/** Takes the entries about these alarms in the reports of the other boards. */
-	hear(reported: readonly Problem[]): void {
+	/**
+	 * Takes the entries about these alarms in the reports of the other boards.
+	 * @param crowded the boards whose reports may have had no room for a text
+	 */
+	hear(reported: readonly Problem[], crowded: readonly number[]): void {
 		for (const alarm of this.alarms) alarm.heard = undefined;
 		this.standing = reported.filter(({ code }) => code !== "SITE_CLEARED").map(({ name }) => name);
 		for (const one of reported) {
 			const alarm = one.code === "SITE_CLEARED" ? this.find(one.name) : this.alarmOf(one.name, 2 * ALARMS_MAX);
 			if (alarm === undefined || alarm.heard === "SITE_RAISED") continue;
 			if (one.code !== "SITE_HELD" || !alarm.heard) alarm.heard = one.code;
-			// A crowded report shortens its texts, or has none.
-			const isWhole = one.text !== "" && !one.text.endsWith("…");
-			const isNews = one.code === "SITE_RAISED" && alarm.word !== "SITE_RAISED" && isWhole;
+			const isLost = (one.text === "" || one.text === MARK) && crowded.includes(one.board);
+			const isNews = one.code === "SITE_RAISED" && alarm.word !== "SITE_RAISED" && !isLost;
 			if (isNews || alarm.text === "") alarm.text = one.text;
 		}
 		const hashes = reported

@@ -25,6 +25,15 @@ describe("an alarm of the site", () => {
 		assert.deepEqual([messages(), boards.all[0].cluster.get(KEY)], [["pit: full", "Over: pit"], undefined]);
 	});
 
+	it("has its newest text on the other boards, also if that is empty or shortened", async () => {
+		const { alarm, boards, site } = await startSite();
+		for (const [text, shown = text] of [["full"], [""], ["wet"], ["x".repeat(200), `${"x".repeat(117)}…`]]) {
+			alarm(2, "pit", text);
+			await boards.advance(20_000);
+			for (const at of [0, 2]) assert.equal(site.lists.get(boards.all[at])?.at(-1)?.[0].text, shown);
+		}
+	});
+
 	it("stands while one board raises it, and no earlier word ends it when that board restarts", async () => {
 		const { alarm, alarms, boards, messages, site } = await startSite();
 		alarm(1, "pit");
