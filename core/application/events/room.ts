@@ -29,7 +29,7 @@ export const REPEATS = 3;
 const RECENT_ALARMS = 4;
 /**
  * One occurrence gets several distinct lines if boards join it late, or record it after an outage. The lines do not show
- * that, so from level 7 on so many further alarms stay, in case the newest four are one.
+ * that, so this many further alarms stay, in case the newest four are one.
  */
 const SPARE_ALARMS = RECENT_ALARMS - 1;
 const LAST_LINES = 4;
@@ -79,7 +79,7 @@ function withoutCopies(alarms: readonly Line[]): Line[] {
 	return kept;
 }
 
-function victimsAmong(lines: readonly Line[], sparesMax: number): Line[] {
+function victimsAmong(lines: readonly Line[]): Line[] {
 	const alarms = newestFirst(lines.filter(isAlarm), ({ begin }) => serialOf(begin));
 	const distinct = withoutCopies(alarms);
 	const newest = distinct.slice(0, RECENT_ALARMS);
@@ -101,7 +101,7 @@ function victimsAmong(lines: readonly Line[], sparesMax: number): Line[] {
 		else if (isPast) (isRepeated ? surplus : past).push(line);
 		else (isAlarm(line) ? copies : faults).push(line);
 	}
-	const spares = distinct.filter((line) => past.includes(line)).slice(0, sparesMax);
+	const spares = distinct.filter((line) => past.includes(line)).slice(0, SPARE_ALARMS);
 	const rest = past.filter((line) => !spares.includes(line));
 	return newest.concat(active, last, copies, faults, spares, rest, surplus).reverse();
 }
@@ -110,16 +110,16 @@ function victimsAmong(lines: readonly Line[], sparesMax: number): Line[] {
  * Adds a line to a shard, and evicts other lines from that shard if necessary. @returns undefined if no room can be
  * made
  */
-export function withLine(shards: Shards, added: Line, hasPriorities = false): Edit | undefined {
+export function withLine(shards: Shards, added: Line, mayDropActive = false): Edit | undefined {
 	const all = linesOf(shards);
 	const standing = all.concat(added).filter(({ end }) => end === STANDING);
-	if (!hasPriorities && added.end === STANDING && bytesOfLines(standing).length > STANDING_BYTES_MAX) return undefined;
+	if (!mayDropActive && added.end === STANDING && bytesOfLines(standing).length > STANDING_BYTES_MAX) return undefined;
 	const edits = shards.flatMap((lines, shard) => (lines ? { shard, lines: lines.concat(added) } : []));
 	const sizes = edits.map(({ lines }) => bytesOfLines(lines).length);
 	const roomy = edits.find((_, at) => sizes[at] <= SHARD_BYTES);
 	if (roomy) return roomy;
-	for (const victim of victimsAmong(all.concat(added), hasPriorities ? SPARE_ALARMS : 0)) {
-		if (victim === added || (victim.end === STANDING && !hasPriorities)) continue;
+	for (const victim of victimsAmong(all.concat(added))) {
+		if (victim === added || (victim.end === STANDING && !mayDropActive)) continue;
 		const at = edits.findIndex(({ lines }) => lines.includes(victim));
 		const { lines } = edits[at];
 		sizes[at] -= bytesOfLines(lines.splice(lines.indexOf(victim), 1)).length;
