@@ -150,7 +150,7 @@ export class Arena implements Engine {
 	// Putting.
 
 	overwrite(command: Float64Array, bytes: Uint8Array, end: number, revision: number, reply: Reply): boolean {
-		const { keys } = this;
+		const keys = this.keys;
 		const key = command[KEY_OFFSET];
 		const keyLength = command[KEY_LENGTH];
 		// `keys.find` is inlined here to save the call.
@@ -193,15 +193,19 @@ export class Arena implements Engine {
 		reply: Reply,
 	): void {
 		// This function repeats `History.add` on purpose: every put runs it, and on an interpreter each call would cost time.
-		const { history, keys } = this;
+		// Destructuring would too.
+		const history = this.history;
+		const keys = this.keys;
 		const before = keys.pairLengths[slot];
 		const version = keys.versions[slot];
 		const createRevision = keys.createRevisions[slot];
 		const leaseBefore = keys.leases[slot];
-		const { capacity } = history;
+		const capacity = history.capacity;
 		if (history.count === capacity || history.used + before > history.usedMax) history.makeRoom(revision, before);
 		if (history.compacted < revision) {
-			const { count, end, numbers } = history;
+			const count = history.count;
+			const end = history.end;
+			const numbers = history.numbers;
 			let event = history.first + count;
 			if (event >= capacity) event -= capacity;
 			const start = end + before > history.ringEnd ? history.ringStart : end;
