@@ -80,8 +80,13 @@ class History {
 		return span !== undefined && (span.isListed = true);
 	}
 
+	/** Reads a copy only when the earlier events are judged, because it may already have merged or dropped their lines. */
+	*news({ all }: Boards, world: World): Generator<SiteEvent> {
+		for (const board of all) yield* this.#newsOf(board, world);
+	}
+
 	/** @returns the events that a board's copy has for the first time, in the order of their writes */
-	news(board: Board, world: World): SiteEvent[] {
+	#newsOf(board: Board, world: World): SiteEvent[] {
 		const { losses, nowMs } = world;
 		const view = board.runtime?.view(PREFIX);
 		if (!view || view.revision <= this.#revision || board.member?.work.isMidway) return [];
@@ -181,7 +186,7 @@ export const TRUE_EVENTS: SitePromise = {
 		const history = histories.get(judge) ?? new History(boards);
 		histories.set(judge, history);
 		for (const fact of factsOf(world, boards)) history.note(fact, nowMs);
-		for (const event of boards.all.flatMap((board) => history.news(board, world))) {
+		for (const event of history.news(boards, world)) {
 			const atMs = event.utcMs === null ? undefined : event.utcMs - boards.network.startMs;
 			world.onEvent(`  the list gets "${event.message}" with the time ${atMs}`);
 			world.noteWork();
