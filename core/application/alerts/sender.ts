@@ -331,11 +331,17 @@ class Sender implements Activity, Reminders {
 		this.savedState.save(this.nowMs);
 		const isMissed = ledger.hasPriorities && entry.isMissed;
 		const ending = isMissed ? "missed" : this.list.isUnwatched(entry.problem) ? "unwatched" : undefined;
-		const problem = this.seen?.includes(entry.problem) ? entry.problem : { ...entry.problem, isLastKnown: true };
+		const isListed = this.seen?.includes(entry.problem);
+		const problem = isListed ? entry.problem : { ...entry.problem, isLastKnown: true };
 		const post = this.wording.post(kind, problem, ledger.copyOf(entry), ending);
 		this.post(this.problemsUrl, post, (outcome, nowMs) => {
 			ledger.settle(entry, kind, outcome, nowMs);
 			if (this.lacksMajority && isSent(entry.state)) entry.isSentAlone = true;
+			// The post was about an occurrence that is over, so it must not count for the next one.
+			if (entry.isSentAlone && isMissed && !isListed && isDelivered(outcome)) {
+				entry.see("unknown", nowMs);
+				entry.close();
+			}
 			if (isDelivered(outcome)) return;
 			this.lastFailure = outcome;
 			// Many posts that fail must not come in a burst.

@@ -25,6 +25,26 @@ async function tapSeen({ ask, boards, page }: Site): Promise<void> {
 }
 
 describe("an occurrence of an alarm", () => {
+	for (const returns of [true, false])
+		it(`that is posted late, without a majority, ${returns ? "does not hide the next one" : "gets its end"}`, async () => {
+			const { alarm, boards, messages, posted, server } = await start(AT_LEVEL_7, { ofSite: true });
+			server.answer = () => 504;
+			for (const text of ["full", undefined]) {
+				alarm(1, "pit", text);
+				await boards.advance(MINUTE_MS);
+			}
+			for (const board of boards.all.slice(1)) board.cutPower();
+			await boards.advance(MINUTE_MS);
+			server.answer = () => 200;
+			await posted("pit: full", 6 * MINUTE_MS);
+			await boards.advance(3 * MINUTE_MS);
+			if (returns) alarm(1, "pit", "full again");
+			for (const board of boards.all.slice(1)) board.powerOn();
+			await boards.advance(2 * MINUTE_MS);
+			const told = messages().filter((message) => message.includes("pit"));
+			assert.deepEqual(told, ["pit: full", returns ? "pit: full again" : "Over: pit"]);
+		});
+
 	it('ends its "Seen", although the limit holds its end back', async () => {
 		const site = await start(AT_LEVEL_6, { ...WITH_REMINDERS, ofSite: true });
 		const { alarm, boards, messages, posted } = site;
