@@ -142,7 +142,7 @@ export class Invariants {
 	 * was never committed then, and restarts after the snapshot.
 	 */
 	private hasRestarted(seen: Seen, { snapshotIndex, snapshotTerm }: Journal): boolean {
-		return snapshotIndex > seen.snapshotIndex && seen.terms[snapshotIndex - this.ledger.origin - 1] !== snapshotTerm;
+		return snapshotIndex > seen.commitIndex && seen.terms[snapshotIndex - this.ledger.origin - 1] !== snapshotTerm;
 	}
 
 	lostPower(node: SimulatedNode): void {

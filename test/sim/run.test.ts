@@ -16,6 +16,10 @@ describe("runs of the simulator", () => {
 			assert.doesNotThrow(() => simulate(drawOptions(seed, { engines: true })), `seed ${seed}`);
 	});
 
+	it("let a deposed leader drop its uncommitted log, if its power fails just after it has stored a snapshot", () => {
+		assert.doesNotThrow(() => simulate(drawOptions(856_357_440, { hints: true })));
+	});
+
 	it("have every fault within 150 seeds", () =>
 		reach(seedsUpTo(150), {}, (sum) => {
 			// If a fault never happened, the run shows nothing about it.
