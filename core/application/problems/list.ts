@@ -346,8 +346,10 @@ export class ProblemList implements Reader {
 		const list = (this.site?.problems() ?? [])
 			.concat(alarms, others, full, offline, brokenPaths(misses))
 			.map((one) => this.ranked(one));
-		// A list without faults says that all is well, which only a leader and the store can confirm.
-		if (!list.some(isFault) && (!this.hasMajority || site?.isKnown === false)) this.problems = undefined;
+		// A list without faults says that all is well, which only a leader and the store can confirm. A joining board
+		// does not know the level yet, and so has ignored the site's alarms.
+		const isComplete = this.hasMajority && this.level > 0 && site?.isKnown !== false;
+		if (!isComplete && !list.some(isFault)) this.problems = undefined;
 		else if (!this.problems || !isSame(list, this.problems)) this.problems = Object.freeze(list);
 	}
 
