@@ -15,7 +15,7 @@ interface Press {
 interface Owner {
 	readonly nowMs: number;
 	/** The owner taps "Seen" below these problems. @returns what to call if the page confirms it */
-	tapSeen(subjects: readonly string[]): () => void;
+	tapSeen(problems: State["problems"]): () => void;
 }
 
 export class Browser {
@@ -71,7 +71,7 @@ export class Browser {
 
 	*#tap(board: Board, { entities, problems, reminds }: State, query: string): Generator {
 		if (this.taps.delete("Seen") && reminds) {
-			const confirm = this.#owner.tapSeen(problems.map(subjectOf));
+			const confirm = this.#owner.tapSeen(problems);
 			if ((yield* request(board, `POST /seen?${query}`)) !== undefined) confirm();
 		} else if (this.taps.delete("button")) {
 			const press = { confirmedMs: Infinity, hasActed: false };

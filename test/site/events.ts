@@ -25,6 +25,11 @@ interface Span {
 	isListed?: boolean;
 }
 
+interface Listed {
+	readonly event: SiteEvent;
+	readonly serial: number;
+}
+
 function problemOf({ board, code, name }: SiteEvent): string {
 	return `${board} ${code} ${name}`;
 }
@@ -100,17 +105,17 @@ class History {
 		if (losses > this.#losses) {
 			// A new cluster goes on from an earlier list.
 			this.#serial = Math.min(this.#serial, listed.at(-1)?.serial ?? 0);
-			for (const problem of this.#last.keys()) this.#last.set(problem, { kind: "unknown", fromMs: 0 });
+			const restored = listed.filter(({ serial }) => serial <= this.#serial);
+			for (const problem of [...this.#last.keys(), ...restored.map(({ event }) => problemOf(event))])
+				this.#last.set(problem, { kind: "unknown", fromMs: 0 });
+			this.#noteActive(restored);
 			this.#losses = losses;
 		}
 		this.#followActive(listed);
 		const found = listed.filter(({ serial }) => serial > this.#serial);
 		this.#serial = found.at(-1)?.serial ?? this.#serial;
-		for (const { event, serial } of found) {
-			this.#listedMs.set(serial, nowMs);
-			if (event.kind === "begun") this.#active.set(problemOf(event), serial);
-			else this.#active.delete(problemOf(event));
-		}
+		for (const { serial } of found) this.#listedMs.set(serial, nowMs);
+		this.#noteActive(found);
 		const active = lines.filter(({ end }) => end === STANDING);
 		world.isListCrowded = active.map(textOfLine).join("").length > CROWDED_BYTES;
 		world.listedAlarms = listed
@@ -119,8 +124,14 @@ class History {
 		return found.map(({ event }) => event);
 	}
 
+	#noteActive(listed: readonly Listed[]): void {
+		for (const { event, serial } of listed)
+			if (event.kind === "begun") this.#active.set(problemOf(event), serial);
+			else this.#active.delete(problemOf(event));
+	}
+
 	/** A full list may drop an active problem, and a problem of one board may become that of the site. */
-	#followActive(listed: readonly { event: SiteEvent; serial: number }[]): void {
+	#followActive(listed: readonly Listed[]): void {
 		for (const [problem, serial] of this.#active) {
 			const event = listed.find((one) => one.serial === serial)?.event;
 			if (event && (event.board !== 0 || problemOf(event) === problem)) continue;

@@ -30,7 +30,7 @@ async function updateAndReturn(operator: Operator): Promise<void> {
 	await hear("room0", "begun");
 	await stage.pass(22_000);
 	browser.taps.add("Seen");
-	await boards.until(() => room.current?.seenMs !== Infinity);
+	await boards.until(() => room.current?.seenMs.size !== 0);
 
 	// Today's firmware cannot deliver this alarm, which is over when the old firmware takes its place.
 	await install(undefined);

@@ -50,7 +50,7 @@ const NEWS: SitePromise = {
 			for (const [at, one] of occurrences.entries())
 				for (const id of one.heardMs === Infinity && (phone.answers || !one.needsRetry) ? tellersOf(one, boards) : []) {
 					const isActive = one === current && raisers.has(id);
-					const mayMerge = phone.says(subject) && occurrences[at - 1]?.seenMs === Infinity;
+					const mayMerge = phone.says(subject) && occurrences[at - 1]?.seenMs.size === 0;
 					const isOwed = isPunctual(world, isActive && !mayMerge ? 32 : 16) || (at === 0 && isActive && !plan.old);
 					if (isOwed && (isActive || (phone.answers && health.isCalm && health.works(id))))
 						judge.allow(PATIENCE_MS, `board ${id} is silent about occurrence ${at + 1} of ${subject}`);
@@ -78,10 +78,11 @@ const REMINDERS: SitePromise = {
 };
 
 const SEEN: SitePromise = {
-	sentence: 'A minute after the page has confirmed "Seen", no board of the majority reminds of that occurrence.',
+	sentence:
+		'A minute after the page has confirmed "Seen", no board of the majority reminds of an alarm that it showed.',
 	check({ health, nowMs, plan, posted, sensors }, _, judge) {
-		for (const { reminder, sender, subject } of plan.freeKeys === undefined ? posted : []) {
-			const seenMs = sensors.find((sensor) => sensor.subject === subject)?.current?.seenMs ?? Infinity;
+		for (const { board, reminder, sender, subject } of plan.freeKeys === undefined ? posted : []) {
+			const seenMs = sensors.find((sensor) => sensor.subject === subject)?.current?.seenMs.get(board) ?? Infinity;
 			if (reminder && nowMs > seenMs + MINUTE && health.isCalm && health.workedMs(sender) > MINUTE)
 				judge.fail(`board ${sender} reminds of ${subject}, which was seen`);
 		}

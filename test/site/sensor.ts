@@ -42,8 +42,8 @@ export class Occurrence {
 	mayHaveWaited = false;
 	/** True once the owner has tapped "Seen", whatever the page has answered. */
 	isTapped = false;
-	/** When the page confirmed that, unless there has been news since. */
-	seenMs = Infinity;
+	/** By board whose alarm the page showed, or 0 for the site: when it confirmed that, unless there has been news since. */
+	readonly seenMs = new Map<number, number>();
 
 	constructor(begin: Begin) {
 		this.begin = begin;
@@ -123,7 +123,7 @@ export class Sensor {
 		for (const one of this.occurrences)
 			if (state === "begun" || one !== current || this.raisers.size === 0) one.heardMs = Math.min(one.heardMs, nowMs);
 		if (!reminder) this.newsMs = nowMs;
-		if (current && !reminder) current.seenMs = Infinity;
+		if (!reminder) current?.seenMs.clear();
 		if (current && state === "begun" && (reminder || nowMs > current.heardMs + remindMs)) current.isReminded = true;
 	}
 }

@@ -6,6 +6,7 @@ import { AIMS, scriptedNight } from "./aims";
 import { MUTANTS, NIGHT_MUTANTS, OPERATED_MUTANTS, withMutant } from "./mutants";
 import { drawLife, drawPlan, type Plan } from "./plan";
 import { type RunOptions, runSite } from "./run";
+import type { Spell } from "./timetable";
 
 async function pass(plan: Plan, options?: RunOptions) {
 	const { failure, figures } = await runSite(plan, options);
@@ -49,6 +50,22 @@ describe("the simulator of whole sites", function () {
 			}));
 
 	it("lists no event twice while many alarms fill the list", () => pass(drawLife(27010245)));
+
+	it("follows an event that a restore makes active again, and that several boards then share (needs git)", () =>
+		pass(drawLife(884823493)));
+
+	it("keeps the contact of a joining board open during an alarm of the site (needs git)", () =>
+		pass(drawLife(884823178)));
+
+	it('expects a reminder of a dead board\'s alarm that the page did not show at "Seen"', () => {
+		const spells: Spell[] = [
+			["alarm", 1, 0, 999],
+			["no power", 1, 12, 70],
+			["no power", 2, 12, 260],
+		];
+		const alarms = { rooms: 1, hasLongNames: false, areOfHolder: false, smokeBoard: 1, site: undefined };
+		return pass(scriptedNight({ seconds: 280, seenSeconds: 40, spells }, { alarms, boards: 3 }));
+	});
 
 	it("keeps the promises in a live replacement", () => pass(operated("live replacement")));
 

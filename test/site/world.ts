@@ -1,5 +1,6 @@
 /** Everything around the boards: the machines, the sensors and the owner. */
 import type { Post } from "../../core/application/alerts/post";
+import type { State } from "../../core/application/page/protocol";
 import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
 import { Browser } from "./browser";
@@ -114,15 +115,16 @@ export class World {
 		return 60_000 * (this.plan.remindMinutes ?? Infinity);
 	}
 
-	tapSeen(subjects: readonly string[]): () => void {
+	tapSeen(problems: State["problems"]): () => void {
 		const { nowMs, sensors } = this;
 		this.note('the owner taps "Seen"');
 		for (const { current } of sensors) if (current) current.isTapped = true;
 		return () => {
 			// The board that serves the page may not know of a post that has only just arrived.
 			for (const { current, isRaised, newsMs, subject } of sensors)
-				if (current && isRaised && subjects.includes(subject) && newsMs < nowMs - 20_000)
-					current.seenMs = Math.min(current.seenMs, nowMs);
+				for (const { board } of problems.filter((problem) => subjectOf(problem) === subject))
+					if (current && isRaised && newsMs < nowMs - 20_000 && !current.seenMs.has(board))
+						current.seenMs.set(board, nowMs);
 		};
 	}
 
