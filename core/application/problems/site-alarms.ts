@@ -156,13 +156,14 @@ export class SiteAlarms {
 	private lookAtEach(own: readonly Finding[], isSure: boolean): Finding[] {
 		const { arePlain } = this;
 		if (!arePlain) this.advance(isSure, this.runtime.nowMs);
-		// A long report is truncated, so the entries that can raise or end an alarm come first.
+		// A long report is truncated, so the entries that can raise or end an alarm come first. The board ends a stored
+		// alarm by itself. That can wait for hours, and must not displace the board's own problems.
 		const raised: Finding[] = [];
 		const cleared: Finding[] = [];
 		const rest: Finding[] = [];
-		for (const { heard, isHeld, name, text, word } of this.alarms) {
+		for (const { heard, isHeld, name, revision, text, word } of this.alarms) {
 			if (arePlain || word === "SITE_RAISED") raised.unshift({ code: arePlain ? "ALARM" : "SITE_RAISED", name, text });
-			else if (word && heard !== "SITE_RAISED") cleared.unshift({ code: word, name, text });
+			else if (word && heard !== "SITE_RAISED") (revision === 0 ? cleared : rest).unshift({ code: word, name, text });
 			else if (word || isHeld) rest.push({ code: word ?? "SITE_HELD", name, text });
 		}
 		return raised.concat(cleared, own, rest);

@@ -103,6 +103,26 @@ describe("an alarm of the site", () => {
 		assert.equal(revision() - before, 2 * (16 + 2) + 1);
 	});
 
+	it("does not hide a plain alarm from the other boards while its end waits for the limit", async () => {
+		const { alarm, boards, put, site } = await start(AT_LEVEL_6, {
+			ofSite: true,
+			more({ alarm, cluster }) {
+				cluster.watch("smoke", (_, text) => cluster.id === 1 && alarm(cluster, "smoke", text));
+			},
+		});
+		const listed = () => site.lists.get(boards.all[1])?.at(-1) ?? [];
+		for (const text of ["cold", undefined, "cold", undefined])
+			for (let room = 0; room < 16; room++) {
+				alarm(1, `room ${room} `.padEnd(32, "x"), text);
+				await boards.advance(4000);
+			}
+		await put("smoke", "thick");
+		await boards.advance(10_000);
+		assert.ok(listed().length > 8 && listed().some(({ name }) => name === "smoke"), JSON.stringify(listed()));
+		const { length } = listed();
+		await boards.until(() => listed().length < length, 11 * MINUTE_MS);
+	});
+
 	it("is one of its board beyond the sixteenth", async () => {
 		const { alarm, alarms, boards, site } = await startSite();
 		for (let at = 0; at < 17; at++) alarm(2, `the sensor in the room number ${at}`, "cold");
