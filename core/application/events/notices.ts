@@ -133,9 +133,10 @@ export class Notices {
 	 */
 	readLines(lines: readonly Line[], members: readonly number[], nowMs: number): void {
 		// Any board may record the end of a removed board's problems, unless a new member has taken over its id.
-		const isShared = ({ board, kind }: Line) => !members.includes(board) || kind === kindOf("NO_ANSWER");
-		const standing = lines.filter((line) => line.end === STANDING && (line.board === this.id || isShared(line)));
-		this.all = this.all.filter((notice) => {
+		const isShared = ({ board, kind }: Cause) => !members.includes(board) || kind === kindOf("NO_ANSWER");
+		const mayRecord = (cause: Cause) => cause.board === this.id || isShared(cause);
+		const standing = lines.filter((line) => line.end === STANDING && mayRecord(line));
+		this.all = this.all.filter(mayRecord).filter((notice) => {
 			if (!notice.isProblem)
 				return !lines.some((one) => isSameCause(one, notice) && serialOf(one.begin) === notice.serial);
 			if (!notice.isListed) return !standing.some((line) => this.isPartOf(notice, line));
