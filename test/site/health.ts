@@ -32,6 +32,8 @@ export class Health {
 	sickSinceMs = Infinity;
 	/** True once a program has thrown, or has hung. */
 	hasFailed = false;
+	/** True while the operator's computer runs a witness. */
+	hasWitness = false;
 	readonly sick = new Set<number>();
 	readonly worn = new Set<number>();
 	/** The boards whose program has thrown, and has not been started again. */
@@ -41,6 +43,8 @@ export class Health {
 	readonly #boots = new Map<Board, number>();
 	/** By id: since when the board has worked. */
 	readonly #sinceMs: number[] = [];
+	/** By id: where the board's log has ended when it last ran. */
+	readonly #lastIndexes: number[] = [];
 	#nowMs = 0;
 
 	strike(id: number, place: Place, timer: Delays): void {
@@ -77,13 +81,20 @@ export class Health {
 		return board.isOn && isSameBoot && !this.sick.has(board.id) && board.chip.busyUntilMs < nowMs + HANG_MS;
 	}
 
+	/** A witness refuses its vote if it knows an entry that only a missing board has (docs/witnesses.md). */
+	#mayWitnessRefuse(members: readonly Board[], reachable: readonly Board[]): boolean {
+		for (const { id, member } of members) if (member) this.#lastIndexes[id] = member.raft.log.lastIndex;
+		const lastIndexOf = (boards: readonly Board[]) => Math.max(...boards.map(({ id }) => this.#lastIndexes[id] ?? 0));
+		return lastIndexOf(members) > lastIndexOf(reachable);
+	}
+
 	update({ network: { members }, nowMs }: Boards): void {
 		const reachable = members.filter((board) => this.isAwake(board, nowMs) && !board.isCutOff);
 		const working = reachable.filter(({ id }) => !this.crashed.has(id));
 		const dropouts = this.working.filter((board) => !working.includes(board)).length;
-		this.hasMajority =
-			2 * reachable.length > members.length && this.reachable.every((board) => reachable.includes(board));
-		this.isCalm = 2 * working.length > members.length && dropouts === 0;
+		const voters = members.length + Number(this.hasWitness && this.#mayWitnessRefuse(members, reachable));
+		this.hasMajority = 2 * reachable.length > voters && this.reachable.every((board) => reachable.includes(board));
+		this.isCalm = 2 * working.length > voters && dropouts === 0;
 		this.isWhole = working.length === members.length;
 		this.dropouts += dropouts;
 		this.dark = members.filter(({ isOn }) => !isOn);

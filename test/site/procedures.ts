@@ -122,10 +122,12 @@ const witness: Procedure = async (operator) => {
 	const address = `${computer.address}:7000`;
 	await operator.balsa(["format", "--join", "--witness", ...own, "--profile", "A", "--cluster-id", cluster]);
 	const server = computer.start(["serve", ...own, "--peers", `${WITNESS}=${address}`]);
+	world.health.hasWitness = true;
 	await operator.balsa(["member", "add", WITNESS, "--address", address], /ALREADY_A_MEMBER/);
 	await FAULTS[dice.pick("takeover", "blackout", "late boot")](stage, dice, world);
 	await victims(stage, dice, world);
 	await operator.balsa(["member", "remove", WITNESS], NO_MEMBER);
+	world.health.hasWitness = false;
 	computer.signals.emit("SIGINT");
 	await stage.boards.until(() => server.exitCode !== undefined);
 	assert.equal(server.exitCode, 0, server.errors);

@@ -67,6 +67,8 @@ describe("the simulator of whole sites", function () {
 		return pass(scriptedNight({ seconds: 280, seenSeconds: 40, spells }, { alarms, boards: 3 }));
 	});
 
+	it("expects no work while a witness waits for the board that has the single copy", () => pass(drawLife(499001336)));
+
 	it("keeps the promises in a live replacement", () => pass(operated("live replacement")));
 
 	it("adds a member although all addresses in the operator's shell are out of date", () =>
