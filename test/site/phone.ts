@@ -36,7 +36,7 @@ export class Phone {
 	readonly faults = new Set<ServerFault>();
 	/** By subject: the boards on which the owner believes it to stand. */
 	readonly words = new Map<string, Set<number>>();
-	/** The subjects whose begin a new cluster may not know of, so that it posts no end. */
+	/** The subjects whose begin no member may know of, so that none posts an end. */
 	readonly forgotten = new Set<string>();
 	/** Once it is set, no other URL leads here. */
 	url: string | undefined;
@@ -69,6 +69,13 @@ export class Phone {
 
 	loseLedger(): void {
 		for (const subject of this.words.keys()) this.forgotten.add(subject);
+	}
+
+	/** A full store records no post, so a board that leaves takes its own with it. */
+	loseSender(id: number): void {
+		if (this.#plan.freeKeys === undefined) return;
+		const senders = new Map(this.messages.map(({ sender, subject }) => [subject, sender]));
+		for (const [subject, sender] of senders) if (sender === id && this.says(subject)) this.forgotten.add(subject);
 	}
 
 	/** @returns the outcome for the board */

@@ -29,6 +29,7 @@ async function remove(operator: Operator, board: Board): Promise<void> {
 	const { network } = operator.stage.boards;
 	network.members = network.members.filter((other) => other !== board);
 	await operator.balsa(["member", "remove", board.id], NO_MEMBER);
+	operator.world.phone.loseSender(board.id);
 }
 
 /** docs/esp32.md#add-or-replace-one-board */

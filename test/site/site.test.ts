@@ -69,6 +69,8 @@ describe("the simulator of whole sites", function () {
 
 	it("expects no work while a witness waits for the board that has the single copy", () => pass(drawLife(499001336)));
 
+	it("expects no end of an alarm that only a removed board remembers", () => pass(drawLife(308454311)));
+
 	it("keeps the promises in a live replacement", () => pass(operated("live replacement")));
 
 	it("adds a member although all addresses in the operator's shell are out of date", () =>
