@@ -128,7 +128,7 @@ const TRUE_WORDS: SitePromise = {
 
 const PAGE_WORKS: SitePromise = {
 	sentence:
-		"While a majority has power and Wi-Fi, the page answers within 30 s, and a change reaches each board within a minute. Hangs, a full heap and a full store are excepted. A crashed program on a board of the last release may need its next try, after five minutes.",
+		"While a majority has power and Wi-Fi, the page answers within 30 s, and a change reaches each board within a minute. Hangs, a full heap and a full store are excepted. A crashed program may need its next try, after five minutes, if its board or that of the page runs the last release.",
 	check({ browser, displays, health, plan }, _, judge) {
 		if (!browser.isOpen || !health.hasMajority || plan.freeKeys !== undefined) return;
 		const { problems, shown, wish } = browser;
@@ -138,9 +138,12 @@ const PAGE_WORKS: SitePromise = {
 		const lacksWish = (id: number) => displays.get(id) !== wish && !(isFatal && !displays.has(id));
 		if (wish === undefined) return;
 		const lacking = health.reachable.filter(({ id }) => lacksWish(id));
-		if (shown !== wish || lacking.some(({ id, sources }) => !(sources && health.crashed.has(id))))
+		if (
+			shown !== wish ||
+			lacking.some(({ id, sources }) => !((sources || browser.isUnmarked) && health.crashed.has(id)))
+		)
 			judge.allow(MINUTE, `the setting ${wish} does not arrive`);
-		else if (lacking.length > 0) judge.allow(PATIENCE_MS, `the setting ${wish} does not reach an old board`);
+		else if (lacking.length > 0) judge.allow(PATIENCE_MS, `the setting ${wish} does not arrive beside an old board`);
 	},
 };
 

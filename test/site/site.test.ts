@@ -71,6 +71,9 @@ describe("the simulator of whole sites", function () {
 
 	it("expects no end of an alarm that only a removed board remembers", () => pass(drawLife(308454311)));
 
+	it("lets a crashed program back off if an old board has taken the owner's change (needs git)", () =>
+		pass(drawLife(208863662)));
+
 	it("keeps the promises in a live replacement", () => pass(operated("live replacement")));
 
 	it("adds a member although all addresses in the operator's shell are out of date", () =>
