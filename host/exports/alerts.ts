@@ -35,7 +35,9 @@ export type { AlertOptions };
  *   held back after 16. A problem with a new name still goes out at once, from a reserve of 24 that gains one every two
  *   hours. Together that makes 212 posts a day.
  * - From level 7 on, the limit does not hold back the first 12 begins, 12 reminders and 12 ends of the program's alarms, and
- *   then one of each every 40 minutes. Other posts wait longer for it, and a single day can have 36 more.
+ *   then one of each every 40 minutes. Other posts wait longer for it, and a single day can have 36 more. While the store
+ *   records no posts, each member has those 36, and the 40 minutes are multiplied by the number of members. Many alarms
+ *   can then take a site beyond 250 posts a day.
  * - A message may come more than once if a sender dies, an answer is lost, or the store is full. A post that the store
  *   cannot record counts towards the limit once for each member. The reserve then grows so far that a board can post 17
  *   problems. If all boards of a large site do that, five stay below 250 a day, but six may not.

@@ -9,6 +9,7 @@
  *
  * A begin is the first post about a problem, and it is news if no board has posted that code and name (its subject).
  * The first two buckets allow 212 posts a day. A quota adds no tokens, but lets a post borrow from the common bucket.
+ * While each member sends its own copy of a post, the members share what the quotas gain.
  */
 import { crc32c } from "../../bytes";
 import { countedBytes } from "../../text/problem-report";
@@ -92,15 +93,23 @@ export class Budget {
 	 * them.
 	 */
 	raiseCost(members: number, nowMs: number): void {
-		this.cost = members;
+		this.setCost(members, nowMs);
 		if (this.unrecorded > 0) this.common.spend(nowMs, this.unrecorded * (members - 1), BURST + members);
 		this.unrecorded = 0;
+	}
+
+	/** Keeps the number of posts that each quota has left. */
+	setCost(cost: number, nowMs: number): void {
+		if (cost === this.cost) return;
+		for (const quota of this.quotas)
+			if (quota.paidMs > nowMs) quota.paidMs = nowMs + Math.floor(((quota.paidMs - nowMs) * cost) / this.cost);
+		this.cost = cost;
 	}
 
 	/** @returns the earliest time at which the rate limit allows a post of this priority */
 	freeMs(rank: number, hasQuota = false): number {
 		const { common, cost, reserve } = this;
-		if (hasQuota) return Math.min(this.freeMs(rank), this.quotaOf(rank).freeMs(QUOTA));
+		if (hasQuota) return Math.min(this.freeMs(rank), this.quotaMs(rank));
 		const commonMs = common.freeMs(rank > BEGIN ? BURST_OF_REPEATS : BURST - (cost - 1));
 		// Enlarge the reserve if posts cost more, so that a board that is cut off can still post all its own problems.
 		return rank > NEWS ? commonMs : Math.min(commonMs, reserve.freeMs(Math.max(RESERVE, OWN_PROBLEMS * cost - BURST)));
@@ -111,20 +120,25 @@ export class Budget {
 	 * problems only within its quota, or without a quota at its first return
 	 */
 	recurrenceMs(hasQuota: boolean, isFirstReturn: boolean): number {
-		if (hasQuota) return Math.min(this.freeMs(END), this.quotaOf(BEGIN).freeMs(QUOTA));
+		if (hasQuota) return Math.min(this.freeMs(END), this.quotaMs(BEGIN));
 		return this.freeMs(isFirstReturn ? BEGIN : END);
 	}
 
 	/** Charges a post to the token buckets. Other boards' posts are charged too, so a bucket may go into debt. */
 	spend(subject: string, rank: number, tokens: number, nowMs: number, hasQuota = false): void {
-		const { common } = this;
+		const { common, cost } = this;
 		const isBorrowed = nowMs < this.freeMs(rank) && nowMs >= this.freeMs(rank, hasQuota);
-		if (hasQuota) this.quotaOf(rank).spend(nowMs, 1, QUOTA);
+		if (hasQuota) this.quotaOf(rank).spend(nowMs, cost, QUOTA * cost);
 		if (nowMs >= this.freeMs(END)) this.reserveUsers = [];
 		if (isBorrowed) return common.spend(nowMs);
 		if (nowMs >= this.freeMs(BEGIN) || nowMs < this.freeMs(rank)) return common.spend(nowMs, tokens, BURST + tokens);
 		this.reserve.spend(nowMs, tokens);
 		this.reserveUsers = [...this.reserveUsers.slice(1 - RESERVE), checksumOf(subject)];
+	}
+
+	/** @returns when a quota has the tokens for one post */
+	private quotaMs(rank: number): number {
+		return this.quotaOf(rank).freeMs((QUOTA - 1) * this.cost + 1);
 	}
 
 	private quotaOf(rank: number): TokenBucket {

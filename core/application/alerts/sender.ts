@@ -202,7 +202,7 @@ class Sender implements Activity, Reminders {
 		if (this.writer.refusal !== DONE || this.shards.areFull || this.lacksMajority)
 			budget.raiseCost(this.members, nowMs);
 		else if (budget.cost > 1 && entries.every((one) => one.state === UNSENT || one.recorded !== UNSENT))
-			budget.cost = 1;
+			budget.setCost(1, nowMs);
 	}
 
 	private followUrls(nowMs: number): void {

@@ -1,5 +1,14 @@
 import assert from "node:assert/strict";
-import { Budget, NEWS } from "../../../core/application/alerts/budget";
+import { BEGIN, Budget, END, NEWS } from "../../../core/application/alerts/budget";
+
+const MINUTE_MS = 60_000;
+const DAY_MS = 1440 * MINUTE_MS;
+
+function unrecordedBudget(members: number) {
+	const budget = new Budget();
+	budget.raiseCost(members, 0);
+	return budget;
+}
 
 describe("the budget of posts", () => {
 	it("counts another board's post that comes just before its own next one is free", () => {
@@ -10,5 +19,32 @@ describe("the budget of posts", () => {
 			budget.spend(`smoke ${round}`, NEWS, 1, freeMs - 1000);
 			assert.equal(budget.freeMs(NEWS), freeMs + 600_000);
 		}
+	});
+});
+
+describe("the quotas of alarms whose posts are not recorded", () => {
+	for (const members of [3, 5])
+		it(`keep ${members} boards below 250 posts a day while an alarm flaps`, () => {
+			const budget = unrecordedBudget(members);
+			let posts = 0;
+			for (let nowMs = 0; nowMs < DAY_MS; nowMs += MINUTE_MS) {
+				if (nowMs < budget.recurrenceMs(true, false)) continue;
+				for (const rank of [END, BEGIN]) {
+					if (nowMs < budget.freeMs(rank, true)) continue;
+					budget.spend("door", rank, members, nowMs, true);
+					posts += members;
+				}
+			}
+			assert.ok(posts > 100 && posts < 250, `${posts} posts`);
+		});
+
+	it("still allow twelve at once, and gain at the usual rate once posts are recorded again", () => {
+		const budget = unrecordedBudget(5);
+		for (let post = 0; post < 12; post++) {
+			assert.ok(budget.freeMs(END, true) <= 0, `post ${post}`);
+			budget.spend("door", END, 5, 0, true);
+		}
+		budget.setCost(1, 0);
+		assert.equal(budget.freeMs(END, true), 40 * MINUTE_MS);
 	});
 });
