@@ -14,6 +14,7 @@ export function plantedError(): Error {
 }
 
 export class Health {
+	members: readonly Board[] = [];
 	/** The members that have power and a good link to a majority, and that no fault makes sick. */
 	reachable: readonly Board[] = [];
 	/** Those of them whose program runs. */
@@ -101,7 +102,7 @@ export class Health {
 		this.hasFailed ||= members.some(({ chip }) => chip.isOn && chip.busyUntilMs > nowMs + 10 * HANG_MS);
 		this.#nowMs = nowMs;
 		for (const { id } of working) if (!this.works(id)) this.#sinceMs[id] = nowMs;
-		[this.reachable, this.working] = [reachable, working];
+		[this.members, this.reachable, this.working] = [members, reachable, working];
 		for (const board of members) this.#boots.set(board, board.boots);
 	}
 }

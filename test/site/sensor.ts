@@ -117,11 +117,12 @@ export class Sensor {
 			for (const { id } of health.working) if (health.workedMs(id) > SHARED_MS) current.knowers.add(id);
 	}
 
-	/** An end tells the owner of an occurrence only if that is over. */
-	hear({ reminder, state }: Post, { nowMs, remindMs }: Site): void {
+	/** An end tells the owner of an occurrence only if no member raises it any more. */
+	hear({ reminder, state }: Post, { health, nowMs, remindMs }: Site): void {
 		const { current } = this;
+		const isOver = !health.members.some(({ id }) => this.raisers.has(id));
 		for (const one of this.occurrences)
-			if (state === "begun" || one !== current || this.raisers.size === 0) one.heardMs = Math.min(one.heardMs, nowMs);
+			if (state === "begun" || one !== current || isOver) one.heardMs = Math.min(one.heardMs, nowMs);
 		if (!reminder) this.newsMs = nowMs;
 		if (!reminder) current?.seenMs.clear();
 		if (current && state === "begun" && (reminder || nowMs > current.heardMs + remindMs)) current.isReminded = true;

@@ -74,6 +74,8 @@ describe("the simulator of whole sites", function () {
 	it("lets a crashed program back off if an old board has taken the owner's change (needs git)", () =>
 		pass(drawLife(208863662)));
 
+	it("takes the late end of a removed board's alarm, with its text, as news of it", () => pass(drawLife(955291091)));
+
 	it("keeps the promises in a live replacement", () => pass(operated("live replacement")));
 
 	it("adds a member although all addresses in the operator's shell are out of date", () =>
