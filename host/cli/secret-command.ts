@@ -1,6 +1,8 @@
 /** The command secret: gives a running cluster another key. */
 import { existsSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
+import { URLS } from "../../core/application/alerts/records";
 import type { Secret } from "../../core/journal/secret";
 import { CONFLICT, DONE, FORBIDDEN, NO_SPACE } from "../../core/reasons";
 import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../core/wire/client-messages";
@@ -22,6 +24,9 @@ interface RotateOptions extends ConnectionOptions {
 const TIMEOUT_MS = 10_000;
 /** How long a member may take to answer. */
 const MEMBER_MS = 3000;
+/** How long the boards may take to encrypt the URLs of the alerts with a new key. */
+const RESEAL_MS = 5000;
+const POLL_MS = 250;
 const KEY_IDS = 255;
 
 /** What a reason means for a key. */
@@ -101,6 +106,19 @@ async function rotate(client: BalsaClient, path: string, options: RotateOptions,
 	);
 }
 
+/** @returns false also if no leader answers, because that must not keep a leaked key alive */
+async function sealsUrl(client: BalsaClient, keyId: number): Promise<boolean> {
+	const answers = await Promise.all(["problems", "alive"].map((purpose) => client.get(URLS + purpose, MEMBER_MS)));
+	return answers.some(({ reason, value }) => reason === DONE && value[0] === keyId);
+}
+
+/** Without its key, a URL exists only in the boards' RAM, so a power cut would silence the alerts. */
+async function awaitResealing(client: BalsaClient, oldId: number, output: Output): Promise<void> {
+	for (const endMs = performance.now() + RESEAL_MS; performance.now() < endMs; await sleep(POLL_MS))
+		if (!(await sealsUrl(client, oldId))) return;
+	output.error("warning: a URL of the alerts is still encrypted with the old key; set it again with `balsa alerts`");
+}
+
 async function retire(client: BalsaClient, options: RotateOptions, output: Output): Promise<void> {
 	const ids = await membersOf(client, options);
 	const own = (await targetOf(options)).key?.id;
@@ -113,6 +131,7 @@ async function retire(client: BalsaClient, options: RotateOptions, output: Outpu
 		);
 	const old = keys.find(({ other }) => other !== 0)?.other;
 	if (old === undefined) return output.out("there is only one key\n");
+	await awaitResealing(client, old, output);
 	await order(client, ids, KEYS_REMOVE, { id: old, bytes: new Uint8Array(0) });
 	output.out(`key ${old} no longer works\n`);
 }

@@ -76,6 +76,8 @@ describe("the simulator of whole sites", function () {
 
 	it("takes the late end of a removed board's alarm, with its text, as news of it", () => pass(drawLife(955291091)));
 
+	it("keeps the URL of the alerts if the power fails just after a new key", () => pass(drawLife(955291395)));
+
 	it("keeps the promises in a live replacement", () => pass(operated("live replacement")));
 
 	it("adds a member although all addresses in the operator's shell are out of date", () =>

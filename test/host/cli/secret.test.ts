@@ -192,3 +192,21 @@ describe("a cluster with a key", () => {
 		assert.deepEqual(readSecretFile(path), { id: 7, bytes: new Uint8Array(32).fill(15) });
 	});
 });
+
+describe("the retirement of a key", () => {
+	it("warns of a URL that no program has encrypted again, and still ends the key", async () => {
+		const cluster = await HostCluster.start(1, 0, undefined, [{ id: 1, bytes: new Uint8Array(32).fill(0xa5) }]);
+		try {
+			const [old, next] = ["old", "next"].map((name) => join(cluster.folder, name));
+			writeFileSync(old, "a5".repeat(32));
+			const url = ["--alive-url", "https://phone.invalid/farm", "--timeout", "3000"];
+			assert.match((await cluster.balsa("alerts", ...url, "--secret-file", old)).error, /NO_SENDER/);
+			assert.equal((await cluster.balsa("secret", "rotate", next, "--secret-file", old)).code, 0);
+			const { code, error, out } = await cluster.balsa("secret", "retire", "--secret-file", next);
+			assert.deepEqual([code, out], [0, "key 1 no longer works\n"]);
+			assert.match(error, /still encrypted with the old key/);
+		} finally {
+			await cluster.stop();
+		}
+	});
+});
