@@ -127,7 +127,9 @@ export class Scrubber {
 		if (medium.scratchWords[(bytes >> 2) - 1] === this.link) this.link = NO_LINK;
 		if (count === 0 || (hasHeader && dataCrc === crc32c(0, medium.scratch, RECORD_HEADER_BYTES, length))) return WHOLE;
 		if (type === RECORD_PACKED) return this.orderSnapshot(sector);
-		return this.lose(firstIndex, firstIndex + count - 1);
+		// A truncation may have removed the record's entries from the log.
+		const last = Math.min(firstIndex + count - 1, log.lastIndex);
+		return last < firstIndex ? WHOLE : this.lose(firstIndex, last);
 	}
 
 	/** Marks entries as rotten. `LogReader` later finds out whether they were replaced or repaired meanwhile. */

@@ -121,3 +121,17 @@ describe("a boot with a wrapped ring", () => {
 			assert.equal(scrub(journal), SNAPSHOT_NEEDED);
 		});
 });
+
+describe("the scrubber", () => {
+	it("marks no rotten entry that a truncation has removed", () => {
+		const flash = new MemoryFlash(60 * SECTOR, SECTOR);
+		format(flash, LIMITS, IDENTITY, FIRST_STREAM, 0xabcd);
+		const journal = opened(flash);
+		const entries = [1, 2].map((index) => entry(1, index, 0, 20));
+		for (const [at, bytes] of entries.entries()) append(journal, 1 + at, [bytes]);
+		journal.truncate(2);
+		flash.bytes[Buffer.from(flash.bytes).indexOf(entries[1]) + 12] ^= 0xff;
+		const found = scrub(journal);
+		assert.deepEqual([journal.firstFaulty(), found], [Infinity, WHOLE]);
+	});
+});
