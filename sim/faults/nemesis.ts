@@ -61,7 +61,7 @@ export class Nemesis {
 	private readonly links: LinkStrikes;
 	private readonly clocks: ClockStrikes;
 	readonly oddBoards: OddBoards;
-	private readonly supply: WeakSupply;
+	readonly supply: WeakSupply;
 	readonly drains: DrainStrikes;
 	asksForMembers: () => void = () => undefined;
 

@@ -206,13 +206,13 @@ export class Run implements Watcher {
 			else if (node.replica !== null) this.world.crash(node);
 		}
 		this.nemesis.addresses.dealLast(quorum, configuration);
-		const startMs = this.world.nowMs;
-		this.trace.say(startMs, 0, `nodes ${quorum.map((node) => node.id).join(", ")} are left alone`);
+		const limitMs = this.limitMs(this.answerTimeouts);
+		this.trace.say(this.world.nowMs, 0, `nodes ${quorum.map((node) => node.id).join(", ")} are left alone`);
 		const allDrain = this.options.faults.includes("all drained") && this.world.random.chance(300);
 		if (allDrain) this.nemesis.drains.drainAll(quorum);
 		this.awaitLeader("a majority elects no leader", allDrain ? VAIN_TIMEOUTS : 0);
 		this.nemesis.drains.lift();
-		this.probe(startMs + this.answerTimeouts * this.timeoutMs);
+		this.probe(limitMs);
 		const areNamed = () => this.nemesis.oddBoards.areNamed();
 		this.await(areNamed, LEADER_TIMEOUTS, "no member reports which board differs from the others");
 	}
@@ -250,9 +250,14 @@ export class Run implements Watcher {
 		this.await(() => this.world.leader() !== undefined && this.isServing(), LEADER_TIMEOUTS + vainTimeouts, otherwise);
 	}
 
+	/** @returns the time by which something is due that may take so many longest election timeouts from now */
+	private limitMs(timeouts: number): number {
+		return this.world.nowMs + timeouts * this.timeoutMs + this.nemesis.supply.graceMs;
+	}
+
 	/** @param timeouts time limit, in longest election timeouts */
 	private await(isSo: () => boolean, timeouts: number, otherwise: string): void {
-		if (!this.world.runUntil(isSo, this.world.nowMs + timeouts * this.timeoutMs))
+		if (!this.world.runUntil(isSo, this.limitMs(timeouts)))
 			throw new Error(`liveness: ${otherwise}: ${describeNodes(this.world.nodes)}`);
 	}
 

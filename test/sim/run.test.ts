@@ -20,6 +20,10 @@ describe("runs of the simulator", () => {
 		assert.doesNotThrow(() => simulate(drawOptions(856_357_440, { hints: true })));
 	});
 
+	it("give a leader twice the uptime of the boots that could not commit, also if their clocks have jumped", () => {
+		assert.doesNotThrow(() => simulate(drawOptions(296_794_212, { engines: true })));
+	});
+
 	it("have every fault within 150 seeds", () =>
 		reach(seedsUpTo(150), {}, (sum) => {
 			// If a fault never happened, the run shows nothing about it.
