@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import { URLS } from "../../core/application/alerts/records";
+import { isLasting } from "../../core/application/errors";
 import type { Secret } from "../../core/journal/secret";
 import { CONFLICT, DONE, FORBIDDEN, NO_SPACE } from "../../core/reasons";
 import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../core/wire/client-messages";
@@ -106,17 +107,26 @@ async function rotate(client: BalsaClient, path: string, options: RotateOptions,
 	);
 }
 
-/** @returns false also if no leader answers, because that must not keep a leaked key alive */
-async function sealsUrl(client: BalsaClient, keyId: number): Promise<boolean> {
+/** @returns why the URLs of the alerts may still need this key; undefined if they do not */
+async function whyUrlsNeed(client: BalsaClient, keyId: number): Promise<string | undefined> {
 	const answers = await Promise.all(["problems", "alive"].map((purpose) => client.get(URLS + purpose, MEMBER_MS)));
-	return answers.some(({ reason, value }) => reason === DONE && value[0] === keyId);
+	if (answers.some(({ reason, value }) => reason === DONE && value[0] === keyId))
+		return "a URL of the alerts is still encrypted with the old key; set it again with `balsa alerts`";
+	if (answers.some(({ reason }) => reason !== DONE && !isLasting(reason)))
+		return "no leader answers, so a URL of the alerts may still be encrypted with the old key; if you use alerts, set it again with `balsa alerts`";
+	return undefined;
 }
 
-/** Without its key, a URL exists only in the boards' RAM, so a power cut would silence the alerts. */
+/**
+ * Without its key, a URL exists only in the boards' RAM, so a power cut would silence the alerts. The wait ends in any
+ * case, because an outage must not keep a leaked key alive.
+ */
 async function awaitResealing(client: BalsaClient, oldId: number, output: Output): Promise<void> {
-	for (const endMs = performance.now() + RESEAL_MS; performance.now() < endMs; await sleep(POLL_MS))
-		if (!(await sealsUrl(client, oldId))) return;
-	output.error("warning: a URL of the alerts is still encrypted with the old key; set it again with `balsa alerts`");
+	for (const endMs = performance.now() + RESEAL_MS; ; await sleep(POLL_MS)) {
+		const why = await whyUrlsNeed(client, oldId);
+		if (why === undefined) return;
+		if (performance.now() >= endMs) return output.error(`warning: ${why}`);
+	}
 }
 
 async function retire(client: BalsaClient, options: RotateOptions, output: Output): Promise<void> {
