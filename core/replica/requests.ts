@@ -21,6 +21,7 @@ import {
 	OPERATION_CHANGE,
 	OPERATION_DRAIN,
 	OPERATION_FOLLOWER_GET,
+	OPERATION_GOSSIP,
 	OPERATION_KEYS,
 	OPERATION_MEMBERS,
 	OPERATION_PROBLEMS,
@@ -49,7 +50,7 @@ import type { KeyOrders } from "./admin/key-orders";
 import { type AddressBook, Members } from "./admin/members";
 import { Answers, type LeaseEnds } from "./calls/answers";
 import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER, ORIGIN_SILENT } from "./calls/calls";
-import { answerProblems, type Relay } from "./calls/problem-relay";
+import { answerRelay, type Relay } from "./calls/problem-relay";
 import { Queries } from "./calls/queries";
 import { PAGE_BYTES, type Responder } from "./calls/responder";
 import { answerTime } from "./calls/time-relay";
@@ -135,7 +136,8 @@ export class Requests {
 		else if (operation === OPERATION_KEYS) answers.reply(this.changeKeys(bytes));
 		else if (operation === OPERATION_WIFI) this.changeNetworks(bytes);
 		else if (operation === OPERATION_TIME) answerTime(this, this.raft, answers, bytes);
-		else if (operation === OPERATION_PROBLEMS) answerProblems(this, this.raft, answers, bytes);
+		else if (operation === OPERATION_PROBLEMS || operation === OPERATION_GOSSIP)
+			answerRelay(this, this.raft, answers, bytes);
 		else answers.refuse(BAD_REQUEST);
 	}
 

@@ -25,7 +25,7 @@ export type { AlertOptions };
  *   cannot be posted yet.
  * - An alarm of the site gets one message, with `board: 0`. A plain alarm gets one for each board, and its end says if it
  *   still stands on another board. "Seen" ends the reminders of one occurrence, while the problem stays listed and the
- *   contacts stay open.
+ *   contacts stay open. It covers only the problems on the page, so a board that returns can still remind of its own alarm.
  * - After 15 s without a majority, each board posts `NO_MAJORITY` and its own problems. A removed member posts nothing,
  *   unless it has never learned of its removal.
  * - Only a status from 200 to 299 counts as a success, and a redirect is not followed. The board retries one failed post
@@ -36,11 +36,13 @@ export type { AlertOptions };
  *   hours. Together that makes 212 posts a day.
  * - From level 7 on, the limit does not hold back the first 12 begins, 12 reminders and 12 ends of the program's alarms, and
  *   then one of each every 40 minutes. Other posts wait longer for it, and a single day can have 36 more. While the store
- *   records no posts, each member has those 36, and the 40 minutes are multiplied by the number of members. Many alarms
- *   can then take a site beyond 250 posts a day.
- * - A message may come more than once if a sender dies, an answer is lost, or the store is full. A post that the store
- *   cannot record counts towards the limit once for each member. The reserve then grows so far that a board can post 17
- *   problems. If all boards of a large site do that, five stay below 250 a day, but six may not.
+ *   records no posts, the 40 minutes grow to at most two hours. Without a majority, each member has those 36, so many
+ *   alarms can take a site beyond 250 posts a day.
+ * - A message may come more than once if a sender dies, an answer is lost, or the store is full. From level 7 on, boards
+ *   with a full store tell each other what they post, so a message is repeated only by a board that has missed that or has
+ *   restarted. If no remaining member knows of a post, the problem gets no end.
+ * - A post that the store cannot record counts towards the limit once for each member. The reserve then grows so far that a
+ *   board can post 17 problems. If all boards of a large site do that, five stay below 250 a day, but six may not.
  *
  * A URL has at most 234 bytes. HTTPS needs TLS 1.2, and a certificate for the server's name that leads to one of the roots
  * in ESP-IDF's bundle. The certificate's dates are not checked, because a board may not know the date. A post begins only

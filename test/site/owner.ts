@@ -162,12 +162,10 @@ const ALL_IS_WELL: SitePromise = {
 };
 
 const FEW_POSTS: SitePromise = {
-	sentence:
-		"A server that answers gets at most 250 posts a day, and at most half of them in one hour. With a full store at level 7, each further board may add the 30 posts that ten alarms are promised.",
+	sentence: "A server that answers gets at most 250 posts a day, and at most half of them in one hour.",
 	everyMs: SECOND,
-	check({ losses, nowMs, phone, plan }, _, judge) {
-		const copies = plan.freeKeys !== undefined && plan.level >= OPERATIONS_LEVEL ? 30 * (plan.boards - 1) : 0;
-		if (phone.answered - copies > (POSTS_A_DAY / 2) * (1 + losses + Math.max(0, nowMs - HOUR) / (23 * HOUR)))
+	check({ losses, nowMs, phone }, _, judge) {
+		if (phone.answered > (POSTS_A_DAY / 2) * (1 + losses + Math.max(0, nowMs - HOUR) / (23 * HOUR)))
 			judge.fail(`there are ${phone.answered} posts`);
 	},
 };

@@ -9,7 +9,7 @@
  *
  * A begin is the first post about a problem, and it is news if no board has posted that code and name (its subject).
  * The first two buckets allow 212 posts a day. A quota adds no tokens, but lets a post borrow from the common bucket.
- * While each member sends its own copy of a post, the members share what the quotas gain.
+ * While the store records no posts, each member may send its own copy, so the quotas gain more slowly.
  */
 import { crc32c } from "../../bytes";
 import { countedBytes } from "../../text/problem-report";
@@ -22,6 +22,8 @@ const RESERVE = 24;
 const RESERVE_PAUSE_MS = 7_200_000;
 const QUOTA = 12;
 const QUOTA_PAUSE_MS = 2_400_000;
+/** A quota that is so many times slower still gains twelve tokens a day, which is enough for ten alarms. */
+const SLOWDOWN_MAX = 3;
 /** How many problems a cut-off board must be able to post: its 16 alarms, and its lack of a majority. */
 const OWN_PROBLEMS = 17;
 
@@ -54,8 +56,8 @@ export class Budget {
 	/** Checksums of the problems (code and name) that have used the reserve bucket, which each may do only once. */
 	private reserveUsers: number[] = [];
 	/**
-	 * The tokens that a new problem's post costs: 1, or one per member while posts cannot be recorded, as each then sends
-	 * it.
+	 * The tokens that a new problem's post costs: 1, or one per member while posts cannot be recorded, as each may then
+	 * send it.
 	 */
 	cost = 1;
 	/** The number of posts that were charged only one token, and are not recorded in the store yet. */
@@ -78,7 +80,7 @@ export class Budget {
 		for (let at = 0; at < this.quotas.length; at++) this.quotas[at].paidMs = quotasMs[at] ?? 0;
 	}
 
-	/** When all buckets are full again. */
+	/** The time at which all token buckets will be full again. */
 	get paidMs(): number {
 		const { common, quotas, reserve } = this;
 		return Math.max(common.paidMs, reserve.paidMs, quotas[0].paidMs, quotas[1].paidMs, quotas[2].paidMs);
@@ -89,8 +91,8 @@ export class Budget {
 	}
 
 	/**
-	 * Charges posts once per member. Call it while posts cannot be recorded in the store, because each member then sends
-	 * them.
+	 * Charges posts once per member. Call it while posts cannot be recorded in the store, because each member may then
+	 * send them.
 	 */
 	raiseCost(members: number, nowMs: number): void {
 		this.setCost(members, nowMs);
@@ -98,12 +100,17 @@ export class Budget {
 		this.unrecorded = 0;
 	}
 
-	/** Keeps the number of posts that each quota has left. */
+	/** Changes the tokens that a post costs, without changing how many posts each quota has left. */
 	setCost(cost: number, nowMs: number): void {
 		if (cost === this.cost) return;
-		for (const quota of this.quotas)
-			if (quota.paidMs > nowMs) quota.paidMs = nowMs + Math.floor(((quota.paidMs - nowMs) * cost) / this.cost);
+		const before = this.quotaCost;
 		this.cost = cost;
+		for (const quota of this.quotas)
+			if (quota.paidMs > nowMs) quota.paidMs = nowMs + Math.floor(((quota.paidMs - nowMs) * this.quotaCost) / before);
+	}
+
+	private get quotaCost(): number {
+		return Math.min(this.cost, SLOWDOWN_MAX);
 	}
 
 	/** @returns the earliest time at which the rate limit allows a post of this priority */
@@ -126,9 +133,9 @@ export class Budget {
 
 	/** Charges a post to the token buckets. Other boards' posts are charged too, so a bucket may go into debt. */
 	spend(subject: string, rank: number, tokens: number, nowMs: number, hasQuota = false): void {
-		const { common, cost } = this;
+		const { common, quotaCost } = this;
 		const isBorrowed = nowMs < this.freeMs(rank) && nowMs >= this.freeMs(rank, hasQuota);
-		if (hasQuota) this.quotaOf(rank).spend(nowMs, cost, QUOTA * cost);
+		if (hasQuota) this.quotaOf(rank).spend(nowMs, quotaCost, QUOTA * quotaCost);
 		if (nowMs >= this.freeMs(END)) this.reserveUsers = [];
 		if (isBorrowed) return common.spend(nowMs);
 		if (nowMs >= this.freeMs(BEGIN) || nowMs < this.freeMs(rank)) return common.spend(nowMs, tokens, BURST + tokens);
@@ -138,7 +145,7 @@ export class Budget {
 
 	/** @returns when a quota has the tokens for one post */
 	private quotaMs(rank: number): number {
-		return this.quotaOf(rank).freeMs((QUOTA - 1) * this.cost + 1);
+		return this.quotaOf(rank).freeMs((QUOTA - 1) * this.quotaCost + 1);
 	}
 
 	private quotaOf(rank: number): TokenBucket {

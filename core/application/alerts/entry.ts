@@ -31,7 +31,7 @@ export type Kind = "begin" | "reminder" | "end";
 
 /** A problem counts as ended once it has been gone for this long. A restart or an election hides it for a shorter time. */
 export const END_MS = 30_000;
-/** A post that the store lacks for longer than this was sent in an outage. */
+/** If the store has not recorded a post after this time, the post was sent while the board had no majority. */
 const RECORDING_MS = 10_000;
 const DAY_MS = 86_400_000;
 
@@ -53,9 +53,9 @@ export class Entry {
 	declare shard?: number;
 	/** When the last post about this problem was delivered. */
 	declare sentMs?: number;
-	/** The post that waits for a retry. */
+	/** The kind of post that has failed, and waits for a retry. */
 	declare failed?: Kind;
-	/** Marks an alarm that has left the list before the owner has heard of it. */
+	/** Marks an alarm that has left the list of problems before the owner has heard of it. */
 	declare isMissed?: true;
 	/** True once the problem has returned before its end was posted. */
 	declare hasReturned?: true;
@@ -126,8 +126,8 @@ export class Entry {
 	}
 
 	/**
-	 * Call it when the entry's shard has changed, but not its line. After an outage, that line may be of a later
-	 * occurrence, whose first reminder must not be lost to one from the outage.
+	 * Forgets a reminder that the store has not recorded. After an outage, the stored state may belong to a later
+	 * occurrence of the problem, which needs its own reminder. Call it when other lines of the entry's shard have changed.
 	 */
 	dropOutdatedReminder(nowMs: number): void {
 		const { recorded, sentMs = 0, state } = this;
@@ -144,15 +144,13 @@ export class Entry {
 	}
 
 	/**
-	 * Takes over a state that has changed in the store, which overrides this board's own state.
-	 * @param isPost true if the change means that another board has delivered a post
+	 * Takes over a state that another board has reached, which overrides this board's own state.
+	 * @param isPost true if the change means that the other board has delivered a post
 	 */
-	adopt(recorded: State, shard: number, isPost: boolean, nowMs: number): void {
+	adopt(state: State, isPost: boolean, nowMs: number): void {
 		if (isPost || !this.sentMs) this.sentMs = nowMs;
-		this.recorded = recorded;
-		this.shard = shard;
-		if (recorded === UNCERTAIN || (recorded === UNSENT && this.isSentAlone)) this.close();
-		else this.enter(recorded);
+		if (state === UNCERTAIN || (state === UNSENT && this.isSentAlone)) this.close();
+		else this.enter(state);
 		delete this.isSentAlone;
 	}
 

@@ -1,6 +1,7 @@
 /**
  * Compares the active problems with those that have been posted, and says which post is due. There is no sender that could
- * die: all boards keep a ledger, and share it through the store (shards.ts). These rules hold:
+ * die: all boards keep a ledger, and share it through the store (shards.ts), or through the leader if the store is full
+ * (gossip.ts). These rules hold:
  *
  * 1. An occurrence has a begin, an end, and perhaps an acknowledgement, whether or not its posts are delivered (entry.ts).
  *    Only a problem that flaps faster than the budget allows, and that nobody has seen, stays one occurrence.
@@ -14,16 +15,16 @@ import { BEGIN, Budget, END, NEWS, REMINDER } from "./budget";
 import { END_MS, Entry, isSent, type Kind, SEEN, SENT, type State, type Status, UNCERTAIN, UNSENT } from "./entry";
 import { isDelivered, mayHaveArrived, NO_URL, tidy } from "./post";
 
-/** Beyond so many entries, the ledger forgets those that are over and not in the store. */
+/** If the ledger has more entries, it forgets those whose problem is not active and not recorded in the store. */
 const ENTRIES_MAX = 32;
-/** The most new problems that one call adds, so that it does not block the main loop for long. */
+/** The most new problems that one call of `see` adds, so that it does not block the main loop for long. */
 const ADDED_MAX = 16;
 /**
  * After another board has delivered a post, this board delays its retries by this time, to let that board send the
  * rest.
  */
 const HANDOVER_MS = 15_000;
-/** Retries come after the first tries of all ranks. */
+/** The priority of a retried post, which is below that of every first try. */
 const RETRY = END + 1;
 
 export type Unanswered = [subject: string, tokens: number, rankOfQuota?: number];
@@ -32,7 +33,7 @@ export class Ledger {
 	entries: Entry[] = [];
 	readonly budget = new Budget();
 	readonly backoff = new Backoff();
-	/** The entry whose post is under way. */
+	/** The entry whose HTTP post is under way. */
 	current: Entry | undefined = undefined;
 	/**
 	 * The last post that got no answer. It is charged to the rate limit after a restart, because a restart resets the
@@ -43,8 +44,13 @@ export class Ledger {
 	remindMs = Infinity;
 	/** True from cluster level 7 on, where the program's alarms have priority over Balsa's own problems. */
 	hasPriorities = false;
-	/** When another board has posted last. */
+	/** When this board last learned that another board had delivered a post. */
 	othersMs = 0;
+
+	get hasUnrecorded(): boolean {
+		for (let at = 0; at < this.entries.length; at++) if (this.entries[at].recorded === UNSENT) return true;
+		return false;
+	}
 
 	entryOf(id: string): Entry {
 		const { entries } = this;
@@ -83,15 +89,26 @@ export class Ledger {
 			const isSame = state === entry.recorded && shard === entry.shard;
 			if (isSame) entry.dropOutdatedReminder(nowMs);
 			if (isSame || !isHere) continue;
-			const isPost = !isFirst && state !== entry.state && state !== UNCERTAIN && state !== SEEN;
-			if (isPost) {
-				this.spend(entry, state === UNSENT ? "end" : state === SENT ? "begin" : "reminder", 1, nowMs);
-				this.backoff.reset(nowMs + HANDOVER_MS);
-				this.othersMs = nowMs;
-				if (!this.current) this.unanswered = undefined;
-			}
-			entry.adopt(state, shard, isPost, nowMs);
+			this.adopt(entry, state, isFirst, nowMs);
+			entry.recorded = state;
+			entry.shard = shard;
 		}
+	}
+
+	/** Takes a state that another board has reached, and that the store has not recorded (gossip.ts). */
+	hear(id: string, state: State, nowMs: number): void {
+		this.adopt(this.entryOf(id), state, false, nowMs);
+	}
+
+	private adopt(entry: Entry, state: State, isOld: boolean, nowMs: number): void {
+		const isPost = !isOld && state !== entry.state && state !== UNCERTAIN && state !== SEEN;
+		if (isPost) {
+			this.spend(entry, state === UNSENT ? "end" : state === SENT ? "begin" : "reminder", 1, nowMs);
+			this.backoff.reset(nowMs + HANDOVER_MS);
+			this.othersMs = nowMs;
+			if (!this.current) this.unanswered = undefined;
+		}
+		entry.adopt(state, isPost, nowMs);
 	}
 
 	/**
@@ -157,12 +174,12 @@ export class Ledger {
 		);
 	}
 
-	/** @returns a copy of the entry's problem that is active on another board */
+	/** @returns a problem with the same code and name that is active on another board */
 	copyOf({ id, subject }: Entry): Problem | undefined {
 		return this.entries.find((one) => one.subject === subject && one.id !== id && one.status === "active")?.problem;
 	}
 
-	/** Only a success ends the alarm about failing posts, so the budget does not hold back a post that can bring one. */
+	/** The rate limit does not delay retries while posts fail, because only a delivered post ends the alarm about that. */
 	private freeMs(entry: Entry, rank: number): number {
 		return entry.failed && this.backoff.isFailing ? 0 : this.budget.freeMs(rank, this.hasQuota(entry));
 	}
@@ -226,13 +243,13 @@ export class Ledger {
 
 	begin(entry: Entry, kind: Kind, members: number): void {
 		this.current = entry;
-		// Only a first try is saved for the next boot. Saving each retry would wear the flash during a long outage.
+		// Only a post's first try is saved for the next boot. Saving each retry would wear the flash in a long outage.
 		if (entry.failed) return;
 		this.unanswered = [this.subjectOf(entry), members];
 		if (this.hasQuota(entry)) this.unanswered.push(this.rankOf(entry, kind));
 	}
 
-	/** Takes the outcome of the current post. */
+	/** Updates the entry, the rate limit and the backoff when the post that was under way has succeeded or failed. */
 	settle(entry: Entry, kind: Kind, outcome: number, nowMs: number): void {
 		const { budget } = this;
 		this.current = undefined;
@@ -248,7 +265,7 @@ export class Ledger {
 		if (isDelivered(outcome)) this.retryAll();
 	}
 
-	/** Ends the backoff. */
+	/** Ends the backoff, so that all failed posts are due again. */
 	retryAll(): void {
 		for (let at = 0; at < this.entries.length; at++) delete this.entries[at].failed;
 		this.backoff.reset();

@@ -18,6 +18,7 @@ import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { NO_STATE, type View } from "../view";
 import { FAILING_MS, RETRY_MS_MAX, RETRY_MS_MIN } from "./backoff";
 import { END_MS, type Entry, isSent, type Kind, SEEN, type Status, UNSENT } from "./entry";
+import { Gossip } from "./gossip";
 import { Ledger } from "./ledger";
 import { blamesServer, isDelivered, NO_STATUS, NO_URL, outcomeText, type Post, type Poster, UNDER_WAY } from "./post";
 import { TRIAL, URLS } from "./records";
@@ -59,6 +60,8 @@ class Sender implements Activity, Reminders {
 	private readonly writer: Writer;
 	private readonly ledger = new Ledger();
 	private readonly shards = new Shards(this.ledger);
+	/** Created with the first problem at cluster level 7, so that other sites spend no RAM on it. */
+	declare private gossip?: Gossip;
 	private readonly savedState: SavedAlertState;
 	/** A board that boots without a majority needs the URLs most, so it reads them from its snapshot. */
 	private readonly saved: SavedKeys;
@@ -81,7 +84,7 @@ class Sender implements Activity, Reminders {
 	/** How long this board delays a post, so that boards with lower ids can send it first. */
 	private waitMs = 0;
 	private lookMs = 0;
-	/** Takes the outcome of the post that is under way. */
+	/** The callback for the result of the HTTP post that is under way. */
 	private onOutcome: ((outcome: number, nowMs: number) => void) | undefined = undefined;
 	/** While a post is under way: when it times out. Otherwise: the earliest time for the next post. */
 	private untilMs = 0;
@@ -134,7 +137,15 @@ class Sender implements Activity, Reminders {
 
 	end(seenMs: number): void {
 		for (const entry of this.ledger.remindMs < Infinity ? this.ledger.entries : [])
-			if (entry.status === "active" && entry.statusMs <= this.savedState.bootMs + seenMs) entry.acknowledge();
+			if (entry.status === "active" && entry.statusMs <= this.savedState.bootMs + seenMs) {
+				entry.acknowledge();
+				if (entry.state === SEEN) this.tell(entry);
+			}
+	}
+
+	/** Tells the other boards an entry's new state, but not without a majority, because they would hear of it too late. */
+	private tell(entry: Entry): void {
+		if (!this.lacksMajority) this.gossip?.tell(entry);
 	}
 
 	close(): void {
@@ -168,7 +179,7 @@ class Sender implements Activity, Reminders {
 		const view = runtime.view(this.trialKey);
 		const hasCopy = view.revision !== NO_STATE;
 		this.followLevel();
-		if (this.poll(nowMs) || (hasCopy && shards.read(view, runtime.host, nowMs))) {
+		if (this.poll(nowMs) || (hasCopy && shards.read(view, runtime.host, nowMs)) || this.gossip?.read(nowMs)) {
 			savedState.save(nowMs);
 			this.seen = null;
 			return true;
@@ -185,7 +196,8 @@ class Sender implements Activity, Reminders {
 		this.followUrls(nowMs);
 		if (hasCopy || this.lacksMajority) this.lacksKey = this.problemsUrl.isUnreadable || this.aliveUrl.isUnreadable;
 		if (hasCopy) this.followTrial(view, nowMs);
-		// Until the board has its copy, it does not know what the others have posted.
+		if (hasCopy) this.followGossip();
+		// Until the board has its copy of the store, it does not know what the others have posted.
 		if (!this.onOutcome && nowMs >= this.untilMs && (hasCopy || this.lacksMajority) && this.beginNext(nowMs))
 			return true;
 		writer.offer(this.trialKey, this.trialRevision, this.trial?.answer);
@@ -203,6 +215,12 @@ class Sender implements Activity, Reminders {
 			budget.raiseCost(this.members, nowMs);
 		else if (budget.cost > 1 && entries.every((one) => one.state === UNSENT || one.recorded !== UNSENT))
 			budget.setCost(1, nowMs);
+	}
+
+	private followGossip(): void {
+		const { ledger } = this;
+		if (ledger.hasPriorities && ledger.entries.length > 0) this.gossip ??= new Gossip(this.runtime, ledger);
+		this.gossip?.exchange();
 	}
 
 	private followUrls(nowMs: number): void {
@@ -275,7 +293,7 @@ class Sender implements Activity, Reminders {
 		return isAlarm && isOwn && this.lacksMajority ? "absent" : "unknown";
 	}
 
-	/** @returns when this board sends a post that the boards before it have not sent */
+	/** @returns when this board sends a post, unless a board with a lower id has sent it by then */
 	turnMs({ problem, status, statusMs }: Entry, dueMs: number): number {
 		const isOwn = problem.board === this.runtime.host.id;
 		// Some posts are delayed after a boot. Another board's boot time is unknown, so use the time when its problem
@@ -296,10 +314,10 @@ class Sender implements Activity, Reminders {
 		// would send them.
 		const entry = this.problemsUrl.isUnreadable ? undefined : ledger.due(nowMs, this);
 		if (trial && !trial.answer && nowMs >= trial.sinceMs + this.waitMs) this.postTrial(trial);
-		// The store must know that the occurrence is over before its end is posted.
+		// The store must record that the problem has ended before the end is posted.
 		else if (entry?.next === "end" && isSent(entry.recorded)) entry.close();
 		else if (entry?.next) this.postProblem(entry, entry.next);
-		// Each board sends its own heartbeat, because agreeing on one sender would need a write for each heartbeat.
+		// Each board posts its own "All is well", because agreeing on one sender would need a write for each such post.
 		else if (nowMs >= this.aliveMs && this.list.isWell && this.isCalm(nowMs)) this.postAlive();
 		return this.onOutcome !== undefined;
 	}
@@ -336,15 +354,16 @@ class Sender implements Activity, Reminders {
 		const post = this.wording.post(kind, problem, ledger.copyOf(entry), ending);
 		this.post(this.problemsUrl, post, (outcome, nowMs) => {
 			ledger.settle(entry, kind, outcome, nowMs);
+			if (!entry.failed) this.tell(entry);
 			if (this.lacksMajority && isSent(entry.state)) entry.isSentAlone = true;
-			// The post was about an occurrence that is over, so it must not count for the next one.
+			// The post announced an alarm that has ended since, so it must not count as the post about the alarm's return.
 			if (entry.isSentAlone && isMissed && !isListed && isDelivered(outcome)) {
 				entry.see("unknown", nowMs);
 				entry.close();
 			}
 			if (isDelivered(outcome)) return;
 			this.lastFailure = outcome;
-			// Many posts that fail must not come in a burst.
+			// Pause after a failed post, so that a failing server does not get all waiting posts in a burst.
 			this.untilMs = nowMs + RETRY_MS_MIN;
 			runtime.host.print(`the post about ${post.name || post.code} is repeated: ${outcomeText(outcome)}`);
 		});

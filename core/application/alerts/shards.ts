@@ -4,8 +4,8 @@
  *   +2 ALARM cellar
  *   ?3 NO_ANSWER
  *
- * The first key stays, and the others exist only while many problems stand. What the store does not take stays in RAM, and
- * then each board posts it.
+ * The first key stays, and the others exist only during many problems. What the store does not take stays in RAM.
+ * The boards then gossip about it, and below level 7 each of them posts it.
  */
 import { bytesOf } from "../../client/recipes/names";
 import { textOf } from "../data";
@@ -19,7 +19,7 @@ import { POSTED } from "./records";
 
 const SHARDS = 6;
 
-/** A key as the board has read it last. */
+/** The revision and the size of a shard's key, as the board last read it. */
 interface Shard {
 	readonly revision: number;
 	readonly bytes: number;
@@ -33,7 +33,7 @@ function linesOf(entries: readonly Entry[]): Uint8Array {
 }
 
 export class Shards {
-	/** True if a line has found no room in any shard. */
+	/** True if no shard has room for the line of a further problem. */
 	areFull = false;
 	private readonly ledger: Ledger;
 	private readonly shards = new Array<Shard>(SHARDS).fill(UNREAD);

@@ -46,25 +46,42 @@ export function isSame(one: readonly Partial<Problem>[], other: readonly Partial
 	return true;
 }
 
-export class Reporter extends Request implements Activity {
-	isOver = false;
-	reader: Reader | undefined = undefined;
-	private readonly runtime: Runtime;
-	private own: readonly Finding[] = NONE;
-	private hasLooked = false;
+/** A request that gives the leader a report for the other members, and asks for theirs. */
+export abstract class RelayRequest extends Request {
+	protected readonly runtime: Runtime;
 	/** Lets the leader tell this board from an earlier one with its id. */
 	private readonly incarnation = new Uint8Array(2);
+
+	constructor(runtime: Runtime) {
+		super();
+		this.runtime = runtime;
+	}
+
+	override get isUrgent(): boolean {
+		return true;
+	}
+
+	protected ask(client: Client, call: number, operation: number, report: Uint8Array): number {
+		const { incarnation, runtime } = this;
+		const own = incarnationOf(runtime.host);
+		incarnation[0] = own >> 8;
+		incarnation[1] = own;
+		const question = client.question(operation, runtime.host.id).withSecond(incarnation, 0, 2);
+		return client.ask(call, question.withFirst(report, 0, report.length));
+	}
+}
+
+export class Reporter extends RelayRequest implements Activity {
+	isOver = false;
+	reader: Reader | undefined = undefined;
+	private own: readonly Finding[] = NONE;
+	private hasLooked = false;
 	private report = new Uint8Array(0);
 	/** The report in the latest request that was begun, and in the latest that was answered. */
 	private sent = this.report;
 	private delivered = this.report;
 	/** When to ask the leader; Infinity while a request is under way. */
 	private dueMs = 0;
-
-	private constructor(runtime: Runtime) {
-		super();
-		this.runtime = runtime;
-	}
 
 	static find(runtime: Runtime): Reporter | undefined {
 		const { activities } = runtime;
@@ -75,10 +92,6 @@ export class Reporter extends Request implements Activity {
 
 	static of(runtime: Runtime): Reporter {
 		return Reporter.find(runtime) ?? runtime.begin(new Reporter(runtime));
-	}
-
-	override get isUrgent(): boolean {
-		return true;
 	}
 
 	get outlivesProgram(): boolean {
@@ -126,13 +139,8 @@ export class Reporter extends Request implements Activity {
 	}
 
 	begin(client: Client, call: number): number {
-		const { incarnation, report, runtime } = this;
-		const own = incarnationOf(runtime.host);
-		incarnation[0] = own >> 8;
-		incarnation[1] = own;
-		this.sent = report;
-		const question = client.question(OPERATION_PROBLEMS, runtime.host.id).withSecond(incarnation, 0, 2);
-		return client.ask(call, question.withFirst(report, 0, report.length));
+		this.sent = this.report;
+		return this.ask(client, call, OPERATION_PROBLEMS, this.report);
 	}
 
 	end(reason: number, call: Call | null): void {

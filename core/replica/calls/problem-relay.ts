@@ -1,6 +1,7 @@
 /**
  * The leader passes the problems of each member's program on to the others (core/application/problems/reporter.ts), and
- * adds which members are silent. It keeps the reports in RAM, and the node itself never goes by them.
+ * adds which members are silent. It keeps the reports in RAM, and the node itself never goes by them. The gossip of the
+ * alerts travels in the same way, but in requests of its own, so that it takes no room from the problems.
  */
 import { compare, copy } from "../../bytes";
 import { NOBODY } from "../../configuration";
@@ -8,7 +9,7 @@ import { OPERATIONS_LEVEL, PROBLEMS_LEVEL } from "../../level";
 import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
 import { BAD_REQUEST, DONE, LEVEL_NOT_SPOKEN } from "../../reasons";
-import { REQUEST_LIMIT } from "../../wire/client-messages";
+import { OPERATION_GOSSIP, REQUEST_LIMIT, REQUEST_OPERATION } from "../../wire/client-messages";
 import {
 	MEMBER_HEAD_BYTES,
 	MEMBER_KNOWN,
@@ -34,34 +35,41 @@ interface Report {
 	atMs: number;
 }
 
+/** By slot. */
+type Reports = (Report | undefined)[];
+
 /** What a leader has gathered in one term. */
 export interface Relay {
 	readonly term: number;
 	readonly sinceMs: number;
-	/** By slot. */
-	readonly reports: (Report | undefined)[];
+	readonly reports: Reports;
+	gossip?: Reports;
 }
 
 /** @param kept gets its field with the first request, so that other nodes spend no RAM on it */
-export function answerProblems(kept: { relay?: Relay }, raft: Raft, answers: Answers, bytes: Uint8Array): void {
-	const { length, offset } = answers.request;
+export function answerRelay(kept: { relay?: Relay }, raft: Raft, answers: Answers, bytes: Uint8Array): void {
+	const { fields, length, offset } = answers.request;
+	const isGossip = fields[REQUEST_OPERATION] === OPERATION_GOSSIP;
 	if (raft.role !== LEADER) return answers.refuse(answers.whyNotLeader());
-	if (raft.configuration.level < PROBLEMS_LEVEL) return answers.refuse(LEVEL_NOT_SPOKEN);
+	if (raft.configuration.level < (isGossip ? OPERATIONS_LEVEL : PROBLEMS_LEVEL))
+		return answers.refuse(LEVEL_NOT_SPOKEN);
 	const slot = senderOf(raft, answers, bytes);
 	if (slot === NOBODY || length > RELAYED_BYTES_MAX) return answers.refuse(BAD_REQUEST);
 	if (kept.relay?.term !== raft.term) kept.relay = { term: raft.term, sinceMs: raft.nowMs, reports: [] };
 	const { relay } = kept;
-	const known = relay.reports[slot];
+	const reports = isGossip ? (relay.gossip ?? []) : relay.reports;
+	if (isGossip) relay.gossip = reports;
+	const known = reports[slot];
 	const identity = raft.configuration.identityOf(slot);
 	if (known?.identity === identity && compare(known.bytes, 0, known.bytes.length, bytes, offset, length) === 0)
 		known.atMs = raft.nowMs;
 	else
-		relay.reports[slot] = {
+		reports[slot] = {
 			identity,
 			bytes: new Uint8Array(bytes.subarray(offset, offset + length)),
 			atMs: raft.nowMs,
 		};
-	answers.reply(DONE, writeMembers(relay, raft, answers.responder.page));
+	answers.reply(DONE, writeMembers(relay, reports, raft, answers.responder.page));
 }
 
 /**
@@ -77,7 +85,7 @@ function senderOf({ configuration }: Raft, { request }: Answers, bytes: Uint8Arr
 }
 
 /** @returns the bytes of a member's report, unless that has expired */
-function reportOf({ reports }: Relay, raft: Raft, slot: number): Uint8Array | undefined {
+function reportOf(reports: Reports, raft: Raft, slot: number): Uint8Array | undefined {
 	const report = reports[slot];
 	return report?.identity === raft.configuration.identityOf(slot) && raft.nowMs < report.atMs + REPORT_LIFE_MS
 		? report.bytes
@@ -88,20 +96,20 @@ function stateOf(relay: Relay, raft: Raft, slot: number): number {
 	const silentMs = slot === raft.self ? 0 : raft.nowMs - raft.progress.contactMs[slot];
 	if (silentMs >= SILENT_MS) return MEMBER_SILENT;
 	if (silentMs < UNHEARD_MS && raft.nowMs >= relay.sinceMs + SETTLING_MS) return MEMBER_KNOWN;
-	if (reportOf(relay, raft, slot) !== undefined) return MEMBER_KNOWN;
+	if (reportOf(relay.reports, raft, slot) !== undefined) return MEMBER_KNOWN;
 	return silentMs >= UNHEARD_MS && raft.configuration.level >= OPERATIONS_LEVEL ? MEMBER_UNHEARD : MEMBER_UNSURE;
 }
 
-/** @returns bytes of the page, which the members with problems share equally */
-function writeMembers(relay: Relay, raft: Raft, page: Uint8Array): number {
+/** @returns bytes of the page, which the members with a report share equally */
+function writeMembers(relay: Relay, reports: Reports, raft: Raft, page: Uint8Array): number {
 	const { count, ids } = raft.configuration;
 	let troubled = 0;
-	for (let slot = 0; slot < count; slot++) if (reportOf(relay, raft, slot)?.length) troubled++;
+	for (let slot = 0; slot < count; slot++) if (reportOf(reports, raft, slot)?.length) troubled++;
 	const room = Math.floor((PAGE_BYTES - count * MEMBER_HEAD_BYTES) / Math.max(troubled, 1));
 	let at = 0;
 	for (let slot = 0; slot < count; slot++) {
 		if (ids[slot] === 0) continue;
-		const report = reportOf(relay, raft, slot);
+		const report = reportOf(reports, raft, slot);
 		const length = Math.min(report?.length ?? 0, room);
 		page[at] = ids[slot];
 		page[at + 1] = stateOf(relay, raft, slot);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { BEGIN, Budget, END, NEWS } from "../../../core/application/alerts/budget";
+import { BEGIN, Budget, END, NEWS, REMINDER } from "../../../core/application/alerts/budget";
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 1440 * MINUTE_MS;
@@ -24,19 +24,25 @@ describe("the budget of posts", () => {
 
 describe("the quotas of alarms whose posts are not recorded", () => {
 	for (const members of [3, 5])
-		it(`keep ${members} boards below 250 posts a day while an alarm flaps`, () => {
+		it(`keep ${members} boards without a majority, which post no ends, below 250 posts a day while an alarm flaps`, () => {
 			const budget = unrecordedBudget(members);
 			let posts = 0;
 			for (let nowMs = 0; nowMs < DAY_MS; nowMs += MINUTE_MS) {
 				if (nowMs < budget.recurrenceMs(true, false)) continue;
-				for (const rank of [END, BEGIN]) {
-					if (nowMs < budget.freeMs(rank, true)) continue;
-					budget.spend("door", rank, members, nowMs, true);
-					posts += members;
-				}
+				budget.spend("door", BEGIN, members, nowMs, true);
+				posts += members;
 			}
 			assert.ok(posts > 100 && posts < 250, `${posts} posts`);
 		});
+
+	it("allow ten alarms on each day of a month, with seven members", () => {
+		const budget = unrecordedBudget(7);
+		for (let nowMs = 0; nowMs < 30 * DAY_MS; nowMs += DAY_MS / 10)
+			for (const rank of [BEGIN, REMINDER, END]) {
+				assert.ok(budget.freeMs(rank, true) <= nowMs, `on day ${nowMs / DAY_MS}`);
+				budget.spend("door", rank, 7, nowMs, true);
+			}
+	});
 
 	it("still allow twelve at once, and gain at the usual rate once posts are recorded again", () => {
 		const budget = unrecordedBudget(5);

@@ -175,6 +175,7 @@ describe("rights of clients", () => {
 			[room.allowed(30, none, none, foreign), ALL_KEYS],
 		],
 		PROBLEMS: [[room.allowed(35, none), [ADMINISTRATOR]]],
+		GOSSIP: [[room.allowed(36, none), [ADMINISTRATOR]]],
 		CHANGE: [[room.allowed(7, none), [ADMINISTRATOR]]],
 		TRANSFER: [[room.allowed(20, none), [ADMINISTRATOR]]],
 		DRAIN: [[room.allowed(21, none), [ADMINISTRATOR]]],

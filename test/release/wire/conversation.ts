@@ -168,6 +168,12 @@ const AT_LEVEL_6: readonly Step[] = [
 	["order of a network", (client) => client.ask(1, client.question(wire.OPERATION_WIFI).withFirst(A, 0, 1), 0)],
 ];
 
+const GOSSIP = Buffer.from("+1 ALARM küche\n");
+const AT_LEVEL_7: readonly Step[] = [
+	["gossip", (client) => client.ask(1, client.question(wire.OPERATION_GOSSIP, 1).withFirst(GOSSIP, 0, GOSSIP.length))],
+	["problems after gossip", (client) => client.ask(1, client.question(wire.OPERATION_PROBLEMS, 1))],
+];
+
 /** The refusal says that the leader has accepted no copy of the write. */
 const DENIED: readonly Step[] = [
 	["register before a denial", (client) => client.register(1)],
@@ -278,6 +284,7 @@ export function conversationLines(): string[] {
 		...linesAtLevel4(),
 		...linesAtLevel5(),
 		...linesAtLevel6(),
+		...linesAt(7, AT_LEVEL_7),
 		...linesAt(1, DENIED),
 	];
 }
