@@ -1,10 +1,10 @@
 /**
- * The list of events in the store. It has four keys, the shards, whose values are padded to a fixed size, so that a full
- * store can overwrite them. Any line may be in any shard. Its fields are separated by tabs:
+ * The list of events in the store. It has four keys, the shards, whose values are padded to a fixed size, so that they
+ * can be overwritten even in a full store. Each event is one line, in any shard. A line's fields are separated by tabs:
  *
  *   kind  board  begin      end            name       text
  *   1     0      7.tnq3c0   9.tnq4k0       pit        too high    a problem, by its position in PROBLEM_CODES
- *   11    2      a.0        -------------                         one that stands, with room for its end
+ *   11    2      a.0        -------------                         an active problem, with room for its end
  *   R     1      b.tnq5a0                             1           a restart, by its position in RESETS, or BY_CRASH
  *   T     1      c.tnq5a9                  sump                   a takeover
  *   C     3      d.tnq600                  sump/mode  off         a change from the page
@@ -40,12 +40,14 @@ export interface Line extends Cause {
 	readonly text: string;
 }
 
-/** @returns true for an alarm of the program */
+/**
+ * @returns true for an alarm that the user's program has raised, as opposed to Balsa's own problems and other events
+ */
 export function isAlarm({ kind, name }: Cause): boolean {
 	return kind === ALARM && name !== OWN_ALARM;
 }
 
-/** @returns true if the two differ at most in their boards */
+/** @returns true if two events have the same kind and name, whatever their boards */
 export function isSameSubject(one: Cause, other: Cause): boolean {
 	return one.kind === other.kind && one.name === other.name;
 }
@@ -55,7 +57,8 @@ export function isSameCause(one: Cause, other: Cause): boolean {
 }
 
 /**
- * Finds an event with the same kind, board and name. It uses a loop, because the build cannot optimize a callback.
+ * Finds an event with the same kind, board and name as `cause`. It uses a loop, because the build cannot optimize a
+ * callback.
  * @param skips how many matches to skip
  */
 export function repeatIn<One extends Cause>(all: readonly One[], cause: Cause, skips: number): One | undefined {
@@ -80,7 +83,8 @@ export function utcMsOf(stamp: string): number {
 }
 
 export function textOfLine({ begin, board, end, kind, name, text }: Line): string {
-	// A template would make a string for each part, and that garbage causes collections in a long turn.
+	// A template literal would allocate a string for each part, which causes garbage collections in a turn that is
+	// already long.
 	return kind.concat(`\t${board}\t`, begin, "\t", end, "\t", name, "\t", text, "\n");
 }
 
@@ -88,7 +92,7 @@ export function textOfLine({ begin, board, end, kind, name, text }: Line): strin
 export function linesIn(shard: string): Line[] {
 	const lines: Line[] = [];
 	for (const row of shard.split("\n")) {
-		// An array pattern would make XS run an iterator.
+		// Destructure as an object, because array destructuring would make XS run an iterator.
 		const { 0: kind, 1: board, 2: begin, 3: end, 4: name, 5: text } = row.split("\t");
 		if (text !== undefined && serialOf(begin) > 0 && +board >= 0 && begin.length + end.length <= 2 * STANDING.length)
 			lines.push({ kind, board: +board, begin, end, name, text });

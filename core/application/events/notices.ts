@@ -8,13 +8,18 @@ import { PROBLEM_CODES, type Problem, THE_SITE } from "../../wire/problems";
 import { bootDelayMsOf, OWN_ALARM } from "../problems/reporting";
 import { type Cause, isAlarm, isSameCause, isSameSubject, type Line, repeatIn, STANDING, serialOf } from "./lines";
 
-/** The most unwritten events that a board buffers of each class: alarms, other problems, and other events. */
+/**
+ * The most unwritten events that a board buffers in each of three classes: alarms, other problems, and other events.
+ */
 const NOTICES_MAX = 12;
 /** The most bytes of an event's encoded name and text together. The longest name fits. */
 const WORDS_BYTES_MAX = 72;
 /** A problem counts as ended once it has been gone for this long. An election can hide a silent board for up to 35 s. */
 const END_MS = 40_000;
-/** A shared problem must last this long to be recorded, because a board may briefly see an outdated one after an outage. */
+/**
+ * A problem that any board may record (a silent board, or a site-wide problem) must last this long to be recorded.
+ * After an outage, a board may briefly see such a problem although it has ended.
+ */
 const SHARED_MS = 6000;
 /** The problems that are stored without their text, because it adds nothing to their code. */
 const WITHOUT_TEXT = Object.freeze(["NO_ANSWER", "NO_MAJORITY", "JOB_WITHOUT_MAJORITY"]);
@@ -26,7 +31,7 @@ function kindOf(code: string): string {
 	return String(PROBLEM_CODES.indexOf(code as never));
 }
 
-/** @returns a name and a text that fit into a line */
+/** @returns an event's name and text, shortened and without tabs or newlines, so that they fit into a stored line */
 function fitted(name: string, text: string) {
 	const report = encodeReport([{ code: "UNKNOWN", name, text }], WORDS_BYTES_MAX);
 	const [short] = decodeReport(report, 0, report.length);
@@ -40,13 +45,16 @@ export class Notice implements Cause {
 	readonly text: string;
 	readonly isShared: boolean;
 	readonly beganMs: number;
-	/** Since when the problem has been gone. */
+	/** When the problem disappeared from the list of problems; Infinity while it is active. */
 	goneMs = Infinity;
 	/** True once the start of the problem is in the stored list of events. */
 	isListed = false;
 	/** The serial number of the event in the stored list, or the number that the last attempt to write it has used. */
 	serial = 0;
-	/** The earliest time to write the event. It is delayed after a boot, for lack of room, or if it repeats too often. */
+	/**
+	 * The earliest time to write the event. The write is delayed after a boot, for lack of room, or if the event repeats
+	 * too often.
+	 */
 	heldMs = 0;
 
 	constructor({ board, kind, name, text }: Cause & { text: string }, isShared: boolean, beganMs: number) {
@@ -84,10 +92,12 @@ export class Notice implements Cause {
 export class Notices {
 	/** The buffered events, the oldest first. */
 	all: Notice[] = [];
-	/** True from cluster level 7 on, where the program's alarms have priority over Balsa's own problems. */
+	/**
+	 * True from cluster level 7 on, where alarms that the user's program raises have priority over Balsa's own problems.
+	 */
 	hasPriorities = false;
 	private readonly id: number;
-	/** The serial number of the newest end of a site-wide alarm that the board has read. */
+	/** The highest serial number that the board has read in the `end` stamp of a site-wide alarm. */
 	private endSerial = Infinity;
 
 	constructor(id: number) {
@@ -103,15 +113,18 @@ export class Notices {
 		this.forget(repeated ?? alike[0]);
 	}
 
-	/** In a full list, another board may evict a line before its writer has read it back. It must not be written again. */
+	/**
+	 * Marks an event as stored as soon as its write succeeds. In a full list, another board may evict the line before
+	 * this board has read it back, and the event must not be written again then.
+	 */
 	noteStored(notice: Notice): void {
 		if (!notice.isProblem) this.forget(notice);
 		else if (this.hasPriorities) notice.isListed = true;
 	}
 
 	/**
-	 * A board that was cut off keeps a site-wide alarm for some seconds after its return. If the others have recorded the
-	 * end meanwhile, it waits to see whether the alarm lasts, so that it does not record it again.
+	 * A board that was cut off still lists a site-wide alarm for some seconds after it reconnects. If other boards have
+	 * recorded the alarm's end meanwhile, this board waits to see whether the alarm lasts, to avoid recording it twice.
 	 * @param steadyMs since when the board has had a leader
 	 */
 	readEnds(lines: readonly Line[], steadyMs: number, nowMs: number): void {
@@ -151,7 +164,9 @@ export class Notices {
 		}
 	}
 
-	/** @returns true if the two may come from one cause that several boards share, such as an outage of the router */
+	/**
+	 * @returns true if two problems may come from one cause that several boards share, such as an outage of the router
+	 */
 	haveOneCause(one: Cause, other: Cause): boolean {
 		if (!this.hasPriorities || !isSameSubject(one, other)) return false;
 		return !isAlarm(one) && !INDIVIDUAL.includes(PROBLEM_CODES[+one.kind]);

@@ -1,6 +1,7 @@
 /**
- * Writes a board's notices into the list of events. Each write holds only if no shard has changed since the board has read
- * them. So no event is listed twice, whether two boards notice it or an answer is lost.
+ * Writes the events that a board has buffered into the stored list of events. Each write succeeds only if none of the
+ * list's keys (the shards) has changed since the board read them. So no event is listed twice, whether two boards
+ * notice it or an answer is lost.
  */
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
@@ -37,18 +38,23 @@ import { bytesOfLines, type Edit, lastSerialOf, linesOf, REPEATS, withChange, wi
 import { Takeovers } from "./takeovers";
 
 /**
- * The rate limit: a burst of this many writes, and then one per pause. An event that keeps repeating gets half the
- * burst.
+ * The rate limit: a burst of this many writes, and then one per PAUSE_MS. An event that keeps repeating may use only
+ * half the burst.
  */
 const BURST = 48;
 const PAUSE_MS = 600_000;
-/** The pause after the store or the list had no room. */
+/** How long to wait before retrying a write for which the store or the list of events had no room. */
 const NO_ROOM_MS = 60_000;
-/** How long the events wait for the time of day once the board has a leader. */
+/**
+ * How long unwritten events wait for the clock to be set, once the board has a leader. Then they get no time of day.
+ */
 const CLOCK_MS = 10_000;
-/** A board that was held up for so long may have missed an outage. */
+/** A board whose checks for events have stalled for this long may have missed an outage of the cluster. */
 const HELD_UP_MS = 5000;
-/** With more problems than this, the work is spread over several turns, so that no turn takes too long. */
+/**
+ * With more active problems than this, the check for events is spread over several turns, so that no turn takes too
+ * long.
+ */
 const CROWD = 8;
 const SPACE = 0x20;
 
@@ -58,9 +64,12 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	private readonly list = ProblemList.follow(this.runtime);
 	private readonly takeovers = new Takeovers();
 	private readonly writes = new TokenBucket(PAUSE_MS);
-	/** From level 7 on, the program's alarms have this rate limit of their own, which other events cannot use up. */
+	/**
+	 * From level 7 on, alarms that the user's program raises have this separate rate limit, which other events cannot use
+	 * up.
+	 */
 	private readonly alarmWrites = new TokenBucket(PAUSE_MS);
-	/** The bucket that pays for the write under way. */
+	/** The token bucket that the write under way is charged to. */
 	private payer = this.writes;
 	private readonly prefix = bytesOf(EVENTS);
 	/** The store's revision and the list of problems that were processed last. */
@@ -70,15 +79,15 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	/** Since when the board has had the leader of this term. */
 	private steadyMs = Infinity;
 	private term = 0;
-	/** How long the board leaves a write to those with lower ids, to avoid conflicts. */
+	/** How long this board delays a write, so that boards with lower ids go first and the writes do not conflict. */
 	private waitMs = 0;
-	/** A shard whose key is missing, or -1, and when to create it. */
+	/** The index of a shard whose key is not in the store (-1 for none), and the earliest time to create that key. */
 	private missing = -1;
 	private createMs = 0;
-	/** The transaction under way, and the revision in the last answer. */
+	/** The encoded transaction under way, and the store's revision in the answer to the last transaction. */
 	private program: Uint8Array | undefined = undefined;
 	private answered = 0;
-	/** The event whose line that transaction adds. */
+	/** The event whose line the transaction under way adds to the stored list. */
 	private adding: Notice | undefined = undefined;
 	private lookedMs = 0;
 
@@ -104,7 +113,10 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		return this.shardsIn(this.runtime.side.local()).join("\n");
 	}
 
-	/** Records a change that was made on the page. It is written at once, because the new value may crash the program. */
+	/**
+	 * Records that a user has changed a value on the boards' web page. The event is written at once, because the new
+	 * value may crash the program.
+	 */
 	noteChange(key: string, value: string): void {
 		this.notices.add(CHANGE, key, value, this.runtime.nowMs);
 		this.look(this.runtime.nowMs);
@@ -127,8 +139,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	}
 
 	/**
-	 * When to check for events next. With many problems that is in the middle of a second, because alerts keep its start
-	 * busy.
+	 * When to check for events next. With many problems that is in the middle of a second, because sending alerts keeps
+	 * the board busy at the start of each second.
 	 */
 	private get lookMs(): number {
 		const { lookedMs } = this;
@@ -152,7 +164,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		const view = side.local();
 		if (this.readNext(view, nowMs)) this.readNext(view, nowMs);
 		this.takeovers.look(activities, this.notices, nowMs);
-		// A removed board writes nothing, because its events would be attributed to the new board with its id.
+		// A board that was removed from the cluster writes nothing, because its events would be attributed to the new board
+		// with its id.
 		const isLed = view && !this.list.isRemoved && calls.link.hasLeader && this.problems && !this.lacksMajority;
 		const isSteady = isLed && side.term === this.term && nowMs < this.lookedMs + HELD_UP_MS;
 		this.steadyMs = isSteady ? Math.min(this.steadyMs, nowMs) : Infinity;
@@ -206,14 +219,15 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		}
 	}
 
-	/** @returns true if a problem is not listed, but is not known to be over either */
+	/** @returns true if a problem is missing from the current list of problems, but is not known to have ended either */
 	private mayLast(notice: Notice): boolean {
 		return levelOf(this.runtime.host) >= SITE_LEVEL && this.list.statusOf(notice) === "unknown";
 	}
 
 	private record(notice: Notice, view: View, nowMs: number): void {
 		const { notices } = this;
-		// Find the clock of `timeOfDay` by a field. Importing its class would add its code to programs that do not use it.
+		// Find the clock of `timeOfDay` among the activities by its `utcMs` field. Importing its class would add its code
+		// to programs that do not use it.
 		const utcMs = (this.runtime.activities as Keeper[]).find((one) => one.utcMs)?.utcMs();
 		if (utcMs === 0 && nowMs < this.steadyMs + CLOCK_MS) return;
 		const shards = this.shardsIn(view).map((text) => (text === undefined ? text : linesIn(text)));
@@ -274,7 +288,10 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	}
 }
 
-/** Serves `keepEvents`. @param restart why the board has started, as in lines.ts */
+/**
+ * Implements `keepEvents`.
+ * @param restart the cause of this boot, encoded as for a restart event in lines.ts
+ */
 export function beginEvents(cluster: Cluster, restart: string): { close(): void } {
 	const runtime = Cluster.runtimeOf(cluster, "keepEvents", false);
 	if (!runtime.side.isMember) throw new TypeError("keepEvents works only on a member; call it in the members' program");

@@ -1,15 +1,16 @@
 /**
- * Decides which lines give way to a new one. They do so in this order, and within each class the oldest first:
+ * Decides which lines are evicted from the stored list of events to make room for a new line. They are evicted in this
+ * order, and within each class the oldest first:
  *
- *   1. those with enough newer repeats
- *   2. other past events, and last of them the spare alarms
+ *   1. past events that have at least REPEATS newer repeats
+ *   2. other past events, and last of them the alarms that SPARE_ALARMS keeps
  *   3. Balsa's own active problems
- *   4. an active or recent alarm that another board's line also tells of
- *   5. the last four lines, so that a crowd of active problems leaves room for news
+ *   4. an active or recent alarm that another board's line also records
+ *   5. the last four lines, so that many active problems still leave room for new events
  *   6. the other active or recent alarms
  *   7. the newest four alarms
  *
- * Any two lines fit into a shard, so the last class never has to give way.
+ * Any two lines fit into a shard, so the last class is never evicted.
  */
 import { bytesOf } from "../../client/recipes/names";
 import {
@@ -28,18 +29,18 @@ import {
 export const REPEATS = 3;
 const RECENT_ALARMS = 4;
 /**
- * One occurrence gets several distinct lines if boards join it late, or record it after an outage. The lines do not show
- * that, so this many further alarms stay, in case the newest four are one.
+ * How many older alarms are evicted only after the other past events, in case the newest four are all one incident. An
+ * incident gets several lines that look unrelated if boards raise its alarm late, or record it after an outage.
  */
 const SPARE_ALARMS = RECENT_ALARMS - 1;
 const LAST_LINES = 4;
 /**
- * The room for active problems below level 7. They cannot be evicted there, because older firmware would add them
- * again.
+ * The most bytes that the lines of active problems may take below cluster level 7. At those levels they cannot be
+ * evicted, because older firmware would add them again.
  */
 const STANDING_BYTES_MAX = (SHARDS * SHARD_BYTES) / 2;
 
-/** The lines of each shard; undefined for one whose key is missing. */
+/** The lines of each shard; undefined for a shard whose key is not in the store. */
 export type Shards = readonly (readonly Line[] | undefined)[];
 
 /** The new content of one shard. */
@@ -68,7 +69,7 @@ function newestFirst(lines: readonly Line[], serialIn: (line: Line) => number): 
 
 /**
  * Drops duplicates: an alarm is left out if it was still active when the same alarm began on another board.
- * @param alarms the newest first
+ * @param alarms sorted with the newest first
  */
 function withoutCopies(alarms: readonly Line[]): Line[] {
 	const kept: Line[] = [];

@@ -1,6 +1,6 @@
 /**
- * Notices that this board has got a job for which it had to wait. A job that it gets at once, or holds only for a moment, is
- * routine: two pumps that alternate would otherwise fill the list.
+ * Detects a takeover (failover): this board has got a job for which it had to wait. A job that it gets at once, or
+ * holds only for a moment, is routine: two pumps that alternate would otherwise fill the list of events.
  */
 import { isSharing } from "../../client/keys";
 import type { Campaign } from "../campaign";

@@ -1,6 +1,6 @@
 /**
- * This board's copy of the store, as a program may see it: never half changed, and never older than it was before. The
- * first copy after a boot has every write that had finished before that boot.
+ * This board's copy of the store, as a program may see it: never with a command half applied, and never older than a
+ * state that the program has seen. The first copy after a boot has every write that had finished before that boot.
  */
 
 import { compare, textFrom } from "../../bytes";
@@ -17,13 +17,17 @@ import type { Host } from "../host";
 import { type Entry, entryAt, type Listener, NO_STATE, type Revisions, type View } from "../view";
 import { Listing } from "./listing";
 
-/** The most turns that `finish` gives the node. No command or snapshot needs that many, unless the flash is damaged. */
+/**
+ * The most turns that `finish` runs the node for, to complete a half-applied change. No command or snapshot needs that
+ * many, unless the flash is damaged.
+ */
 const TURNS_MAX = 1000;
 const UNASKED = -1;
 
 /**
- * @param known an earlier result. It saves an `instanceof`, which takes XS 2,000 instructions
- * @returns the store, however old; null while it is half changed, and on a board that has none
+ * @param known an earlier result of this function. It saves an `instanceof`, which takes XS 2,000 instructions
+ * @returns the node's store, however outdated; null while a change is half applied, and on a board without a usable
+ * store
  */
 export function committedOf(host: Host, known: Store | null = null): Store | null {
 	const member = host.node?.member ?? null;
@@ -33,13 +37,16 @@ export function committedOf(host: Host, known: Store | null = null): Store | nul
 	return raft.isBlank || raft.isWitness || raft.refusal.reason !== DONE ? null : (machine as Store);
 }
 
-/** Outside a turn of the runtime, call `finish` before reading. */
+/**
+ * The board's copy of the store. Outside a turn of the runtime, call `finish` before reading, because a change may be
+ * half applied.
+ */
 export class Copy implements View {
 	protected readonly host: Host;
 	/**
-	 * The lowest revision that the program may see: first the leader's, and then the highest that the program has seen.
-	 * It is UNASKED after a boot, and Infinity until the leader has answered. The store falls below it while the node
-	 * rebuilds its state.
+	 * The lowest revision that the program may see: first the revision that the leader reports, and then the highest that
+	 * the program has seen. It is UNASKED after a boot, and Infinity until the leader has answered. The store's revision
+	 * falls below this floor while the node rebuilds its state.
 	 */
 	floor = UNASKED;
 	/** The store at the last `look`, if the program may see it. */
@@ -61,14 +68,14 @@ export class Copy implements View {
 		return this.store === null ? 0 : this.store.appliedIndex;
 	}
 
-	/** Asks the leader for its revision, if the copy still waits for that. */
+	/** Asks the leader for the cluster's current revision, if this board has not learned it since its boot. */
 	protected ask(calls: Calls, nowMs: number): void {
 		if (this.floor !== UNASKED || !calls.link.hasLeader || committedOf(this.host) === null) return;
 		this.floor = Infinity;
 		calls.add(new FirstRead(this), nowMs + TIMEOUT_MS);
 	}
 
-	/** Follows the node after its turn. */
+	/** Updates `store` and `floor` from the node's state, after a turn of the node. */
 	protected look(): void {
 		const store = committedOf(this.host, this.store);
 		this.store = null;
@@ -80,7 +87,7 @@ export class Copy implements View {
 
 	/**
 	 * As `look`, but first lets the node finish a change that is half done. Never call it within a turn of the node.
-	 * @returns null if there is no copy
+	 * @returns the store, or null if the program may not see it now
 	 */
 	protected finish(): Store | null {
 		const { host } = this;
@@ -123,8 +130,8 @@ export class Copy implements View {
 	}
 
 	/**
-	 * Serves `Cluster.list`. It avoids `Entry`, because on XS a new typed array costs more than finding a key. It has few
-	 * variables, because XS copies them twice at each `yield`.
+	 * Serves `Cluster.list`. It creates no `Entry` objects, because on XS a new typed array costs more than finding a
+	 * key. It has few variables, because XS copies a generator's variables twice at each `yield`.
 	 */
 	*pairs(prefix: Uint8Array, asBytes: boolean): Iterable<[string, string | Uint8Array]> {
 		const listing = new Listing(prefix, this.host.limits);
@@ -148,7 +155,10 @@ export class Copy implements View {
 		return this.store !== null && isUnchangedIn(this.store, prefix, since);
 	}
 
-	/** Reports each change under a prefix since a revision. It allocates nothing for the changes of other keys. */
+	/**
+	 * Tells the listener each change to a key with this prefix after the revision `since`. It allocates nothing for the
+	 * changes of other keys.
+	 */
 	replay(prefix: Uint8Array, since: number, listener: Listener): boolean {
 		const { store } = this;
 		if (store === null || since < store.history.compacted) return false;
@@ -196,8 +206,8 @@ function foundIn({ keys, view }: Store): Entry {
 }
 
 /**
- * A linearizable read of any key, whose answer has the cluster's revision. The commit index of an append would not do,
- * because its sender may have been deposed, or may not have committed an entry of its own term yet.
+ * A linearizable read of any key, whose answer has the cluster's revision. The commit index in an AppendEntries message
+ * would not do, because its sender may have been deposed, or may not have committed an entry of its own term yet.
  */
 class FirstRead extends Request {
 	private readonly copy: Copy;

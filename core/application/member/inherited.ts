@@ -1,11 +1,11 @@
-/** Tells the writes of this cluster from those that a backup or a recovery has brought. */
+/** Distinguishes the writes made in this cluster from those inherited through a restored backup or a recovery. */
 import { RECOVERY_STEP } from "../../replica/recover";
 import type { Host } from "../host";
 
 /**
- * Detects a write from before a restore or a recovery. Those make the revision jump, while a log entry adds at most
- * one. So a write is inherited if its age is at least the number of this cluster's log entries. That number is known
- * while the node has its first snapshot, of term 0. Later the age is compared with the usual size of the jump.
+ * Detects a write from before a restore or a recovery. Both make the store's revision jump, while a log entry raises it
+ * by at most 1. So a write is inherited if its age is at least the number of this cluster's log entries. That number is
+ * known while the node has its first snapshot, of term 0. Later the age is compared with the usual size of the jump.
  * @param age the store's revision minus that of the write
  */
 export function isInherited(host: Host, age: number): boolean {

@@ -1,15 +1,16 @@
 /**
  * The answer to RECORD_JOBS, from which `balsa update` learns whether the jobs run on a new image. It is a list of
- * integers, with these for each call of `lead` or `share` that is still open:
+ * integers, with these fields for each call of `lead` or `share` that is still open:
  *
- *   lease     the id of the lease that the board's key in the job's queue spells; 0 before it has had a key
+ *   lease     the lease id in the name of the board's key in the job's queue; 0 before it has had a key
  *   running   1 + the milliseconds for which the job has run on this board; 0 while it does not run here
  *   failure   a JOB constant below
  *   age       the milliseconds since that failure
- *   name      the number of its bytes, and the bytes
- *   error     the number of its UTF-16 code units, and the code units
+ *   name      the length of the job's name in bytes, and then those bytes
+ *   error     the length of the error's text in UTF-16 code units, and then those code units
  *
- * Only a request allocates the list. A reader ignores a job that the end of the datagram has cut short.
+ * The list is allocated only when a request asks for it. A reader ignores a job that the end of the datagram has cut
+ * short.
  */
 import { spelledLease } from "../../client/keys";
 
@@ -19,11 +20,14 @@ export const JOB_FAILED = 1;
 /** `onStart` has failed, but the firmware is not blamed: the job has `keepOnError`, or an outage has caused the error. */
 const JOB_EXCUSED = 2;
 
-/** No further job begins after so many integers, because each of them takes 16 bytes of a board's heap. */
+/**
+ * No further job is added to a report that has this many integers, because each integer takes 16 bytes of a board's
+ * heap.
+ */
 const INTEGERS_MAX = 256;
 /** The most characters of error text in one report, for all jobs together. */
 const ERRORS_LENGTH_MAX = 100;
-/** Error codes that do not count as transient, although a restart or an outage can cause them too. */
+/** Error codes that a restart or an outage can cause, although they do not count as transient (`isPassing`). */
 const INTERRUPTIONS: readonly unknown[] = Object.freeze(["CLOSED", "CANCELLED", "LEASE_NOT_FOUND"]);
 
 /** The fields of `Campaign` that the report needs. Importing that class, or `ClusterError`, would make an import cycle. */
@@ -50,7 +54,10 @@ function failureOf({ failure, options }: Job): number {
 	return options.keepOnError || isOutage(error) || isOutage(Object(error).cause) ? JOB_EXCUSED : JOB_FAILED;
 }
 
-/** Describes a thrown value. It converts no objects but errors, because `String` throws for some of them. */
+/**
+ * Describes a thrown value. Objects other than errors are not converted to text, because `String` throws for some
+ * objects.
+ */
 function textOf(thrown: unknown): string {
 	if (thrown instanceof Error) return `${thrown.name}: ${thrown.message}`;
 	return typeof thrown === "object" ? "an object" : String(thrown);

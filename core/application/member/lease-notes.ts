@@ -1,7 +1,7 @@
 /**
  * A board records the ids of its leases in its own settings, so that its next boot can revoke them. The store does not
- * know which board owns a lease. Revoking the lease of another board could start a job twice, so the note is valid only
- * for a later boot of the same journal. Its format is:
+ * know which board owns a lease. Revoking the lease of another board could start a job twice, so this record, the note,
+ * is valid only in a later boot with the same Raft journal. Its format is:
  *
  *   CLUSTER.ID.INCARNATION BOOT LEASE…
  */
@@ -18,14 +18,15 @@ export function noteLeases({ node, note }: Host, ids: readonly number[]): void {
 	if (journal) note?.write([ownerOf(journal), journal.bootEpoch, ...ids.filter(Boolean)].join(" "));
 }
 
-/** @returns the leases that an earlier boot has noted */
+/** @returns the ids of the leases that this board saved in an earlier boot */
 export function notedLeases({ node, note }: Host): number[] {
 	const journal = node?.member?.journal;
 	const [owner, boot, ...ids] = (note?.read() ?? "").trim().split(" ");
 	if (!journal || owner === "") return [];
 	if (owner === ownerOf(journal) && Number(boot) < journal.bootEpoch)
 		return ids.map(Number).filter((id) => Number.isSafeInteger(id) && id > 0);
-	// Erase the note, because a new journal with the same identity would eventually pass that boot number.
+	// Erase the note, because a new journal with the same identity would eventually exceed the note's boot number, and
+	// the note would then look valid.
 	note?.write("");
 	return [];
 }

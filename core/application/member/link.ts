@@ -1,6 +1,7 @@
 /**
  * The program's client, which shares the socket of this board's node. It needs no configuration, because it reads the
- * cluster id, the cluster key, the members' addresses and the leader from the node. A seal authenticates datagrams.
+ * cluster id, the cluster key, the members' addresses and the leader from the node. A "seal" in the drawing is the
+ * layer that authenticates datagrams.
  *
  *   other members <-> socket <-> Link <-> seal of the node <-> node
  *                                 |
@@ -21,7 +22,7 @@ import { CURRENT } from "../../secure/keys";
 import { CLIENT_ID, RECEIVER_AT, SENDER_AT } from "../../wire/frame";
 import type { Host } from "../host";
 
-/** A dummy port for this board's own node, which the address OWN_NODE already identifies. */
+/** A dummy port for this board's own node, because the address OWN_NODE alone identifies that node. */
 const OWN_PORT = 1;
 
 export class Link implements Network {
@@ -30,16 +31,16 @@ export class Link implements Network {
 	leaderlessSinceMs = 0;
 	/** null until the node has run. */
 	client: Client | null = null;
-	/** The network driver. The host sets it before it makes the node. */
+	/** The network driver. The host sets this field before it creates the node. */
 	network!: Network;
 	private readonly host: Host;
 	private readonly listener: { settle(client: Client): void };
 	private seal: ClientSeal | null = null;
 	private key: { id: number; readonly user: 0; bytes: Uint8Array } | null = null;
-	/** The id of the leader that the node knew at the last look, 0 for none. */
+	/** The id of the leader that the node knew at the last call of `follow`; 0 for none. */
 	private leader = 0;
 
-	/** @param listener takes the client's answers, whose bytes are gone when it has returned */
+	/** @param listener handles the answers that the client receives. Their bytes are valid only until `settle` returns */
 	constructor(host: Host, listener: { settle(client: Client): void }) {
 		this.host = host;
 		this.listener = listener;
@@ -54,7 +55,10 @@ export class Link implements Network {
 		return this.host.node?.member ?? null;
 	}
 
-	/** Aims the client at the leader that the node knows now. The node finds it sooner than a client that asks around. */
+	/**
+	 * Aims the client at the leader that the node knows now. The node learns of a new leader sooner than a client could
+	 * by asking the members.
+	 */
 	follow(): void {
 		const { member } = this;
 		const before = this.leader;
@@ -72,7 +76,7 @@ export class Link implements Network {
 		const keys = node?.status.sealed?.keys;
 		if (keys !== undefined) {
 			this.key = { id: 0, user: 0, bytes: keys.clients[CURRENT] };
-			// The seal needs no buffer for datagrams, because `take` makes the client send them again.
+			// The seal needs no buffer for retransmissions, because `take` makes the client itself send its requests again.
 			this.seal = new ClientSeal(keys.cipher, entropy, this.key, 0);
 		}
 		// The client knows one member, the leader, and `receive` looks up its address.
@@ -93,8 +97,8 @@ export class Link implements Network {
 	}
 
 	/**
-	 * Sends the client's pending datagrams, until one is for this board's own node. That one stays in `buffer`.
-	 * @returns its length, -1 if it could not be sealed, or 0 if there is none
+	 * Sends the client's pending datagrams, until one is for this board's own node. That datagram stays in `buffer`.
+	 * @returns that datagram's length, -1 if it could not be sealed, or 0 if no datagram is for this node
 	 */
 	private sendRequests(client: Client, member: Member, buffer: Uint8Array): number {
 		while (client.nextDatagram()) {
@@ -114,13 +118,14 @@ export class Link implements Network {
 	}
 
 	/**
-	 * Passes answers on to the client. The client's requests leave here too, because only here does the node lend its buffer.
+	 * Receives a datagram, and passes it to the client if it is an answer. The client's requests are sent from here too,
+	 * because they need the node's buffer, which is available only during this call.
 	 * @returns the next datagram for the node, as `Network.receive` does
 	 */
 	receive(buffer: Uint8Array): number {
 		const { client, member, network } = this;
-		// A node that has lost its Raft state has no `member`. It acts as a client itself to rejoin, so answers must reach
-		// it.
+		// A node that has lost its Raft state has no `member`. It acts as a client itself to rejoin, so answers must go to
+		// the node, and not to the program's client.
 		const isOn = client !== null && member !== null;
 		const ownLength = isOn ? this.sendRequests(client, member, buffer) : 0;
 		if (ownLength !== 0) return ownLength;

@@ -1,7 +1,7 @@
 /**
- * A position in a range of keys. Its user may read other keys in between, or await, so it cannot leave its
- * position in the store's view. With keys in RAM, it keeps their index for as long as the store does not change. Otherwise
- * it seeks again, and an LSM tree goes on where its cursors are (core/lsm/merge.ts).
+ * A cursor over a range of keys. The caller may read other keys or await between two steps, so the position cannot be
+ * kept in the store's shared view. With keys in RAM, the cursor keeps an index into the sorted keys while the store
+ * does not change. Otherwise it seeks again, and an LSM tree resumes from its own cursors (core/lsm/merge.ts).
  */
 import { endOf } from "../../client/recipes/names";
 import type { Limits } from "../../limits";
@@ -14,7 +14,10 @@ export class Listing {
 	private readonly rest: Range;
 	private readonly bookmark: Bookmark;
 	private readonly isInRam: boolean;
-	/** The remaining keys as a range of indices in `Keys.sorted`, and the store's revision and size for which it is valid. */
+	/**
+	 * The remaining keys as a range of indices in `Keys.sorted`, and the store's revision and size for which that range
+	 * is valid.
+	 */
 	private index = 0;
 	private end = 0;
 	private revision = -1;
@@ -27,15 +30,15 @@ export class Listing {
 		this.isInRam = limits.treeSectors === undefined;
 	}
 
-	/** After `next`: false if it has reached the end. */
+	/** False if the last call of `next` has reached the end of the range. */
 	get hasMore(): boolean {
 		return this.bookmark.isSet;
 	}
 
 	/**
 	 * Fills `found` of the store's view with the next key.
-	 * @param mayPause true to stop when deleted keys have taken the work of a turn
-	 * @returns false at the end, and at a pause
+	 * @param mayPause true to pause when skipping deleted keys has used up one turn's budget of work
+	 * @returns false at the end of the range, and at a pause
 	 */
 	next(store: Store, mayPause: boolean): boolean {
 		const { keys, view } = store;

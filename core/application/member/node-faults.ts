@@ -1,4 +1,7 @@
-/** The problems of a member's node. `balsa status` finds the same ones in the members' statuses, also with older firmware. */
+/**
+ * Finds the problems of a member's Raft node. `balsa status` derives the same problems from the members' statuses, also
+ * with older firmware.
+ */
 import { NOBODY } from "../../configuration";
 import { OPERATIONS_LEVEL } from "../../level";
 import { DONE, reasonName } from "../../reasons";
@@ -22,7 +25,7 @@ interface Radio {
 	meetsElsewhere?(slot: number): boolean;
 }
 
-/** Takes a fault, and the time after which it is a problem. */
+/** A callback that receives a fault, and how long the fault must last to be reported as a problem. */
 type OnFault<Runtime> = (runtime: Runtime, code: Finding["code"], name: string, text: string, afterMs: number) => void;
 
 export function noteNodeFaults<Runtime extends { readonly host: Host }>(
@@ -38,7 +41,10 @@ export function noteNodeFaults<Runtime extends { readonly host: Host }>(
 	else if (raft.faultyIndex < Infinity) note(runtime, "NODE_FAULT", "", "LOG_REPAIR", LASTING_MS);
 }
 
-/** Notes each member that the spare path would not reach, with its id as the name, and the lack of Wi-Fi. */
+/**
+ * Notes a fault for each member that the ESP-NOW fallback would not reach, named by that member's id. Also notes a
+ * fault if this board has no Wi-Fi.
+ */
 export function noteRadioFaults<Runtime extends { readonly host: Host }>(
 	runtime: Runtime,
 	note: OnFault<Runtime>,

@@ -1,4 +1,7 @@
-/** What the recipes need from a member's answer to METRICS (core/wire/records.ts): its clock, and the room in its store. */
+/**
+ * What the recipes need from a member's answer to METRICS (core/wire/records.ts): its clock, and the free space in its
+ * store.
+ */
 import { readIntegers } from "../../bytes";
 import type { Call } from "../../client/call";
 import { type Limits, limitsFingerprint, PROFILE_A, PROFILE_F, PROFILE_L, PROFILE_M, PROFILE_S } from "../../limits";
@@ -14,23 +17,23 @@ import {
 } from "../../wire/status";
 
 export interface Report {
-	/** Names the member's clock, which begins at 0 with each boot. */
+	/** Identifies the member and the boot that `uptimeMs` belongs to, because the uptime begins at 0 with each boot. */
 	readonly clock: string;
 	readonly uptimeMs: number;
-	/** When the question was sent, by the asker's clock. The member has read its own clock later. */
+	/** When the METRICS request was sent, by the requester's clock. The member read its `uptimeMs` after that moment. */
 	readonly sentMs: number;
-	/** How many keys the store can hold, as far as the asker knows. */
+	/** How many keys the store can hold, or the requester's own limit if it does not know the cluster's limits. */
 	readonly keys: number;
 	/**
-	 * The store's free keys, free bytes and longest key. Each is Infinity if the cluster has custom limits that the asker
-	 * lacks.
+	 * How many more keys and bytes the store can hold, and the maximum length of a key. Each is Infinity if the cluster
+	 * has custom limits that the requester does not know.
 	 */
 	readonly freeKeys: number;
 	readonly freeBytes: number;
 	readonly keyBytes: number;
 }
 
-/** @param own the limits of the asker */
+/** @param own the size limits that the requester itself is configured with */
 export function reportOf({ answer, answerLength, answerOffset, sentMs }: Call, own: Limits): Report {
 	const number = new DataView(new ArrayBuffer(8));
 	let at = answerOffset;

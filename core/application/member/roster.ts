@@ -1,4 +1,4 @@
-/** What a member's program may know of its cluster, beside the store. */
+/** What a member's program can learn about its cluster apart from the store, such as the members and the level. */
 import { NOBODY } from "../../configuration";
 import { PAGE_BYTES } from "../../replica/calls/responder";
 import type { Keys } from "../../secure/keys";
@@ -6,7 +6,7 @@ import { MEMBER_HEAD_BYTES, RELAYED_BYTES_MAX } from "../../wire/problems";
 import type { Host } from "../host";
 import { committedOf } from "./copy";
 
-/** @returns undefined if the cluster has no key, and while the node does not run */
+/** @returns the cluster's cryptographic keys; undefined if it has none, and while the node does not run */
 export function clusterKeysOf(host: Host): Keys | undefined {
 	return host.node?.status.sealed?.keys;
 }
@@ -17,7 +17,9 @@ export function levelOf(host: Host): number {
 	return raft === undefined || raft.isBlank ? 0 : raft.configuration.level;
 }
 
-/** @returns the number that tells this member from earlier ones with its id; 0 while the node does not run */
+/**
+ * @returns the number that distinguishes this member from earlier members with its id; 0 while the node does not run
+ */
 export function incarnationOf(host: Host): number {
 	return host.node?.member?.journal.incarnation ?? 0;
 }
@@ -28,7 +30,7 @@ export function isOutside(host: Host): boolean {
 	return member?.raft.configuration.slotOfIncarnation(member.journal.id, member.journal.incarnation) === NOBODY;
 }
 
-/** @returns false for a node that cannot show any keys, such as a witness */
+/** @returns false for a node that has no readable key-value store, such as a witness */
 export function hasStore(host: Host): boolean {
 	return committedOf(host) !== null || host.node?.member?.work.isMidway === true;
 }

@@ -2,7 +2,7 @@
  * Keys that a member can read before any leader answers.
  *
  * After a boot, a node does not know which entries of its log were committed, but its snapshot contains only committed
- * ones. So the board takes a snapshot soon after a value has changed, and the next boot reads the value from there.
+ * entries. So the board takes a snapshot soon after a value has changed, and the next boot reads the value from there.
  */
 import { crc32c } from "../../bytes";
 import { isReceivingSnapshot } from "../../raft/rules/snapshot";
@@ -16,28 +16,28 @@ import { rangeOf } from "./listing";
 /** Changes within this time share one snapshot. */
 const GATHER_MS = 20_000;
 /**
- * Each snapshot erases flash sectors, so their rate is limited: a burst of this many, and then one per pause, or 96 a
- * day.
+ * Each snapshot erases flash sectors, so their rate is limited: a burst of this many, and then one per
+ * SNAPSHOT_PAUSE_MS, which is 96 a day.
  */
 const SNAPSHOTS_AT_ONCE = 16;
 const SNAPSHOT_PAUSE_MS = 900_000;
 
 export class SavedKeys {
-	/** True if a value has changed since the first `look`. */
+	/** True if the value of a saved key has changed since the first `look`. */
 	hasChanged = false;
 	private readonly host: Host;
 	private readonly range: Range;
 	/** The revision of the store at the last `look`. */
 	private lookedAt = -1;
-	/** The highest modification revision of the keys at that revision. */
+	/** The highest modification revision among the saved keys at the last `look`. */
 	private latest = 0;
-	/** The checksum of those keys and their values. A put that repeats a value does not alter it. */
+	/** The checksum of the saved keys and their values. A put that repeats a value does not alter it. */
 	private checksum = -1;
-	/** The log index that a snapshot must reach to contain all changes. */
+	/** The log index that a snapshot must reach to contain all changes to the saved keys. */
 	private unsavedIndex = 0;
 	/** When the next snapshot is due. */
 	private saveMs = Infinity;
-	/** When the rate limit allows a full burst of snapshots again. Each snapshot adds one pause to this time. */
+	/** When the rate limit allows a full burst of snapshots again. Each snapshot adds SNAPSHOT_PAUSE_MS to this time. */
 	private paidMs = 0;
 
 	constructor(host: Host, prefix: Uint8Array) {
@@ -51,8 +51,8 @@ export class SavedKeys {
 	}
 
 	/**
-	 * Plans a snapshot if a value has changed.
-	 * @returns true if a key was put or deleted since the last call
+	 * Schedules a snapshot if the value of a saved key has changed.
+	 * @returns true if such a key was put or deleted since the last call
 	 */
 	look(nowMs: number): boolean {
 		if (this.host.node?.member?.machine.revision === this.lookedAt) return false;
@@ -99,8 +99,8 @@ export class SavedKeys {
 		const { comparison, raft, snapshots } = member;
 		if (raft.snapshot.index >= this.unsavedIndex) this.saveMs = Infinity;
 		if (nowMs < this.saveMs) return this.saveMs;
-		// Taking a snapshot would abort one that is being received, and a state that may be wrong must not be written to
-		// flash.
+		// Taking a snapshot would abort a snapshot that is being received, and a state that may be wrong must not be
+		// written to flash.
 		if (!(snapshots.writing || snapshots.opening || isReceivingSnapshot(raft) || comparison.isInDoubt())) {
 			snapshots.take();
 			this.host.wake();

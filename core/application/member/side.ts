@@ -1,6 +1,6 @@
 /**
- * How a program reaches the cluster on a member. It inherits from the store's copy, because a second object would cost
- * RAM.
+ * How a program reaches the cluster on a member. The class extends `Copy` instead of holding one, because a second
+ * object would cost RAM.
  */
 import { OWN_PREFIX } from "../../client/keys";
 import { EVENT_EXCEPTION } from "../../events";
@@ -73,7 +73,9 @@ export class MemberSide extends Copy implements Side {
 		return this.applied >= revision && (this.store !== null || this.host.node?.member?.work.isMidway === true);
 	}
 
-	/** The id of a lease is the log index of its grant. */
+	/**
+	 * A lease's id is the log index of its grant, so a lease has ended if that index is applied and the lease is gone.
+	 */
 	hasEnded(lease: number): boolean {
 		return this.store !== null && this.store.appliedIndex >= lease && !this.hasLease(lease);
 	}

@@ -1,7 +1,7 @@
 /**
- * Notices that a control of the page has changed, on whichever board, so that a failed program gets another try. Each try
- * restarts the board, which may cost the healthy boards their majority. So the tries back off, unless a person has made
- * the change on the boards' page.
+ * Retries a failed program when the value of one of the page's controls changes, whichever board has written it. Each
+ * try restarts the board, which may cost the healthy boards their majority. So the tries back off, unless a person has
+ * made the change on the boards' page.
  */
 import { crc32c } from "../../bytes";
 import { bytesOf } from "../../client/recipes/names";
@@ -9,11 +9,12 @@ import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { LINKS_KEY } from "./protocol";
 
 const STEP_MS = 50;
-/** The delay of the restart, which lets the HTTP reply to the change go out first. */
+/** How long the board's restart is delayed, so that the HTTP reply to the user's change goes out first. */
 const REPLY_MS = 3000;
 /**
  * The least uptime before a failed program is restarted, indexed by the number of failed retries. Further retries are
- * left to the supervisor. Even the first waits, so that the page stays usable if the program itself changes a control.
+ * left to the supervisor. Even the first retry waits, so that the page stays usable if the program itself changes a
+ * control.
  */
 const WAITS_MS = Object.freeze([20_000, 80_000]);
 
@@ -54,7 +55,10 @@ export class Changes implements Activity {
 		return this.dueMs;
 	}
 
-	/** What the program's last try has seen. The log of this boot may already have a change that came too late for it. */
+	/**
+	 * The store's revision that the failed program saw in its last run. That may be below the revision at this boot,
+	 * because the log may have a change that came after the crash.
+	 */
 	private get triedRevision(): number {
 		return Math.min(this.runtime.side.bootRevision, this.program.crashRevision);
 	}
@@ -65,7 +69,10 @@ export class Changes implements Activity {
 		return this.hasChanged && (side.local()?.find(bytesOf(LINKS_KEY))?.modRevision ?? 0) > this.triedRevision;
 	}
 
-	/** @returns true if the next key has changed since the program's last try */
+	/**
+	 * Checks one control's key per call, in rotation.
+	 * @returns true if that key has changed since the failed program last ran
+	 */
 	private readNext(): boolean {
 		const { at, checksums, keys } = this;
 		const { side } = this.runtime;

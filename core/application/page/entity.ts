@@ -21,7 +21,7 @@ export type Entity = {
 	| { readonly type: "output" }
 );
 
-/** @returns what an entities file declares for a key, with the fields that it may leave out. Nothing is checked */
+/** @returns an entities file's declaration of a key, with defaults for the omitted fields. Nothing is validated */
 export function completed(key: string, declared: Readonly<Record<string, unknown>>): Record<string, unknown> {
 	const { type } = declared;
 	const isBinary = type === "switch" || type === "binary_sensor";
@@ -30,8 +30,8 @@ export function completed(key: string, declared: Readonly<Record<string, unknown
 }
 
 /**
- * @returns true if this field of an entities file names the boards. If it has a type, it declares a key "boards"
- * instead
+ * @returns true if this field of an entities file lists the boards' names. A field "boards" that has a `type` declares
+ * an ordinary entity instead
  */
 export function namesBoards(key: string, declared: unknown): boolean {
 	return key === "boards" && Object(declared) === declared && !Array.isArray(declared) && !("type" in Object(declared));
@@ -47,7 +47,7 @@ export function recordedJob({ key, type }: Entity): string | undefined {
 	return type === "output" ? key.slice(0, Math.max(key.lastIndexOf("/"), 0)) : undefined;
 }
 
-/** @returns the values that the entity allows, in words, if this value is not among them */
+/** @returns a description of the values that the entity allows; undefined if `value` is one of them */
 export function expectedInstead(entity: Entity, value: string): string | undefined {
 	if (entity.type === "sensor" || entity.type === "output") return undefined;
 	if (entity.type === "button") return value === PRESS ? undefined : PRESS;

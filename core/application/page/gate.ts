@@ -1,4 +1,7 @@
-/** Decides what a token may do, and makes sure that the board's copy of the store is recent enough to tell. */
+/**
+ * Decides what the access token in a link to the boards' web page may do. It makes sure that the board's copy of the
+ * store is recent enough for that decision.
+ */
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
 import type { Verb } from "../../client/recipes/driver";
@@ -14,11 +17,13 @@ import type { LocalView } from "../side";
 import { Refusal } from "./http";
 import { LINKS_KEY, tokensOf } from "./protocol";
 
-/** Requests within this interval share one read from the leader. So a revoked link can still read for this long. */
+/**
+ * HTTP requests within this interval share one read from the leader. So a revoked link can still read for this long.
+ */
 const FRESH_MS = 1000;
-/** How long a request waits for a leader. An election fits into it. */
+/** How long an HTTP request waits for a leader's answer. This is long enough for an election. */
 const PATIENCE_MS = 3000;
-/** The client needs so many reads at a time: the page's own, the report of problems, and the renewal of a lease. */
+/** How many reads the board's client needs at a time: one each for the page, the problem report and a lease renewal. */
 const READS = 3;
 
 export type Waiting<Result> = Generator<undefined, Result, undefined>;
@@ -26,7 +31,7 @@ export type Waiting<Result> = Generator<undefined, Result, undefined>;
 /** A request of the page to the cluster. It does not count towards the program's limit of eight waiting calls. */
 export class PageRequest extends Request {
 	readonly startMs: number;
-	/** Undefined until the call has ended. */
+	/** The call's result code, such as DONE. It is undefined until the call has ended. */
 	reason: number | undefined = undefined;
 	revision = 0;
 	holds = false;
@@ -56,7 +61,7 @@ export class PageRequest extends Request {
 
 export interface Pass {
 	readonly mayWrite: boolean;
-	/** The value of LINKS_KEY for which the token is valid. */
+	/** The salt from which the token was derived. It is the value of the key LINKS_KEY in the store. */
 	readonly salt: Uint8Array;
 }
 
@@ -64,7 +69,7 @@ export function noMajority(): Refusal {
 	return new Refusal(503, "This board cannot reach a majority of the boards.");
 }
 
-/** Takes the same time wherever the two differ. */
+/** Compares two tokens in constant time, so that the timing does not reveal where they differ. */
 function isSame(given: string, token: string): boolean {
 	let difference = given.length ^ token.length;
 	for (let at = 0; at < token.length; at++) difference |= given.charCodeAt(at) ^ token.charCodeAt(at);
@@ -90,13 +95,13 @@ export class Gate {
 	}
 
 	/**
-	 * Checks a link's token against an up-to-date copy of the store. @throws Refusal if it is invalid, or no leader
-	 * answers
+	 * Checks a link's token against an up-to-date copy of the store.
+	 * @throws Refusal if the token is invalid, or no leader answers
 	 */
 	*admit(token = ""): Waiting<Pass> {
 		const { runtime, view } = this;
 		const revision = view.find(this.key)?.modRevision;
-		// Check the token locally first, so that a wrong one causes no request to the leader.
+		// Check the token locally first, so that a wrong token causes no request to the leader.
 		const pass = this.passOf(token);
 		yield* this.catchUp(runtime.nowMs);
 		return this.view.find(this.key)?.modRevision === revision ? pass : this.passOf(token);
@@ -131,7 +136,7 @@ export class Gate {
 		throw new Refusal(403, "The link is wrong, or it was revoked. `balsa page` prints the valid links.");
 	}
 
-	/** Waits until the copy has all that was written FRESH_MS before a request. */
+	/** Waits until the board's copy of the store has every write that finished at least FRESH_MS before `startMs`. */
 	private *catchUp(startMs: number): Waiting<void> {
 		const { runtime } = this;
 		const endMs = Math.min(startMs, runtime.calls.link.leaderlessSinceMs ?? startMs) + PATIENCE_MS;

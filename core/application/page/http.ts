@@ -1,22 +1,23 @@
 /**
- * The part of HTTP/1.1 that the page needs. A request's first line says everything, so headers and cookies are dropped
- * unread. Each connection carries one request, and its end is the end of the reply.
+ * The part of HTTP/1.1 that the page needs. A request's first line has all that the server needs, so headers and
+ * cookies are dropped unread. Each connection carries one request, and closing the connection marks the end of the
+ * reply.
  */
 import { asciiOf, textFrom } from "../../bytes";
 import { bytesOf } from "../../client/recipes/names";
 
-/** The longest first line, as in platform/moddable/page/page-port.c. */
+/** The maximum length of an HTTP request line. It must match platform/moddable/page/page-port.c. */
 export const LINE_BYTES = 1024;
 const FIELDS_MAX = 8;
 const NEWLINE = 0x0a;
 
 export interface HttpRequest {
-	/** Such as "GET /state". */
+	/** The request's method and path, such as "GET /state". */
 	readonly route: string;
 	readonly fields: Readonly<Record<string, string | undefined>>;
 }
 
-/** Ends a request with a status other than 200, and a text for the person. */
+/** Is thrown to end an HTTP request with a status other than 200, and an error message for the page's user. */
 export class Refusal {
 	readonly status: number;
 	readonly text: string;
@@ -31,7 +32,7 @@ function malformed(): Refusal {
 	return new Refusal(400, "This is no request of the page. Open it with http, and not with https.");
 }
 
-/** Turns each "+" into a space. With `replace`, XS would walk the whole string for each of them. */
+/** Turns each "+" into a space. With `replace`, the XS engine would scan the whole string once per "+". */
 function withSpaces(value: string): string {
 	const bytes = bytesOf(value);
 	for (let at = 0; at < bytes.length; at++) if (bytes[at] === 0x2b) bytes[at] = 0x20;
@@ -42,13 +43,14 @@ function fieldsOf(query: string): HttpRequest["fields"] {
 	const fields: Record<string, string> = {};
 	for (const field of query.split("&", FIELDS_MAX)) {
 		const [name, value = ""] = field.split("=", 2);
-		// Accept only known names, because XS never frees a property name, and a stranger could fill the memory with them.
+		// Accept only known field names, because XS never frees a property name, so an attacker could fill the memory with
+		// made-up names.
 		if (["token", "key", "value", "seen"].includes(name)) fields[name] = decodeURIComponent(withSpaces(value));
 	}
 	return fields;
 }
 
-/** @returns undefined while the first line may still become whole */
+/** @returns undefined while the request line is incomplete, and more bytes may arrive */
 export function parseRequest(bytes: Uint8Array, length: number): HttpRequest | Refusal | undefined {
 	// Refuse at once what is not HTTP, because a browser that tries HTTPS first falls back to HTTP only after a refusal.
 	if (length > 0 && (bytes[0] < 0x41 || bytes[0] > 0x5a)) return malformed();
@@ -65,8 +67,9 @@ export function parseRequest(bytes: Uint8Array, length: number): HttpRequest | R
 }
 
 /**
- * Any origin may read a reply, because the page of one board asks the others. That gives a foreign page nothing: the
- * token is no cookie, so a browser never adds it by itself.
+ * Builds a reply's status line and headers. They allow any origin (CORS), because the page from one board also queries
+ * the other boards. A foreign site gains nothing from that: the access token is not a cookie, so a browser never adds
+ * it by itself.
  * @param more further header lines
  */
 export function headOf(status: number, type: string, more = ""): string {
@@ -74,7 +77,7 @@ export function headOf(status: number, type: string, more = ""): string {
 }
 
 /**
- * Encodes JSON with surrogates escaped. Strings are sent as XS stores them, and some builds store those as invalid
+ * Encodes JSON with surrogates escaped. Strings are sent as XS stores them, and some builds store surrogates as invalid
  * UTF-8.
  */
 export function jsonOf(value: unknown): string {

@@ -1,4 +1,7 @@
-/** Answers the requests of the boards' own page (protocol.ts). It reads and writes only the keys of the entities. */
+/**
+ * Answers the requests of the web page that the boards serve (protocol.ts). Of the program's keys, it reads and writes
+ * only those that are declared as entities.
+ */
 
 import { bytesOf } from "../../client/recipes/names";
 import { TRANSACTION } from "../../command";
@@ -22,22 +25,27 @@ import { type HttpRequest, headOf, jsonOf, Refusal } from "./http";
 import { LINKS_KEY } from "./protocol";
 import type { Reply, Site } from "./server";
 
-/** What an entities file has (docs/entities.md): an entity for each key, and perhaps the names of the `boards`. */
+/**
+ * The content of an entities file (docs/entities.md): an entity for each key, and perhaps the names of the `boards`.
+ */
 export type Entities = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
-/** A change is dropped this long after the board has sent the state that the person saw. */
+/** A user's change is refused if the state that the page showed to the user is older than this. */
 const CHANGE_MS = 12_000;
 const WRITE_MS = 5000;
-/** So many problems or entities make one piece of a reply. More would make a step long, and fewer the reply slow. */
+/**
+ * How many problems or entities go into one chunk of a reply. More would block the board for too long at a time, and
+ * fewer would make the reply slow.
+ */
 const ROWS = 6;
 
-/** @returns the label of the job's oldest waiter */
+/** @returns the label of the job's holder, which is the first waiter in the job's queue */
 function holderOf(view: View, job: string): string | undefined {
 	const front = firstWaiter(view, bytesOf(job));
 	return front && textOf(front.value);
 }
 
-/** @returns a part of an array in JSON, which begins at this index */
+/** @returns the rows as a fragment of a JSON array. `at` is the index of the first row in that array */
 function pieceOf(rows: readonly object[], at: number): string {
 	return (at > 0 ? "," : "") + rows.map((row) => jsonOf(row)).join();
 }
@@ -55,7 +63,7 @@ export class Overview implements Site {
 	private readonly gate: Gate;
 	private readonly list: ProblemList;
 	private write: PageRequest | undefined = undefined;
-	/** When the last press of a button has arrived. */
+	/** When the last press of a button on the page reached this board. */
 	declare private pressedMs?: number;
 
 	constructor(runtime: Runtime, name: string, entities: Entities) {
@@ -68,7 +76,10 @@ export class Overview implements Site {
 		this.list = ProblemList.follow(runtime);
 	}
 
-	/** Checks only what the board relies on. A test applies all rules of an entities file. */
+	/**
+	 * Validates an entity's declaration, but only the fields that the board relies on. A test applies all rules of an
+	 * entities file.
+	 */
 	private check(key: string): void {
 		keyFrom(key, this.runtime.host.limits);
 		const { job = "", options, type } = this.entities[key] ?? {};
@@ -82,7 +93,7 @@ export class Overview implements Site {
 		return this.keys.filter((key) => !isSensor(this.entities[key] as Entity));
 	}
 
-	/** The members' IP addresses. They need no token, because mDNS publishes them anyway. */
+	/** The members' IP addresses. They are sent without checking the access token, because mDNS publishes them anyway. */
 	get addresses(): string[] {
 		const { host } = this.runtime;
 		return memberIdsOf(host).flatMap((id) => (addressOf(host, id) > 0 ? dottedAddress(addressOf(host, id)) : []));
@@ -97,7 +108,7 @@ export class Overview implements Site {
 			yield headOf(200, "text/html", "content-encoding: gzip\r\n");
 			yield null;
 		} else if (route === "GET /state") {
-			// A generator of its own would take 650 bytes more of the machine stack.
+			// This code is inline, because moving it into its own generator would take 650 more bytes of the machine stack.
 			try {
 				yield* this.state(yield* this.gate.admit(fields["token"]));
 			} catch (error) {
@@ -178,7 +189,11 @@ export class Overview implements Site {
 		return { ...entity, value, front, holder: entity.job && holderOf(view, entity.job) };
 	}
 
-	/** @returns the time that is left for a change @throws Refusal */
+	/**
+	 * Computes how long a user's change may still take before it expires.
+	 * @param seen the board's uptime in the state that the user saw
+	 * @throws Refusal if the change has expired
+	 */
 	private leftMs(seen: string | undefined): number {
 		const leftMs = Number(seen) + CHANGE_MS - this.runtime.nowMs;
 		if (!(leftMs > 0 && leftMs <= CHANGE_MS)) throw new Refusal(409, "the change came too late; try again");
@@ -194,7 +209,10 @@ export class Overview implements Site {
 			if (this.runtime.nowMs >= endMs) throw new Refusal(409, "the other boards may still remind you");
 	}
 
-	/** One change is under way at a time, so the program's own writes get their turns in between. */
+	/**
+	 * Writes a value that a user has set on the page. Only one such write is under way at a time, so the program's own
+	 * writes get their turns in between.
+	 */
 	private *control(pass: Pass, { key = "", seen, value = "" }: HttpRequest["fields"]): Waiting<void> {
 		const { runtime } = this;
 		checkWriter(pass);
@@ -214,22 +232,26 @@ export class Overview implements Site {
 	}
 
 	/**
-	 * Refuses a press unless the page was refreshed after the last press, because a browser may repeat a request by
-	 * itself.
+	 * Refuses a button press unless the page was refreshed after the last press, because a browser may repeat a request
+	 * by itself.
 	 */
 	private admitPress(seenMs: number): void {
 		if (seenMs <= (this.pressedMs ?? 0)) throw new Refusal(409, "a button was pressed just now");
 		this.pressedMs = this.runtime.nowMs;
 	}
 
-	/** @returns the transaction that sets a control. It fails for an ephemeral key, which a put would make permanent */
+	/**
+	 * @returns the transaction that sets a control. It fails for a key with a lease, because a put would make that key
+	 * permanent
+	 */
 	private change(key: string, value: string, salt: Uint8Array): Uint8Array {
 		const { limits } = this.runtime.host;
 		try {
 			checkCommand(this.entity(key), value);
 			const bytes = bytesOf(key);
 			const draft = new Draft(limits).expect(bytesOf(LINKS_KEY), TARGET_VALUE, salt).expect(bytes, TARGET_LEASE, 0);
-			// This tells the boards that a person has made the change (changes.ts).
+			// Rewriting LINKS_KEY tells the boards that a person made the change, so they retry the failed program sooner
+			// (changes.ts).
 			if (this.list.problems?.some(({ code }) => code === "PROGRAM_LEFT_OUT" || code === "PROGRAM_CRASHED"))
 				draft.set(bytesOf(LINKS_KEY), salt);
 			return new Uint8Array(draft.set(bytes, valueFrom(value, limits)).program);

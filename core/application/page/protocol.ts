@@ -1,5 +1,6 @@
 /**
- * What a board, its page and `balsa page` agree on. A page may ask a board of another release, so fields are only added.
+ * The HTTP protocol between a board, its web page and `balsa page`. A page may query a board that runs another release,
+ * so fields may be added, but never changed or removed.
  *
  *   GET  /                                   the page itself, for everybody
  *   GET  /state?token=                       a `State` in JSON
@@ -14,7 +15,10 @@ import type { Cipher } from "../../ports";
 import type { Problem } from "../../wire/problems";
 import type { Entity } from "./entity";
 
-/** Its value is the salt of the tokens. A new value revokes all links, and without the key no link is valid. */
+/**
+ * The key that stores the salt of the access tokens in the page's links. A new value revokes all links, and while this
+ * key is missing no link is valid.
+ */
 export const LINKS_KEY = "balsa/page";
 const TOKEN_BYTES = 16;
 
@@ -23,25 +27,25 @@ export interface State {
 	readonly name: string;
 	readonly uptimeMs: number;
 	readonly mayWrite: boolean;
-	/** The address is "" if the board does not know it. */
+	/** The cluster's members. A member's IP address is "" if the answering board does not know it. */
 	readonly members: readonly { readonly id: number; readonly name?: string; readonly address: string }[];
-	/** True if the owner will be reminded of one of the problems. */
+	/** True if the site's owner will get a reminder alert for at least one of the active problems. */
 	readonly reminds?: boolean;
 	readonly problems: readonly Problem[];
 	/**
-	 * The entities with their values. `holder` labels the board that holds the entity's job, and `front` is its fencing
-	 * token.
+	 * The entities with their values. `holder` labels the board that holds the entity's job, and `front` is the fencing
+	 * token of that job's holder.
 	 */
 	readonly entities: readonly (Entity & {
 		readonly value?: string;
 		readonly holder?: string;
 		readonly front?: number;
 	})[];
-	/** Only with `keepEvents`: the lines of ../events/lines.ts. */
+	/** The event log, in the format of ../events/lines.ts. It is present only if the program calls `keepEvents`. */
 	readonly events?: string;
 }
 
-/** What a board knows without the others. */
+/** The state that a board reports while it has no leader, and so cannot ask the other boards. */
 export interface LoneState {
 	readonly board: { readonly id: number; readonly name?: string };
 	/** The board's own problems, and those of the whole site. */
@@ -55,9 +59,9 @@ export interface LoneState {
 }
 
 /**
- * Derives the tokens with HKDF, so that neither reveals the key or the other token. Links last for years, so the
- * derivation must never change.
- * @param clientKey of core/secure/keys.ts
+ * Derives the two access tokens of the page's links with HKDF, so that neither reveals the client key or the other
+ * token. Links last for years, so the derivation must never change.
+ * @param clientKey the key that authenticates clients (core/secure/keys.ts)
  * @returns the token for reading and the one for writing; undefined if the cipher has run out of memory
  */
 export function tokensOf(cipher: Cipher, clientKey: Uint8Array, salt: Uint8Array): [string, string] | undefined {

@@ -1,53 +1,62 @@
 /**
- * Moves the page's connections on between the turns of the node. A step sends one piece of one reply, and the next step
- * comes STEP_MS later, so no number of clients can take more of the board's time. While idle, it allocates nothing.
+ * The page's HTTP server, which runs between the turns of the Raft node. A step sends one chunk of one reply, and the
+ * next step comes STEP_MS later, so the load on the board is bounded however many clients there are. While idle, the
+ * server allocates nothing.
  */
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { type HttpRequest, headOf, LINE_BYTES, parseRequest, Refusal } from "./http";
 
-/** As in platform/moddable/page/page-port.c. Further clients wait until TCP tries again. */
+/** The most open connections, as in platform/moddable/page/page-port.c. Further clients wait until TCP tries again. */
 export const CONNECTIONS = 4;
 /** What `Port.read` returns for a slot without a connection, and for one whose client has gone. */
 export const FREE = -1;
 export const ENDED = -2;
-/** What `Port.write` returns when it has taken the last byte. */
+/** What `Port.write` returns when it has accepted the last byte of the text for sending. */
 export const TAKEN = -1;
 
 const STEP_MS = 10;
-/** An idle server looks for clients in the turns that the heartbeats bring anyway. Only without those does it wake the board. */
+/**
+ * The shortest and longest interval at which an idle server polls for clients. It polls when Raft's heartbeats wake the
+ * board anyway, and wakes the board itself only after the longest interval.
+ */
 const IDLE_MS_MIN = 50;
 const IDLE_MS_MAX = 200;
 const NO_SLOT = -1;
-/** The time for a request's first line, and for the whole connection. */
+/** The timeouts for receiving the HTTP request line, and for the whole connection. */
 const LINE_MS = 2000;
 const CONNECTION_MS = 10_000;
 
-/** TCP port 80 and the name in mDNS. A connection takes the first free slot, and keeps it until `free`. */
+/**
+ * The driver that listens on TCP port 80 and announces the site's name by mDNS. A connection takes the first free slot,
+ * and keeps it until `free`.
+ */
 export interface Port {
 	/** @returns false if the port cannot be opened */
 	open(name: string): boolean;
-	/** Also frees all slots. */
+	/** Closes the port, and frees all connection slots. */
 	close(): void;
 	/** Copies the first bytes that the client has sent, up to LINE_BYTES. @returns their number, FREE or ENDED */
 	read(slot: number, target: Uint8Array): number;
 	/**
-	 * Sends as much as there is room for.
-	 * @param text null for the compressed page
-	 * @param offset in bytes
+	 * Sends as much of the text as fits into the connection's send buffer.
+	 * @param text null sends the page's gzipped HTML instead
+	 * @param offset where to continue in the text, in bytes
 	 * @returns the offset for the next call, or TAKEN
 	 */
 	write(slot: number, text: string | null, offset: number): number;
-	/** Tells the client that the reply is whole. */
+	/** Tells the client that the reply is complete. */
 	end(slot: number): void;
 	/** Resets the connection if it still exists. */
 	free(slot: number): void;
 }
 
-/** Yields the `text` for `Port.write`, or undefined to wait. Before its first piece, it may throw a `Refusal`. */
+/**
+ * Yields the `text` for `Port.write`, or undefined to wait. Before it has yielded any text, it may throw a `Refusal`.
+ */
 export type Reply = Generator<string | null | undefined, void, undefined>;
 
 export interface Site {
-	/** Of all members. */
+	/** The IP addresses of all members. */
 	readonly addresses: readonly string[];
 	/** Is called about once a second. */
 	turn?(nowMs: number): void;
@@ -58,7 +67,7 @@ export interface Site {
 interface Connection {
 	readonly startMs: number;
 	reply: Reply | undefined;
-	/** The piece that is being sent, and how far. */
+	/** The chunk of the reply that is being sent, and the offset of its first unsent byte. */
 	piece: string | null;
 	offset: number;
 }
@@ -70,7 +79,8 @@ function* replyTo(request: HttpRequest | Refusal, site: Site): Reply {
 	} catch (error) {
 		// A request must not crash the board, whatever the program has put into its entities.
 		const { status, text } = error instanceof Refusal ? error : new Refusal(409, `The page has failed: ${error}`);
-		// The name may have led to the one board that is cut off, and then the page asks the others.
+		// The mDNS name may have resolved to a board that is cut off, so a 503 lists the members' addresses for the page to
+		// try.
 		yield headOf(status, "text/plain", status === 503 ? `balsa-members: ${site.addresses}\r\n` : "") + text;
 	}
 }
@@ -82,7 +92,7 @@ export class Server implements Activity {
 	private readonly site: Site;
 	private readonly line = new Uint8Array(LINE_BYTES);
 	private readonly connections = new Array<Connection | undefined>(CONNECTIONS).fill(undefined);
-	/** The slot of the last step; NO_SLOT if all were free. */
+	/** The connection slot that was served last; NO_SLOT if all slots were free. */
 	private lastSlot = NO_SLOT;
 	private dueMs = 0;
 	private lookMs = 0;
@@ -107,7 +117,7 @@ export class Server implements Activity {
 			this.lookMs = nowMs + LOOK_MS;
 			this.site.turn?.(nowMs);
 		}
-		// If all slots were free, a new client has the first one.
+		// If all slots were free, a new client gets the first slot, so only that slot needs a check.
 		for (let tries = this.lastSlot === NO_SLOT ? 1 : CONNECTIONS; tries > 0; tries--) {
 			this.lastSlot = (this.lastSlot + 1) % CONNECTIONS;
 			const length = this.port.read(this.lastSlot, this.line);

@@ -1,4 +1,7 @@
-/** Takes the calls of `alarm`. No name and no number of alarms makes it throw, because that would stop the machine. */
+/**
+ * Implements `alarm`. It never throws for a bad name or too many alarms, because an exception would stop the equipment
+ * that the program controls.
+ */
 import { crc32c, textFrom } from "../../bytes";
 import { countedBytes, cutShort } from "../../text/problem-report";
 import { ALARM_BYTES_MAX, type Finding } from "../../wire/problems";
@@ -11,10 +14,13 @@ export const NAME_BYTES_MAX = ALARM_BYTES_MAX;
 /** The length of the suffix of a shortened name: a tilde and eight hexadecimal digits. */
 const CHECKSUM_BYTES = 9;
 const TEXT_LENGTH_MAX = 120;
-/** The most names that are cached, and the most alarms that wait for room in the list. It bounds their RAM. */
+/** Limits both the cached alarm names and the alarms that wait for room in the list of problems, to bound the RAM. */
 const KEPT_MAX = 48;
 
-/** @returns the name if it fits, and otherwise its beginning with a checksum of the whole */
+/**
+ * @returns an alarm's name if it fits into NAME_BYTES_MAX, and otherwise its beginning with a checksum of the whole
+ * name
+ */
 export function shortName(name: string): string {
 	const whole = countedBytes(name, Infinity);
 	if (name !== "" && whole.length - 1 <= NAME_BYTES_MAX && textFrom(whole, 1, whole.length - 1) === name) return name;
@@ -32,7 +38,7 @@ export class Alarms implements ProblemSource {
 	readonly name = "";
 	readonly untilMs = Infinity;
 	private readonly runtime: Runtime;
-	/** Each name that the program has given, and its short form. */
+	/** Each alarm name that the program has passed to `alarm`, and its short form. */
 	private readonly names: string[] = [];
 	private readonly shortNames: string[] = [];
 	private readonly further: TimedProblem[] = [];
@@ -92,7 +98,10 @@ export class Alarms implements ProblemSource {
 		this.fill();
 	}
 
-	/** @returns the index of an alarm among those that wait for room in the list; their number if it is not among them */
+	/**
+	 * @returns the index of an alarm among those that wait for room in the list, or the count of waiting alarms if none
+	 * has this name
+	 */
 	private indexOfFurther(name: string): number {
 		let at = 0;
 		while (at < this.further.length && this.further[at].name !== name) at++;

@@ -1,4 +1,7 @@
-/** Counts the items of a queue that are set aside. It goes by the store, so a restart does not end the problem. */
+/**
+ * Reports a queue's dead-letter items (those "set aside") as a problem. It counts them in the store, so a restart does
+ * not end the problem.
+ */
 import { ASIDE, isAside } from "../../client/keys";
 import { keyOf } from "../../client/recipes/names";
 import type { Finding } from "../../wire/problems";
@@ -13,7 +16,7 @@ export class AsideItems implements ProblemSource {
 	readonly name: string;
 	private readonly runtime: Runtime;
 	private readonly prefix: Uint8Array;
-	/** The revision for which `finding` holds. */
+	/** The store's revision at which `finding` was last known to be correct. */
 	private revision = NO_STATE;
 	private finding: Finding | undefined = undefined;
 

@@ -9,9 +9,11 @@ import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { indexOfSource, keepSource, type ProblemSource, sourcesOf } from "./sources";
 
-/** A job counts as running when one board has held it for this much longer than a failed start has taken. */
+/**
+ * A failed job counts as running again once a board has held it for as long as the failed start took, plus this margin.
+ */
 const RUNS_MS = 10_000;
-/** One failure is no problem, because a board may decline a job by throwing. */
+/** A job is reported only after this many failures, because a board may decline a job by throwing. */
 const FAILURES_MIN = 2;
 
 function errorText(thrown: unknown): string {
@@ -23,8 +25,8 @@ function errorText(thrown: unknown): string {
 }
 
 /**
- * Follows a job that has failed on this board. The board's count of failures ends only when the job starts well here, so
- * this class forgives the failures once any board has run the job for a while.
+ * Tracks a job that has failed on this board. The board's count of failures is reset only when the job starts
+ * successfully here, so this class disregards the past failures once any board has run the job for a while.
  */
 class FailedJob implements ProblemSource {
 	readonly code = "JOB_FAILS";
@@ -61,7 +63,7 @@ class FailedJob implements ProblemSource {
 		return { code: this.code, name: this.name, text: errorText(failure.error) };
 	}
 
-	/** True if another problem says more exactly why this share fails. */
+	/** True if another problem says more exactly why this `share` job fails. */
 	private get isCausedByLoad(): boolean {
 		return levelOf(this.runtime.host) >= SITE_LEVEL && indexOfSource(this.runtime, "LOAD_EXCEEDS", this.name) >= 0;
 	}
@@ -81,18 +83,18 @@ class FailedJob implements ProblemSource {
 	 */
 	private firstWaiter(): number {
 		const { campaign, runtime } = this;
-		// Without a leader, the copy may show a holder that has stopped long ago.
+		// Without a leader, the board's copy of the store may show a holder that has stopped long ago.
 		if (!runtime.calls.link.hasLeader) return 0;
 		return firstWaiter(runtime.view(campaign.name), campaign.name)?.createRevision ?? 0;
 	}
 }
 
-/** Begins to follow a job that has failed. */
+/** Begins to track a job that has failed. */
 export function noteFailure(runtime: Runtime, campaign: Campaign): void {
 	for (let at = 0, sources = sourcesOf(runtime); at < sources.length; at++)
 		if ((sources[at] as FailedJob).campaign === campaign) return;
 	const source = new FailedJob(runtime, campaign);
-	// Of two campaigns with one name, one is followed at a time.
+	// If the program has two jobs with the same name, only one of them is tracked at a time.
 	if (indexOfSource(runtime, source.code, source.name) < 0) keepSource(runtime, source);
 }
 

@@ -6,7 +6,7 @@ import type { Finding, ProblemCode } from "../../wire/problems";
 import { LOOK_MS, type Runtime } from "../runtime";
 import { indexOfSource, keepSource, type ProblemSource, sourcesOf } from "./sources";
 
-/** A fault is over if it has not been noted for this long. */
+/** A fault counts as ended if `noteLasting` has not been called for it for this long. */
 const GAP_MS = 5 * LOOK_MS;
 
 class Lasting implements ProblemSource, Finding {
@@ -29,8 +29,8 @@ class Lasting implements ProblemSource, Finding {
 
 /**
  * Notes that a fault is present now.
- * @param afterMs how long it must last to be a problem. Infinity means that the board cannot tell, and restarts the
- * delay
+ * @param afterMs how long the fault must last to be a problem. Infinity means that the board cannot tell whether the
+ * fault is present, and restarts the delay
  */
 export function noteLasting(runtime: Runtime, code: ProblemCode, name: string, text: string, afterMs: number): void {
 	const { nowMs } = runtime;
@@ -44,8 +44,8 @@ export function noteLasting(runtime: Runtime, code: ProblemCode, name: string, t
 }
 
 /**
- * @returns the name under which a pending fault is sent to other boards. It is sent as SITE_CLEARED, which 0.6.0
- * ignores
+ * @returns the name under which a pending fault is sent to other boards. It is sent in a SITE_CLEARED entry, which
+ * release 0.6.0 ignores
  */
 export function pendingName(code: string): string {
 	return `\t${code}`;

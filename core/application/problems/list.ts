@@ -1,4 +1,4 @@
-/** The one list of the site's problems, which a board makes from its own findings and the leader's answers. */
+/** The one list of the site's problems, which a board builds from its own problems and those that the leader relays. */
 import { compare } from "../../bytes";
 import { SHARING } from "../../client/keys";
 import { bytesOf } from "../../client/recipes/names";
@@ -38,25 +38,25 @@ const NO_MAJORITY_MS = 15_000;
 /** How long the leader's answer counts as up to date. That allows for two failed requests. */
 const RECENT_MS = 7000;
 
-/** What the page needs of `sendAlerts`. */
+/** The part of `sendAlerts` that the boards' web page uses. */
 export interface Reminders {
 	readonly hasUrl: boolean;
-	/** True if the owner will be reminded of a problem. */
+	/** True if the site's owner will get a reminder alert for at least one active problem. */
 	readonly areOn: boolean;
 	/** False until the owner's last acknowledgement is in the store, where the other boards see it. */
 	readonly areShared: boolean;
-	/** Ends the reminders of the problems that were already active at this uptime. */
+	/** Ends the reminders of the problems that were already active when the board's uptime was `seenMs`. */
 	end(seenMs: number): void;
 }
 
-/** What the page needs of `keepEvents`. */
+/** The part of `keepEvents` that the boards' web page uses. */
 export interface EventList {
-	/** The lines of all shards. */
+	/** The stored events as text, one per line (../events/lines.ts). */
 	readonly text: string;
 	noteChange(key: string, value: string): void;
 }
 
-/** A member's part of the leader's answer. */
+/** One member's section of the leader's answer, which relays the problem reports of all members. */
 interface Part {
 	readonly board: number;
 	/** The offset of this member's part in the leader's answer. */
@@ -105,7 +105,10 @@ function brokenPaths(misses: readonly Problem[]): Problem[] {
 }
 
 export class ProblemList implements Reader {
-	/** Each change makes a new array. It is undefined until the board knows anything. */
+	/**
+	 * The site's current problems. Each change makes a new array. It is undefined while the board knows of no fault, but
+	 * cannot confirm that there is none.
+	 */
 	problems: readonly Problem[] | undefined = undefined;
 	/** Rises whenever `problems` or a result of `statusOf` may have changed. */
 	version = 0;
@@ -115,7 +118,10 @@ export class ProblemList implements Reader {
 	private readonly reporter: Reporter;
 	declare private site?: SiteAlarms;
 	declare private silences?: Silences | undefined;
-	/** When the first answer came after a boot or an outage, for as long as the answers may hide a dead member. */
+	/**
+	 * When a leader first answered after a boot or an outage. It is set only while the leader may not yet have detected a
+	 * dead member.
+	 */
 	declare private doubtMs?: number;
 	private followers = 0;
 	/** This board's own problems when the list was last built; undefined if the list must be built again. */
@@ -124,7 +130,7 @@ export class ProblemList implements Reader {
 	private parts: readonly Part[] = NONE;
 	/** The names of this board's problems that the leader passes on to the other boards. */
 	private sharedNames: readonly string[] = NONE;
-	/** When a leader has answered last; at first, when the list began. */
+	/** When a leader has answered last; at first, when this object was created. */
 	private answeredMs: number;
 	/** Whether this board reaches a leader. It is undefined until the first answer, or until NO_MAJORITY_MS have passed. */
 	private hasMajority: boolean | undefined = undefined;
@@ -165,7 +171,10 @@ export class ProblemList implements Reader {
 		return problems.length === 0 || !problems.some(isFault);
 	}
 
-	/** Says what has become of a problem that the list does not have. Only a whole and recent report clears it. */
+	/**
+	 * Says whether a problem that is missing from the list has really ended. It counts as cleared only if its board's
+	 * report is recent and not truncated.
+	 */
 	statusOf({ board, code }: Omit<Problem, "text">): "cleared" | "unknown" {
 		const { host } = this.runtime;
 		if (!this.problems || !this.hasMajority || !this.own) return "unknown";
@@ -189,7 +198,10 @@ export class ProblemList implements Reader {
 		return this.answer[at + 1] === MEMBER_KNOWN && (isWhole || code === "NO_ANSWER" || code === "NO_MAJORITY");
 	}
 
-	/** @returns true for a meter's problem if its board has left the fair share, and so no longer monitors the meter */
+	/**
+	 * @returns true for a problem with a meter if the reporting board no longer takes part in the fair share, and so no
+	 * longer monitors the meter
+	 */
 	isUnwatched({ board, code, name }: Omit<Problem, "text">): boolean {
 		const view = this.runtime.side.local();
 		if (!view || !METER_CODES.includes(code)) return false;
@@ -198,17 +210,23 @@ export class ProblemList implements Reader {
 		return true;
 	}
 
-	/** True if the board knows that it is no member: not yet, or no longer. */
+	/** True if the board knows that it is not a member of the cluster, either not yet or no longer. */
 	get isRemoved(): boolean {
 		return this.isDisowned || this.runtime.host.id === 0 || isOutside(this.runtime.host);
 	}
 
-	/** The size up to which a report is certainly complete. A longer one may have lost a site-wide alarm by truncation. */
+	/**
+	 * The size up to which a board's problem report is certainly complete. A longer report may have lost a site-wide
+	 * alarm by truncation.
+	 */
 	private get wholeBytes(): number {
 		return wholeReportBytes(this.runtime.host, ALARM_BYTES_MAX);
 	}
 
-	/** The other boards must hear of each raised alarm. So the texts are shortened, and if need be a summary is added. */
+	/**
+	 * Encodes this board's problem report. The other boards must learn of each raised site-wide alarm, so texts are
+	 * shortened to make room, and if need be a summary (summary.ts) is added.
+	 */
 	encode(own: readonly Finding[]): Uint8Array {
 		if (own[0]?.code !== "SITE_RAISED") return encodeReport(own, RELAYED_BYTES_MAX);
 		const report = encodeReport(own, RELAYED_BYTES_MAX, this.wholeBytes);
@@ -216,8 +234,8 @@ export class ProblemList implements Reader {
 	}
 
 	/**
-	 * @returns true if one of this board's problems reaches the other boards. It may not, because a long report is
-	 * truncated
+	 * @returns true if the given problem of this board is relayed to the other boards. It may not be, because a long
+	 * report is truncated
 	 */
 	isShared({ name }: Problem): boolean {
 		return this.sharedNames.includes(name);
@@ -285,7 +303,7 @@ export class ProblemList implements Reader {
 		if (this.doubtMs !== undefined && !this.mayHideDeath(nowMs - this.doubtMs)) delete this.doubtMs;
 	}
 
-	/** A new leader needs UNHEARD_MS to tell a dead member from one that has not reported yet. */
+	/** A new leader needs UNHEARD_MS to distinguish a dead member from a member that has not reported yet. */
 	private mayHideDeath(waitedMs: number): boolean {
 		const isUnsure = this.parts.some(({ at }) => this.answer[at + 1] === MEMBER_UNSURE);
 		return isUnsure && (waitedMs < UNHEARD_MS || this.silences !== undefined);
@@ -301,7 +319,7 @@ export class ProblemList implements Reader {
 		if (this.level >= OPERATIONS_LEVEL) this.parts = silent;
 	}
 
-	/** Decodes only the parts that have changed. */
+	/** Stores a new answer from the leader, and decodes only those members' reports that have changed. */
 	private take(answer: typeof this.answer): void {
 		const parts: Part[] = [];
 		for (let at = 0; at + MEMBER_HEAD_BYTES <= answer.length; ) {
@@ -354,14 +372,14 @@ export class ProblemList implements Reader {
 	}
 
 	private ranked(problem: Problem): Problem {
-		// If no board has Wi-Fi, no alert gets out. So this is a fault that opens the fault contacts, and not a mere
-		// warning.
+		// If no board has Wi-Fi, no alert gets out. So NO_WIFI is then a fault that opens the fault contacts, and not a
+		// mere warning.
 		if (problem.code === "NO_WIFI" && problem.board === THE_SITE && this.hasUrl) return problem;
 		const isWarning = this.level >= OPERATIONS_LEVEL && priorityOf(problem) === "warning";
 		return isWarning ? Object.freeze({ ...problem, isWarning }) : problem;
 	}
 
-	/** @returns what all boards report, in the order of their ids */
+	/** @returns the problems that all boards report, in the order of the boards' ids */
 	private reported(own: readonly Finding[]): Problem[] {
 		const { id } = this.runtime.host;
 		const mine = own.map((finding) => problemOf(id, finding));

@@ -1,4 +1,4 @@
-/** Finds the problems that a member knows by itself. While there are none, it allocates nothing. */
+/** Finds the problems that a member detects without asking other boards. While there are none, it allocates nothing. */
 import { HIGHEST_LEVEL, SITE_LEVEL } from "../../level";
 import { type Finding, PROBLEMS, RECENT_FAILURE_MS } from "../../wire/problems";
 import { PROGRAM_ENDED, PROGRAM_ERROR } from "../../wire/records";
@@ -12,7 +12,7 @@ import { noteLasting, pendingName } from "./lasting";
 import { restProblem } from "./rests";
 import type { ProblemSource } from "./sources";
 
-/** What the supervisor knows, as `ProgramState` of core/replica/node-ports.ts. */
+/** The supervisor's record of how the user's program failed, like `ProgramState` in core/replica/node-ports.ts. */
 export interface ProgramFailure {
 	readonly kind: number;
 	readonly error: string;
@@ -62,7 +62,7 @@ export function ownProblems(runtime: Runtime, failure: ProgramFailure | undefine
 	if (hasSiteLevel) noteNodeFaults(runtime, noteLasting);
 	let found = plus(NONE, failure && programProblem(failure, nowMs));
 	for (let at = 0; at < activities.length; at++) {
-		// Fields tell the jobs from other activities, because `instanceof` takes XS 2,000 instructions.
+		// Recognize jobs among the activities by their fields, because `instanceof` takes XS 2,000 instructions.
 		const job = activities[at] as LoneCampaign;
 		if (job.startedMs !== undefined && job.failure) noteFailure(runtime, job as Campaign);
 		if (hasSiteLevel && job.outputs) found = plus(found, restProblem(job, job.outputs));

@@ -9,7 +9,10 @@ import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { Alarms } from "./alarms";
 import { ProblemList } from "./list";
 
-/** A contact opens this long after the program's last turn. Erasing flash blocks a board for much less. */
+/**
+ * If the program hangs, a fault contact opens this long after its last renewal. A flash erase stalls a board for much
+ * less time.
+ */
 const HOLD_MS = 5000;
 
 function memberRuntime(cluster: Cluster, verb: string): Runtime {
@@ -61,7 +64,7 @@ class Listener extends Follower {
 class Contact extends Follower {
 	private readonly pin: number;
 	private readonly driver: OutputDriver;
-	/** When the pin's deadline must be moved on; 0 while the pin is off. */
+	/** When to extend the deadline at which the pin switches off by itself; 0 while the pin is off. */
 	private renewMs = 0;
 
 	constructor(runtime: Runtime, driver: OutputDriver, pin: number) {
@@ -74,7 +77,7 @@ class Contact extends Follower {
 		if (this.isOver || !this.list.isWell) this.switchOff();
 		else if (nowMs >= this.renewMs) {
 			this.renewMs = nowMs + LOOK_MS;
-			// After a missed deadline, the pin stays off until it has been driven with 0.
+			// After a missed deadline, the driver keeps the pin off until it is reset by `drive` with a deadline of 0.
 			if (!this.driver.drive(this.pin, nowMs + HOLD_MS)) this.switchOff();
 		}
 		return Infinity;
@@ -123,7 +126,8 @@ export function alarm(
 	const runtime = memberRuntime(cluster, "alarm");
 	const isSiteWide = options?.site === true;
 	if (typeof name !== "string") throw new TypeError("alarm needs a name as its second argument");
-	// Skip the check of the options for `{ site: true }`, because it allocates, and programs call this with each reading.
+	// Skip the check of the options for `{ site: true }`, because the check allocates, and programs call `alarm` with
+	// each sensor reading.
 	if (options !== undefined && !isSiteWide) checkOptions(options, { site: "boolean" });
 	if ((text as unknown) === false || (text === null && !isSiteWide))
 		throw new TypeError("the text of an alarm must be a string, or undefined to clear the alarm");

@@ -1,11 +1,14 @@
 /** Definitions that the alerts and the list of events share. */
 
-/** The name of the alarm of a board that cannot post. It is Balsa's own problem, and is not posted itself. */
+/**
+ * The name of the alarm that Balsa raises when a board cannot post its alerts. This alarm counts as Balsa's own problem
+ * rather than the program's, and no alert is posted for it.
+ */
 export const OWN_ALARM = "balsa/alerts";
 
 /**
- * @returns how long after a boot a problem is to be expected. From level 7 on, it is not posted or recorded in that
- * time
+ * @returns for how long after a boot a problem with this code is normal. From cluster level 7 on, it causes no alert
+ * and no event in that time
  */
 export function bootDelayMsOf(code: string): number {
 	return code === "JOB_WITHOUT_MAJORITY" ? 30_000 : 0;

@@ -1,6 +1,6 @@
 /**
- * Detects an output that never runs, because its job keeps being interrupted before its minimum off time (rest) is
- * over.
+ * Detects an output that never runs, because its job keeps being interrupted before the output's minimum off time
+ * (rest) has passed.
  */
 import { EXCLUDING, waiterPrefix } from "../../client/keys";
 import { ENDLESS_REST, type Finding } from "../../wire/problems";
@@ -11,19 +11,28 @@ import { firstWaiter } from "../job/waiters";
 import type { Runtime } from "../runtime";
 import { NO_STATE } from "../view";
 
-/** One failover can cost twice the minimum off time. An output that waits this much longer than that is a problem. */
+/**
+ * One failover can keep an output off for twice its minimum off time. An output that has waited for that time plus this
+ * margin is reported as a problem.
+ */
 const GRACE_MS = 60_000;
-/** The time that an output has waited is saved to flash at this interval, so that it adds up across power cuts. */
+/**
+ * The time that an output has waited to switch on is saved to flash at this interval, so that it adds up across power
+ * cuts.
+ */
 const STEP_MS = 20_000;
 
-/** Measures how long one output has waited. Standby boards measure too, because each interruption may move the job. */
+/**
+ * Measures how long one output has waited to switch on. Standby boards measure too, because each interruption may move
+ * the job to another board.
+ */
 class RestWatch {
 	private readonly prefix: Uint8Array;
 	private revision = NO_STATE;
 	private front: number;
 	/** When the job started on this board, as of the last check; 0 if it did not run. */
 	private startedMs = 0;
-	/** When the job has last moved, started or stopped. */
+	/** When the job last moved to another board, or started or stopped on this board. */
 	private changedMs: number;
 	/** The last time at which the output may have been free to run on some board. Its waiting time is measured from then. */
 	private freeMs: number;
@@ -33,8 +42,8 @@ class RestWatch {
 		this.prefix = waiterPrefix(name, EXCLUDING);
 		const saved = (host.memos?.read(`rest${pin}`) || "0 0 0").split(" ");
 		this.savedSteps = +saved[0];
-		// Restore the holder and its time too, because a restart of a standby board does not interrupt the holder's off
-		// time.
+		// Also restore which board holds the job and since when, because a restart of a standby board does not interrupt
+		// the holder's off time.
 		this.front = +saved[1];
 		this.changedMs = nowMs - +saved[2];
 		this.freeMs = nowMs - this.savedSteps * STEP_MS;

@@ -1,4 +1,7 @@
-/** Each new leader counts a member's silence from its election. So the boards count it too, across the leaders. */
+/**
+ * Measures how long each member has been silent, across changes of leader. Every board does this, because a new leader
+ * counts only from its own election.
+ */
 import {
 	MEMBER_HEAD_BYTES,
 	MEMBER_KNOWN,
@@ -9,7 +12,7 @@ import {
 	UNHEARD_MS,
 } from "../../wire/problems";
 
-/** By a member's id: since when the leaders have not heard it. */
+/** For each member id, the time since which no leader has heard from that member. */
 export type Silences = Record<number, number | undefined>;
 
 export function reportBytesAt(answer: Uint8Array, at: number): number {
@@ -17,8 +20,10 @@ export function reportBytesAt(answer: Uint8Array, at: number): number {
 }
 
 /**
- * Replaces each MEMBER_UNHEARD in a leader's answer by MEMBER_UNSURE, or by MEMBER_SILENT if it has lasted.
- * @param known the result for the previous answer. It is changed in place, so that a dead member causes no garbage
+ * Replaces each MEMBER_UNHEARD in a leader's answer by MEMBER_UNSURE, or by MEMBER_SILENT if the member has been
+ * unheard for SILENT_MS.
+ * @param known what this function returned for the previous answer. It is changed in place, so that a dead member
+ * causes no garbage
  */
 export function timeSilences(answer: Uint8Array, offset: number, end: number, nowMs: number, known?: Silences) {
 	let silences: Silences | undefined;

@@ -1,14 +1,14 @@
 /**
- * The alarms of the site. A key keeps each one through power cuts. The boards also tell each other in their reports what
- * they know of it, so it begins and ends in a full store too:
+ * Site-wide alarms. Each alarm is stored in a key, so it survives power cuts. Each board also states what it knows
+ * about the alarm in its problem report, so an alarm can begin and end even while the store is full:
  *
  *   SITE_RAISED    my program's last call has raised it
  *   SITE_CLEARED   my program's last call has said that its cause is gone
- *   SITE_HELD      my program does not say, but I have its key, or have seen it raised
+ *   SITE_HELD      my program has done neither, but I have its key, or have seen it raised
  *
- * It ends when for END_MS some board reports SITE_CLEARED, and none SITE_RAISED. A restart or a silence only takes reports
- * away, so it cannot end an alarm that nobody clears. A report that is cut off among its raises and has no summary
- * (summary.ts) may hide more of them, so it objects to each end.
+ * An alarm ends when for END_MS some board reports SITE_CLEARED, and none SITE_RAISED. A restart or a silence only
+ * removes reports, so it cannot end an alarm that nobody clears. A report that is truncated among its SITE_RAISED
+ * entries and has no summary (summary.ts) may hide more such entries, so it keeps every alarm from ending.
  */
 import { bytesOf, keyOf } from "../../client/recipes/names";
 import { SITE_LEVEL } from "../../level";
@@ -26,7 +26,9 @@ const PREFIX = "balsa/alerts/site/";
 const ALARMS_MAX = 16;
 /** How long an alarm must stay cleared to end. In this time, a board can raise it again after a restart or an election. */
 const END_MS = 15_000;
-/** Spares the flash when an alarm flaps: so many keys are deleted at once, and then one per pause. */
+/**
+ * Limits flash wear when alarms flap: this many alarm keys may be deleted in a burst, and then one per END_PAUSE_MS.
+ */
 const ENDS_AT_ONCE = 16;
 const END_PAUSE_MS = 600_000;
 
@@ -40,7 +42,7 @@ class SiteAlarm {
 	heard: string | undefined = undefined;
 	/** The modification revision of the alarm's key; 0 if the alarm is not stored. */
 	revision = 0;
-	/** True from a raise until the store has the alarm, or it has ended. */
+	/** True from when the alarm is raised until it is stored or has ended. */
 	isUnstored = false;
 	/** Since when some board has reported the alarm as cleared while none has raised it. */
 	clearedMs = Infinity;
@@ -53,7 +55,7 @@ class SiteAlarm {
 		return this.isUnstored || this.revision > 0;
 	}
 
-	/** Takes what the summaries of the other boards say about the alarm. */
+	/** Updates `heard` from the alarm hashes in the other boards' summaries (summary.ts). */
 	hear(hashes: string): void {
 		for (const code of ["SITE_RAISED", "SITE_CLEARED"])
 			if (this.heard !== "SITE_RAISED" && hashes.includes(hashOf(code, this.name))) this.heard = code;
@@ -83,7 +85,10 @@ export class SiteAlarms {
 		return this.alarms.length;
 	}
 
-	/** False while the store may have an alarm that the board has not read. A witness goes by the reports alone. */
+	/**
+	 * False while the store may have an alarm that the board has not read. A witness has no store, so it relies on the
+	 * other boards' reports alone.
+	 */
 	get isKnown(): boolean {
 		return this.revision !== NO_STATE || !hasStore(this.runtime.host);
 	}
@@ -93,7 +98,10 @@ export class SiteAlarms {
 		return (levelOf(this.runtime.host) || SITE_LEVEL) < SITE_LEVEL;
 	}
 
-	/** Takes a call of `alarm`. @returns false if there is no room for the alarm */
+	/**
+	 * Handles the program's call of `alarm` for a site-wide alarm.
+	 * @returns false if there is no room for the alarm
+	 */
 	say(name: string, text: string | null | undefined): boolean {
 		const { host, isReady, nowMs, side } = this.runtime;
 		if (this.revision === NO_STATE) this.readKeys(side.local());
@@ -109,14 +117,15 @@ export class SiteAlarms {
 			alarm.clearedMs = Infinity;
 		} else if (text === null) alarm.word = undefined;
 		else if (this.arePlain) this.forget(alarm);
-		// Until the board is ready, `get` returns undefined for each key, which says nothing about the cause.
+		// Until the board is ready, the program reads undefined for every key. So a call that clears the alarm then does
+		// not prove that the alarm's cause is gone.
 		else if (isReady || alarm.word !== undefined) alarm.word = "SITE_CLEARED";
 		return true;
 	}
 
 	/**
-	 * Takes the entries about these alarms in the reports of the other boards.
-	 * @param crowded the boards whose reports may have had no room for a text
+	 * Processes the entries about site-wide alarms in the other boards' problem reports.
+	 * @param crowded the boards whose reports may have had no room for an alarm's text
 	 */
 	hear(reported: readonly Problem[], crowded: readonly number[]): void {
 		for (const alarm of this.alarms) alarm.heard = undefined;
@@ -139,14 +148,14 @@ export class SiteAlarms {
 	/**
 	 * Updates the site-wide alarms. Call it once a second.
 	 * @param isSure true if the other boards' reports are recent, and no raised alarm can have been cut from them
-	 * @returns the board's own problems, together with what it reports about these alarms
+	 * @returns the board's own problems, together with what it reports about site-wide alarms
 	 */
 	look(own: readonly Finding[], isSure: boolean): readonly Finding[] {
 		this.readKeys(this.runtime.view(this.prefix));
 		return this.alarms.length === 0 ? own : this.lookAtEach(own, isSure);
 	}
 
-	/** @returns the entries for the list of problems */
+	/** @returns the site-wide alarms, as entries for the list of problems */
 	problems(): Problem[] {
 		return (this.arePlain ? [] : this.alarms).map(({ name, text }) =>
 			Object.freeze({ code: "ALARM", board: THE_SITE, name, text }),
@@ -156,8 +165,9 @@ export class SiteAlarms {
 	private lookAtEach(own: readonly Finding[], isSure: boolean): Finding[] {
 		const { arePlain } = this;
 		if (!arePlain) this.advance(isSure, this.runtime.nowMs);
-		// A long report is truncated, so the entries that can raise or end an alarm come first. The board ends a stored
-		// alarm by itself. That can wait for hours, and must not displace the board's own problems.
+		// A long report is truncated, so the entries that can raise or end an alarm come first. A cleared alarm that is
+		// stored comes last, because this board deletes its key without help. The rate limit can delay that for hours, and
+		// meanwhile the entry must not displace the board's own problems.
 		const raised: Finding[] = [];
 		const cleared: Finding[] = [];
 		const rest: Finding[] = [];
@@ -185,8 +195,8 @@ export class SiteAlarms {
 		const { heard } = alarm;
 		const isRaised = alarm.word === "SITE_RAISED" || heard === "SITE_RAISED";
 		if (isRaised) alarm.isUnstored = alarm.revision === 0;
-		// This board cleared the alarm long ago, and another still raises it. If the old call still counted, a restart of
-		// the other board would end the alarm.
+		// This board cleared the alarm long ago, and another board still raises it. If the old clearing still counted, a
+		// restart of the other board would end the alarm.
 		if (isRaised && isSure && alarm.word === "SITE_CLEARED" && nowMs >= alarm.wordMs + END_MS) alarm.word = undefined;
 		const isCleared = !isRaised && (alarm.word === "SITE_CLEARED" || heard === "SITE_CLEARED");
 		alarm.clearedMs = isCleared && isSure ? Math.min(alarm.clearedMs, nowMs) : Infinity;
@@ -210,7 +220,8 @@ export class SiteAlarms {
 		if (revision !== NO_STATE && view.isUnchanged?.(prefix, revision)) return;
 		const stored: SiteAlarm[] = [];
 		for (const { key, modRevision, value } of view.entries(prefix)) {
-			// Allow twice the usual number, because boards may have raised different alarms during a network partition.
+			// Allow twice the usual number of alarms, because boards may have raised different alarms during a network
+			// partition.
 			const alarm = this.alarmOf(textOf(key.subarray(prefix.length)), 2 * ALARMS_MAX);
 			if (alarm === undefined) break;
 			if (alarm.revision === 0 && alarm.word !== "SITE_RAISED") alarm.text = textOf(value);

@@ -5,7 +5,7 @@
 import type { Finding } from "../../wire/problems";
 import type { Runtime } from "../runtime";
 
-/** A source of a problem that is no activity, such as an alarm. */
+/** Something that can report a problem and is not a running job or recipe, such as an alarm. */
 export interface ProblemSource {
 	readonly code: Finding["code"];
 	readonly name: string;
@@ -17,23 +17,26 @@ export interface ProblemSource {
 	problem(): Finding | undefined;
 }
 
-/** The most sources with one code. */
+/** The most sources that a board keeps for one problem code. */
 export const SOURCES_MAX = 16;
 
-/** @returns the board's sources, the oldest first */
+/** @returns the board's problem sources, the oldest first */
 export function sourcesOf(runtime: Runtime): ProblemSource[] {
 	runtime.problemSources ??= [];
 	return runtime.problemSources as ProblemSource[];
 }
 
-/** @returns -1 if the board has no such source */
+/** @returns the index of the problem source with this code and name; -1 if the board has none */
 export function indexOfSource(runtime: Runtime, code: ProblemSource["code"], name: string): number {
 	const sources = sourcesOf(runtime);
 	for (let at = 0; at < sources.length; at++) if (sources[at].code === code && sources[at].name === name) return at;
 	return -1;
 }
 
-/** Adds a source, or replaces the one with its code and name. Beyond the bound, the oldest of its code gives way. */
+/**
+ * Adds a problem source, or replaces the source with the same code and name. If that code then has more than
+ * SOURCES_MAX sources, the oldest of them is dropped.
+ */
 export function keepSource(runtime: Runtime, source: ProblemSource): void {
 	// Only members report problems, so a client need not keep any.
 	if (!runtime.side.isMember) return;

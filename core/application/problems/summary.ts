@@ -1,8 +1,9 @@
 /**
- * The names of all site-wide alarms may not fit into a report. Such a report begins with a summary, which has a short
- * hash for each alarm that the board raises or clears. So truncation neither ends an alarm nor prevents its end.
+ * The names of all site-wide alarms may not fit into a board's problem report. Such a report begins with a summary,
+ * which has a short hash for each alarm that the board raises or clears. So truncation neither ends an alarm nor
+ * prevents its end.
  *
- * The summary is sent as the name of a SITE_CLEARED, which 0.6.0 ignores.
+ * The summary is sent as the name of a SITE_CLEARED entry. Release 0.6.0 ignores that entry.
  */
 import { crc32c } from "../../bytes";
 import { countedBytes, NAME_BYTES_MAX } from "../../text/problem-report";
@@ -11,14 +12,19 @@ import type { Finding, Problem } from "../../wire/problems";
 const MARK = "\t\t";
 const HASHES_MAX = 20;
 
-/** @returns three ASCII characters. The first has a range of its own, so that no search matches across two hashes */
+/**
+ * @returns a hash of three ASCII characters. The first is from a different range than the others, so that a search in
+ * concatenated hashes never matches across two of them
+ */
 export function hashOf(code: string, name: string): string {
 	const bytes = countedBytes(name, NAME_BYTES_MAX);
 	const crc = crc32c(code === "SITE_RAISED" ? 1 : 0, bytes, 0, bytes.length);
 	return String.fromCharCode(32 + (crc & 31), 64 + ((crc >> 5) & 63), 64 + ((crc >> 11) & 63));
 }
 
-/** @param own with the raised alarms first. If a summary cannot hold all of those, none is added */
+/**
+ * @param own the board's report, with raised alarms first. If a summary cannot hold all raised alarms, it is omitted
+ */
 export function withSummary(own: readonly Finding[]): readonly Finding[] {
 	if (own[HASHES_MAX]?.code === "SITE_RAISED") return own;
 	const words = own.filter(({ code }) => code === "SITE_RAISED" || code === "SITE_CLEARED").slice(0, HASHES_MAX);

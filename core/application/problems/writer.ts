@@ -1,4 +1,4 @@
-/** Writes one key at a time, unless another board has changed it first. */
+/** Writes or deletes one key at a time by compare-and-swap, so it never overwrites another board's change. */
 import type { Client } from "../../client/client";
 import { TRANSACTION } from "../../command";
 import { TARGET_MOD_REVISION } from "../../program";
@@ -22,9 +22,10 @@ export class Writer extends BackgroundRequest {
 	}
 
 	/**
-	 * Does nothing while the writer is busy or waits, so offer the write until the store has it.
+	 * Starts a write, unless another is under way or the writer is backing off. So repeat the call until the store has
+	 * the value.
 	 * @param revision the modification revision of the key; 0 if it is missing
-	 * @param value null deletes the key, and undefined leaves it
+	 * @param value null deletes the key, and undefined leaves it unchanged
 	 */
 	offer(key: Uint8Array, revision: number, value: Uint8Array | null | undefined): void {
 		if (this.isUnderWay || value === undefined) return;
