@@ -1,7 +1,7 @@
 /**
  * A request that Balsa repeats by itself, such as a lease renewal. After a refusal, a member waits until the store has
- * changed before it tries again, because each refused request is a log entry that wears the flash. A client cannot see the
- * store change, so it backs off instead.
+ * changed before it tries again, because each refused request is a log entry that wears the flash. A client cannot see
+ * the store change, so it backs off instead.
  */
 import type { Call } from "../client/call";
 import { TIMEOUT_MS } from "../client/timing";
@@ -32,11 +32,11 @@ export abstract class BackgroundRequest extends Request {
 	protected readonly runtime: Runtime;
 	protected isUnderWay = false;
 	protected dueMs = 0;
-	/** The number of changes that the store had seen before the last request. */
+	/** The store's change counter (`Side.changes`) at the time of the last request. */
 	private changes = 0;
 	/** Why the last request was refused; DONE if it was not. */
 	refusal = DONE;
-	/** Only on a client: the pause after the last request. */
+	/** Only on a client: the backoff before this request is repeated. */
 	declare private backoffMs?: number;
 
 	constructor(runtime: Runtime) {
@@ -51,14 +51,16 @@ export abstract class BackgroundRequest extends Request {
 	/** Names the request in a message on the console. */
 	protected abstract get subject(): string;
 
-	/** Names the request together with its arguments, for a message about a refusal that the arguments may have caused. */
+	/**
+	 * Names the request together with its arguments, for a message about a refusal that the arguments may have caused.
+	 */
 	protected get details(): string {
 		return this.subject;
 	}
 
 	/**
 	 * Makes the request if it is due.
-	 * @returns when it will be due, or Infinity if it waits for something other than time
+	 * @returns when the request will be due, or Infinity if it waits for something other than time
 	 */
 	protected attempt(nowMs: number, timeoutMs = TIMEOUT_MS): number {
 		const { calls, side } = this.runtime;
@@ -66,8 +68,8 @@ export abstract class BackgroundRequest extends Request {
 		if (nowMs < this.dueMs) return this.dueMs;
 		const changes = side.changes === NO_STATE ? this.changes : side.changes;
 		const isInVain = side.isMember && this.refusal !== DONE && changes === this.changes;
-		// Try again after a while even without a change, because sessions are evicted as the log grows, and `changes` does
-		// not count that.
+		// Retry a refused request after a while even if the store has not changed. Idle sessions are evicted as the log
+		// grows, and `changes` does not count evictions.
 		if (isInVain && nowMs < this.dueMs + REFUSED_PAUSE_MS_MAX) return Infinity;
 		this.changes = changes;
 		this.isUnderWay = true;
@@ -90,7 +92,7 @@ export abstract class BackgroundRequest extends Request {
 	}
 
 	problem(): Finding | undefined {
-		// A request that was not repeated in time is no longer needed.
+		// Do not report an old refusal: a request that was not repeated after the longest backoff is no longer needed.
 		if (this.refusal === DONE || this.runtime.nowMs > this.dueMs + REFUSED_PAUSE_MS_MAX + TIMEOUT_MS) return undefined;
 		return { code: "WRITE_REFUSED", name: this.details, text: reasonName(this.refusal) };
 	}

@@ -12,52 +12,65 @@ import type { Route } from "./host";
  */
 const SESSION_PAUSE_MS = 50;
 
-/** Near its deadline, a request is retried after 1/16 of the remaining time. That gives thirty tries in three seconds. */
+/**
+ * Near its `neededByMs`, a request is retried after 1/16 of the remaining time. That gives thirty tries in three
+ * seconds.
+ */
 const TRIES_LEFT = 16;
 const HURRIED_MS_MIN = 50;
-/** A leader that has missed three heartbeats is probably dead, and more tries would only be in the way of the election. */
+/**
+ * A leader that is silent for this long (three Raft heartbeats) is probably dead. Fast retries then stop, because they
+ * would only disturb the election.
+ */
 const LEADER_SILENCE_MS = 500;
 
-/** What the queue needs from the program's side (side.ts). */
+/** What the queue of calls needs from the member or client on which the program runs (side.ts). */
 export interface Caller {
-	/** Creates the connection to the leader, which passes its answers to `calls`. It is called once. */
+	/** Creates the connection to the leader, which passes the leader's answers to `calls`. This method is called once. */
 	route(calls: Calls): Route;
-	/** @returns true if this board's copy shows that the store has evicted a session */
+	/** @returns true if this board's copy of the store shows that the client session with this id has been evicted */
 	hasEvicted(session: number): boolean;
-	/** @returns the term of a leader that the node has heard since that time; -1 for none, and 0 on a client */
+	/** @returns the Raft term if the node has heard from a leader since `sinceMs`, otherwise -1; always 0 on a client */
 	termSince(sinceMs: number): number;
 }
 
 export abstract class Request {
 	/** The next request in the queue. Only `Calls` changes this field and the two below. */
 	next: Request | null = null;
-	/** The number of the client's call; 0 until the request has begun. */
+	/** The number that identifies this request's call in the `Client`; 0 until the request has begun. */
 	number = 0;
 	/** When the request times out. */
 	deadlineMs = 0;
 
-	/** True for Balsa's own requests, such as lease renewals. They go first, and are not included in `Calls.count`. */
+	/**
+	 * True for Balsa's own requests, such as lease renewals. They go to the front of the queue, and are not included in
+	 * `Calls.count`.
+	 */
 	get isUrgent(): boolean {
 		return false;
 	}
 
-	/** The time after which an answer is of no use, if the request should hurry before it instead of backing off. */
+	/**
+	 * The time after which an answer is of no use. As it nears, the request is retried faster instead of backing off.
+	 * Infinity for a request without such a time.
+	 */
 	get neededByMs(): number {
 		return Infinity;
 	}
 
-	/** False while the request waits for something other than the client. */
+	/** False while the request cannot start even with a free slot in the client, for example because it lacks a lease. */
 	get mayBegin(): boolean {
 		return true;
 	}
 
 	/**
 	 * Starts the request on the client.
-	 * @returns the client's result; BUSY to be asked again later
+	 * @returns DONE if it has started, BUSY if `begin` should be called again later, or the reason for its failure
 	 */
 	abstract begin(client: Client, call: number): number;
 	/**
-	 * Is called when the request has ended. That may be within a turn of the node, so it must not run the program's code.
+	 * Is called when the request has ended. That may be within a turn of the node, so this method must not run the
+	 * program's code.
 	 * @param call null if the client never started the request
 	 */
 	abstract end(reason: number, call: Call | null): void;
@@ -65,7 +78,7 @@ export abstract class Request {
 
 export class Calls {
 	readonly link: Route;
-	/** How many calls of the application wait. */
+	/** How many of the program's calls are queued or under way. */
 	count = 0;
 	/** When `turn` must be called next. */
 	dueMs = Infinity;
@@ -106,7 +119,7 @@ export class Calls {
 		request.end(reason, call);
 	}
 
-	/** Ends the requests that have their answer. */
+	/** Ends each request for which the client has an answer. */
 	settle(client: Client): void {
 		for (let call = client.nextAnswer(); call !== null; call = client.nextAnswer()) {
 			if (call.member !== 0) followRoundTrip(client, this.nowMs - call.sentMs);
@@ -120,7 +133,7 @@ export class Calls {
 		}
 	}
 
-	/** Lets time pass for the calls under way. */
+	/** Advances the client's clock, so that the calls under way are retried or time out. */
 	tick(nowMs: number): void {
 		const { link } = this;
 		this.nowMs = nowMs;
@@ -149,7 +162,7 @@ export class Calls {
 				this.dueMs = Math.min(this.dueMs, request.deadlineMs);
 		}
 		if (client === null) return;
-		// The node's next turn sends the datagrams.
+		// If a call is ready to be sent, ask for a turn at once, because the node's next turn sends the client's datagrams.
 		const isDue = link.hasLeader && client.attempts.nextDue() !== null;
 		this.dueMs = isDue ? nowMs : Math.min(this.dueMs, client.nextDeadlineMs());
 	}
@@ -174,7 +187,7 @@ function followRoundTrip({ attempts }: Client, tookMs: number): void {
 }
 
 /**
- * Drops the client's session if this board's copy shows that the store has evicted it. A write in that session would
+ * Drops the client's session if this board's copy of the store shows that it was evicted. A write in that session would
  * otherwise end as OUTCOME_UNKNOWN.
  */
 function dropEvictedSession({ attempts }: Client, caller: Caller): void {

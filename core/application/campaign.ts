@@ -9,7 +9,7 @@
  * disappears in only two ways: its lease ends, in which case its board has already stopped by rule 1; or its board
  * deletes it after `onStop`.
  *
- * A subclass with its own `turn` may also run the job without these conditions, and then without a token
+ * A subclass with its own `turn` may also run the job without these conditions, and then without a fencing token
  * (lone-campaign.ts).
  */
 import { WAITER_BYTES } from "../client/keys";
@@ -24,7 +24,10 @@ import type { Place } from "./job/place";
 import { EXACT_SECONDS_MIN, LEASE_SECONDS, SECONDS_MAX, SECONDS_MIN } from "./lease";
 import type { Activity, Runtime } from "./runtime";
 
-/** After a failed `onStart`, the board stays out of the queue for a backoff that doubles with each further failure. */
+/**
+ * After a failed `onStart`, the board stays out of the job's queue for a backoff that doubles with each further
+ * failure.
+ */
 const PAUSE_MS_MIN = 1000;
 const PAUSE_MS_MAX = 60_000;
 
@@ -36,8 +39,8 @@ export interface LeadOptions {
 	 */
 	readonly seconds?: number;
 	/**
-	 * With `true`, the other boards wait only for `seconds`. Otherwise they wait for at least 4.8 s, and so they do in a
-	 * cluster below level 4. A shorter lease survives fewer faults of the network (docs/application.md).
+	 * With `true`, the other boards wait only for `seconds`. Without it, or in a cluster below level 4, they wait for at
+	 * least 4.8 s. A shorter lease survives fewer faults of the network (docs/application.md).
 	 */
 	readonly exact?: boolean;
 	/** What `balsa elect NAME` shows while this board holds the job. By default "board" and the board's id. */
@@ -46,8 +49,8 @@ export interface LeadOptions {
 	readonly keepOnError?: boolean;
 	/**
 	 * **Gives up the promise that only one board runs the job.** A board that has had no majority for this many
-	 * milliseconds runs the job by itself, also after a boot, and its token is 0. Use it where on is the safe state, as for
-	 * a sump pump. A crash of the program still switches its outputs off.
+	 * milliseconds runs the job by itself, also after a boot, and its token is 0. Use it where on is the safe state, as
+	 * for a sump pump. A crash of the program still switches its outputs off.
 	 */
 	readonly allowManyHoldersAfterMs?: number;
 	/**
@@ -78,7 +81,9 @@ export const LEAD_OPTIONS: Readonly<Record<keyof LeadOptions, string>> = Object.
 
 /** This board's part in a job. */
 export interface Leadership {
-	/** The fencing token, while this board holds the job. Otherwise it is 0, also while the job runs without a majority. */
+	/**
+	 * The fencing token, while this board holds the job. Otherwise it is 0, also while the job runs without a majority.
+	 */
 	readonly token: number;
 	/**
 	 * Stops competing for the job. If this board holds the job, `onStop` runs first, and then the next board starts
@@ -121,10 +126,10 @@ export function checkCampaign(
 	return seconds;
 }
 
-/** How a job has failed since it last started well. */
+/** The failures of a job since its last successful start. */
 export interface Failure {
 	readonly count: number;
-	/** What the program has thrown last. */
+	/** The exception or rejection of the latest failure. */
 	readonly error: unknown;
 	readonly atMs: number;
 }
@@ -140,9 +145,9 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	protected readonly runtime: Runtime;
 	/** Until when the board may run the job, as of the last turn. */
 	private untilMs = 0;
-	/** Until when the board waits for the promise of `onStop`; 0 while it does not. */
+	/** Until when the board waits for the promise of `onStop` to settle; 0 while the job is not stopping. */
 	private stopsByMs = 0;
-	/** The backoff after the last failure; 0 if the job has started well since. */
+	/** The backoff after the last failure; 0 if the job has started successfully since. */
 	private pauseMs = 0;
 	/** The job's pins. To save RAM, the field is created with the first output. */
 	declare outputs?: Outputs;
@@ -214,10 +219,10 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	}
 
 	/**
-	 * Carries out the decision of a turn: starts, continues or stops the job.
+	 * Starts, continues or stops the job, as `turn` has decided.
 	 * @param untilMs until when the job may run
 	 * @param needsNoToken true if the job may start although this board does not hold it
-	 * @returns as `Activity.turn`
+	 * @returns the latest time for the next turn, or Infinity
 	 */
 	protected run(nowMs: number, untilMs: number, needsNoToken: boolean): number {
 		const { place } = this;
@@ -236,25 +241,31 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		return Math.min(place.write(nowMs), dueMs);
 	}
 
-	/** @returns the token if the board holds the job, or may start it now; otherwise 0 */
+	/** @returns the fencing token if the board holds the job, or may start the job now; otherwise 0 */
 	protected tokenAt(nowMs: number): number {
 		const { place } = this;
 		return nowMs < place.firstUntilMs && (this.token > 0 || place.isCurrent) ? place.position : 0;
 	}
 
-	/** @returns false while the board stops, leaves the queue, or backs off after a failure */
+	/** @returns false while this board stops the job, leaves the job's queue, or backs off after a failure */
 	protected isWilling(nowMs: number): boolean {
 		return this.isRunning || (this.place.isWaiting && (this.pauseMs === 0 || nowMs >= this.place.returnsMs));
 	}
 
-	/** Sets the fencing token, and tells the lease whether this job depends on it, so that it is not revoked too early. */
+	/**
+	 * Sets the fencing token, and tells the lease whether this job depends on it, so that the lease is not revoked while
+	 * the job runs.
+	 */
 	private setToken(token: number): void {
 		if (this.token === 0 && token > 0) this.place.lease.beginJob();
 		if (this.token > 0 && token === 0) this.place.lease.endJob();
 		this.token = token;
 	}
 
-	/** Notes a failure of the program. Unless the job has `keepOnError`, the board leaves the queue for a backoff. */
+	/**
+	 * Records that the program has failed at this job, as when `onStart` throws. Unless the job has `keepOnError`, the
+	 * board leaves the job's queue for a backoff.
+	 */
 	protected fail(error: unknown): void {
 		this.failure = { count: (this.failure?.count ?? 0) + 1, error, atMs: this.runtime.nowMs };
 		if (this.options.keepOnError) return;
@@ -283,14 +294,17 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		this.startedMs = Math.max(1, nowMs);
 		this.setToken(token);
 		if (this.outputs) {
-			// The pins are driven only from the next turn on, so that `onStart` and the watches can first correct their
-			// levels.
+			// The pins are driven only from the next turn on, so that `onStart` and the program's watch callbacks can first
+			// correct the pins' levels.
 			this.outputs.begin(this.untilMs, token > 0);
 			this.runtime.host.wake();
 		}
 	}
 
-	/** Calls `onStart`. Its outcome counts unless the job has stopped, or has got another token, in the meantime. */
+	/**
+	 * Calls `onStart`, and records its success or failure, unless the job has stopped or has got another fencing token in
+	 * the meantime.
+	 */
 	protected announce(token: number): void {
 		const onEnd = (hasSucceeded: boolean, error?: unknown) => {
 			if (!this.isRunning || (this.token !== token && this.token > 0 && token > 0)) return;

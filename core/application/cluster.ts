@@ -39,7 +39,9 @@ import { type OnChange, Watcher } from "./watcher";
 export interface PutOptions extends CallOptions {
 	/** Lets the key live only as long as this board. */
 	readonly ephemeral?: boolean;
-	/** With `false`, an ephemeral key that somebody has deleted returns only after an outage has ended the board's lease. */
+	/**
+	 * With `false`, an ephemeral key that somebody has deleted returns only after an outage has ended the board's lease.
+	 */
 	readonly restore?: boolean;
 	/**
 	 * Deletes the key unless it is put again within this many seconds after the call. It is never deleted earlier, and
@@ -282,7 +284,7 @@ export class Cluster {
 	 */
 	transaction(transaction: Transaction, options: CallOptions = {}): Promise<boolean> {
 		return rejecting(() => {
-			// After `close`, a worker may still finish its item.
+			// A recipe's `Draft` is allowed after `close`, so that a queue worker can still finish its current item.
 			if (!(transaction instanceof Draft)) this.#check("transaction", true);
 			const { changed, program } =
 				transaction instanceof Draft ? transaction : draftOf(transaction, this.#runtime.host.limits);

@@ -29,7 +29,7 @@ export interface AsBytes {
 /** The options of a call that waits for values. */
 export type ReadOptions = CallOptions & { readonly bytes?: boolean };
 
-/** The longest time that an option takes. */
+/** The largest duration that an option, such as `timeoutMs`, accepts. */
 export const WEEK_MS = 604_800_000;
 
 /**
@@ -50,9 +50,9 @@ export function bytesFrom(data: unknown, name: string): Uint8Array {
 }
 
 /**
- * Gives a checked argument the form in which a waiting call keeps it. In XS,
- * a `Uint8Array` takes seven slots, its buffer three, and a string none.
- * @param bytes what `bytesFrom` has made of the data
+ * Converts a checked key or value to the form that takes the least RAM while a call waits. In the XS engine, a
+ * `Uint8Array` takes seven memory slots, its buffer three, and a string none.
+ * @param bytes the result of `bytesFrom` for `data`
  */
 export function kept(data: Data, bytes: Uint8Array): Kept {
 	return typeof data === "string" ? data : (bytes.buffer as ArrayBuffer);
@@ -95,8 +95,8 @@ export function checkOptions(options: unknown, types: Readonly<Record<string, st
 
 /**
  * Checks the options of a call that can wait.
- * @param types its options besides `timeoutMs`
- * @returns its timeout
+ * @param types the call's options besides `timeoutMs`, as for `checkOptions`
+ * @returns the call's timeout in milliseconds, if it has one
  */
 export function checkCall(options: CallOptions, types: Readonly<Record<string, string>> = {}): number | undefined {
 	checkOptions(options, { ...types, timeoutMs: "number" });
@@ -124,7 +124,7 @@ export function textOf(bytes: Uint8Array): string {
 	return textFrom(bytes, 0, bytes.length);
 }
 
-/** @returns a value in the form that the application has asked for */
+/** @returns a stored value as bytes if the program has given the option `bytes`, and otherwise as a string */
 export function valueAs(bytes: Uint8Array, asBytes: boolean | undefined): string | Uint8Array {
 	return asBytes ? bytes : textOf(bytes);
 }

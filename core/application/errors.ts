@@ -6,13 +6,18 @@ import type { Runtime } from "./runtime";
 
 /** How many frames of a stack trace are printed on the console. */
 const FRAMES_MAX = 6;
-/** The first exceptions after a boot are each logged as an event. After that, at most one in `EVENT_PAUSE_MS` is. */
+/**
+ * This many exceptions after a boot are each logged as an event. After that, at most one per `EVENT_PAUSE_MS` is
+ * logged.
+ */
 const EVENTS_AT_ONCE = 8;
 const EVENT_PAUSE_MS = 60_000;
 
-/** Used like a reason of core/reasons.ts: the program has closed its `Cluster`. */
+/** A reason for a failed call, like those of core/reasons.ts: the program has closed its `Cluster`. */
 export const CLOSED = -1;
-/** Two further reasons that exist only on the caller's side: the call has timed out, or its signal has cancelled it. */
+/**
+ * TIMEOUT and CANCELLED never come from the cluster: the call has timed out, or its option `signal` has cancelled it.
+ */
 export const TIMEOUT = -2;
 export const CANCELLED = -3;
 const OWN_CODES: readonly string[] = Object.freeze(["CLOSED", "TIMEOUT", "CANCELLED"]);
@@ -77,14 +82,14 @@ export class ClusterError extends Error {
 	}
 }
 
-/** @returns true if the cluster has refused a call, and would do so again until its state changes */
+/** @returns true if the reason is a refusal that the cluster would repeat until the cluster's state changes */
 export function isLasting(reason: number): boolean {
 	return reason > DONE && reason < 200;
 }
 
 /**
- * Whether the same call can succeed later without any change by the program. That includes SESSION_LIMIT, because idle
- * sessions are evicted.
+ * Whether a failure is transient, so that the same call can succeed later without any change by the program. That
+ * includes SESSION_LIMIT, because idle sessions are evicted.
  */
 export function isPassing(reason: number): boolean {
 	return reason === SESSION_LIMIT || (reason !== CLOSED && reason !== CANCELLED && !isLasting(reason));
@@ -126,7 +131,8 @@ export function report(runtime: Runtime, kind: number, name: string, thrown: unk
 	const frames = lines.map((line) => line.trim()).filter((line) => line.startsWith("at "));
 	for (const frame of frames.slice(0, FRAMES_MAX)) host.print(`  ${frame}`);
 
-	// The node's ring of events is short. A callback that keeps throwing must not push the elections out of it.
+	// The node's ring buffer of events is small. A callback that keeps throwing must not push the events of elections out
+	// of it.
 	if (++runtime.exceptions > EVENTS_AT_ONCE && nowMs < runtime.exceptionEventMs + EVENT_PAUSE_MS) return;
 	runtime.exceptionEventMs = nowMs;
 	const errorKind = Math.max(0, ERROR_NAMES.indexOf(error?.name ?? ""));

@@ -1,15 +1,16 @@
 /**
- * Values with a time to live. A cluster has few leases, so all writers with the same prefix and a similar time share
- * one. It is granted for twice the time, is never renewed, and takes new values while it has enough time left:
+ * Values with a time to live. A cluster has few leases, so all writers with the same prefix and a similar time
+ * to live share one lease. That lease is granted for twice the time to live, is never renewed, and takes new values
+ * while it has enough time left:
  *
  *   lease 1   ├─ takes values ─┼─────────────────┤ its keys are deleted
  *   lease 2                    ├─ takes values ─┼─────────────────┤
  *
  * Writers find the latest lease through a key that is attached to it. Before a writer asks for the next lease, it
- * announces that in the key. Otherwise sensors that wake together would get one each.
+ * announces its request in that key. Otherwise sensors that wake together would each get a lease.
  *
- * Nobody can find a lease that was granted but not recorded in the key, and it takes up a slot until its time is over. So
- * these two steps go on when the put fails, and a sleep or a planned restart waits for them.
+ * Nobody can find a lease that was granted but not recorded in the key, and it takes up a slot until it expires. So
+ * the grant and its recording go on even if the put fails, and a sleep or a planned restart waits for both.
  */
 import { RECEIPTS, spellingOf } from "../client/keys";
 import { timeToLive } from "../client/leases";
@@ -23,21 +24,24 @@ import { ignoring, OUTLASTING, Wait } from "./waiting";
 
 /** A year. */
 export const TTL_SECONDS_MAX = 31_536_000;
-/** Two clocks that each err by 1 % differ by less than this factor. */
+/** The speeds of two clocks that each drift by up to 1 % differ by less than this factor. */
 export const DRIFT = 1.021;
 
 /** The values of the key through which writers find the shared lease: it is being requested, or it has been granted. */
 const GRANTING = "?";
 const GRANTED = "~";
-/** How long a writer waits for another one that has announced a lease. */
+/** How long a writer waits for another writer that has announced its request for the shared lease. */
 const PATIENCE_MS = 3000;
 /**
- * A client waits for a random part of this time before it asks for a lease, because each attempt takes a scarce
- * session.
+ * A client waits for a random part of this time before it asks for a lease, because each attempt takes one of the
+ * cluster's few client sessions.
  */
 const SPREAD_MS = 1000;
 const POLL_MS = 500;
-/** The least timeout for getting a lease, and again for storing its id, even if the put itself has less time left. */
+/**
+ * The minimum timeout for getting a lease, and again for storing its id, even if the put that needs the lease has less
+ * time left.
+ */
 const STEP_MS = 10_000;
 
 /** An activity that delays a sleep or a planned restart from the request for a lease until its id is stored. */
@@ -55,7 +59,7 @@ class Granting implements Activity {
 	close(): void {}
 }
 
-/** @returns true while this writer may have a lease that it has yet to record */
+/** @returns true while this board may have been granted a shared lease whose id it has not yet written to the store */
 export function isGranting({ activities }: Runtime): boolean {
 	return activities.some((one) => one instanceof Granting);
 }
@@ -86,7 +90,7 @@ export class Expiry extends Wait {
 		}
 	}
 
-	/** @returns the id of a lease that lives for at least this time */
+	/** @returns the id of a shared lease that lives for at least `seconds` more */
 	private async lease(seconds: number): Promise<number> {
 		const { runtime } = this;
 		const key = bytesOf(`${runtime.prefix}${RECEIPTS}t${31 - Math.clz32(seconds)}`);
@@ -103,7 +107,9 @@ export class Expiry extends Wait {
 		}
 	}
 
-	/** @returns how long to wait for another writer to get the next lease; at most half of the time that the put has left */
+	/**
+	 * @returns how long to wait for another writer to get the next lease; at most half of the time that the put has left
+	 */
 	private patienceMs(found: Entry | undefined): number {
 		const { host, side } = this.runtime;
 		const isAnnounced = found !== undefined && spellingOf(found.value) === GRANTING;
@@ -114,8 +120,9 @@ export class Expiry extends Wait {
 	}
 
 	/**
-	 * @param readMs how long the last read has taken
-	 * @returns false if another writer was faster
+	 * Announces in `key` that this writer will ask for the next shared lease.
+	 * @param readMs how long the last read of `key` has taken
+	 * @returns false if another writer has changed the key first
 	 */
 	private async announce(key: Uint8Array, found: Entry | undefined, readMs: number): Promise<boolean> {
 		const { runtime } = this;
@@ -127,8 +134,8 @@ export class Expiry extends Wait {
 			if (!side.isMember && side.hasViews && runtime.nowMs + 2 * roundTripMs > this.endMs) await this.pause(Infinity);
 			return true;
 		}
-		// Drop the session before waiting. A client would not notice its eviction, and the put would end as
-		// OUTCOME_UNKNOWN.
+		// Drop the session before waiting for the other writer. A client would not notice if its session were evicted
+		// meanwhile, and the put would end as OUTCOME_UNKNOWN.
 		const attempts = calls.link.client?.attempts;
 		if (!side.isMember && attempts?.free(true)) attempts.session.gone();
 		return false;
@@ -142,7 +149,7 @@ export class Expiry extends Wait {
 		).catch(ignoring("LEASE_NOT_FOUND", "FORBIDDEN"));
 	}
 
-	/** Waits for `grant` until the put's deadline, but does not cancel it then. */
+	/** Waits for `grant` until the put's deadline. After that deadline, `grant` goes on in the background. */
 	private awaitGrant(key: Uint8Array, seconds: number): Promise<number> {
 		const granting = this.runtime.begin(new Granting());
 		const lease = this.grant(key, seconds);

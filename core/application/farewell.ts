@@ -1,13 +1,13 @@
 /**
- * Closes the session of a client board before the board sleeps. A session that has written more than once counts as that of
- * a board which stays, so it would push out the members' idle sessions (core/store/sessions.ts).
+ * Closes the session of a client board before the board sleeps. The store takes a session that has written more than
+ * once for a long-lived one, so leaving it open could get the members' idle sessions evicted (core/store/sessions.ts).
  */
 import { isGranting } from "./expiry";
 import { promise } from "./promised";
 import type { RemoteLink } from "./remote/link";
 import type { Runtime } from "./runtime";
 
-/** How long the board waits for the end of its session. */
+/** The longest time for which the board delays its sleep while the cluster closes the board's session. */
 const FAREWELL_MS = 1000;
 
 export class Farewell {

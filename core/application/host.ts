@@ -1,6 +1,6 @@
 /**
- * What a platform gives to an application that runs beside a node. firmware/application/board.ts is the host on an ESP32,
- * and platform/node/member/application.ts on Node.js.
+ * What a platform gives to an application that runs beside a node. firmware/application/board.ts is the host on an
+ * ESP32, and platform/node/member/application.ts on Node.js.
  */
 import type { Client } from "../client/client";
 import type { Limits } from "../limits";
@@ -30,7 +30,7 @@ export interface Remote {
 	readonly prefix: string;
 	/** The default label of the client's jobs. */
 	readonly label?: string;
-	/** Opens a view of a range of keys, like `Side.view`. A client board lacks this call. */
+	/** Opens a view of a range of keys, like `Side.view`. Only a client process has this method, not a client board. */
 	view?(from: Uint8Array, to?: Uint8Array): View;
 	/** Puts the board into deep sleep, soon after the caller has returned. */
 	sleep(milliseconds: number): void;
@@ -38,14 +38,14 @@ export interface Remote {
 
 /**
  * The host must give its node the network that `Runtime.share` returns. It must call `Runtime.turn` after each turn of
- * the node, and no later than the delay that the last call returned, even while there is no node.
+ * the node, and within the delay that `Runtime.turn` last returned, even while there is no node.
  */
 export interface Host {
 	/** The id of the node, also before the node runs; 0 on a blank board. */
 	readonly id: number;
-	/** null until the node has been made, and after it has ended. */
+	/** This board's Raft node; null before the node is created, and after it has stopped. */
 	readonly node: Replica | null;
-	/** Only on a board that is only a client. Its `id` is that of its key, and it never has a node. */
+	/** Present only on a client, which never has a node. The host's `id` is then the id of its client key. */
 	readonly remote?: Remote;
 	readonly limits: Limits;
 	readonly clock: Clock;
@@ -55,17 +55,23 @@ export interface Host {
 	/** Missing on a platform without pins. */
 	readonly outputs?: OutputDriver;
 	/**
-	 * A persistent string, at first "", for lease-notes.ts. Neither call throws. Without it, the leases of an earlier
-	 * boot are left to expire.
+	 * A persistent string, at first "", in which member/lease-notes.ts saves the ids of this board's leases. Neither
+	 * method throws. On a host without `note`, the leases of an earlier boot are left to expire.
 	 */
 	readonly note?: { read(): string; write(text: string): void };
-	/** Only on a board: further persistent strings, by a key of up to 15 letters. */
+	/** Only on a board: persistent strings other than `note`, each under a key of up to 15 characters. */
 	readonly memos?: { read(key: string): string; write(key: string, text: string): void };
-	/** Only on a board. `timeOfDay` reads it once, so it may be a getter that makes the socket. */
+	/**
+	 * Only on a board: the socket for SNTP. `timeOfDay` reads this property once, so it may be a getter that creates the
+	 * socket.
+	 */
 	readonly timeSocket?: TimeSocket;
-	/** Only on a computer: its own time, in milliseconds since 1970. */
+	/** Only on a computer: the time of its system clock, in milliseconds since 1970. */
 	systemTimeMs?(): number;
-	/** Only on a member. The runtime calls it about once a second, and it calls the function of problems/reporter.ts. */
+	/**
+	 * Only on a member. The runtime calls this method about once a second, and the host passes the call on to
+	 * `lookForProblems` of problems/reporter.ts.
+	 */
 	lookForProblems?(): void;
 	/** Prints one line for the operator. */
 	print(line: string): void;
@@ -73,17 +79,17 @@ export interface Host {
 	wake(): void;
 }
 
-/** What a platform does for the outputs of jobs. On a board it is native code with a timer of its own (platform/native/outputs.h). */
+/** Drives the output pins of jobs. On a board it is native code with a timer of its own (platform/native/outputs.h). */
 export interface OutputDriver {
 	/**
-	 * Makes a pin an output that is off.
+	 * Configures a pin as an output, and switches it off.
 	 * @param offLevel 0, or 1 for a load that is active low
 	 * @throws RangeError if the board cannot drive this pin
 	 */
 	open(pin: number, offLevel: number): void;
 	/**
-	 * Keeps the pin on until a time of the host's clock. 0 switches it off.
-	 * @returns false if the pin's previous deadline has passed. It then stays off until it has been driven with 0
+	 * Keeps the pin on until `untilMs` by the host's clock. An `untilMs` of 0 switches the pin off.
+	 * @returns false if the pin's previous deadline has passed. The pin then stays off until it has been driven with 0
 	 */
 	drive(pin: number, untilMs: number): boolean;
 }
@@ -91,8 +97,8 @@ export interface OutputDriver {
 /** Carries the packets of SNTP. */
 export interface TimeSocket {
 	/**
-	 * Looks the server up, and sends it the packet. Either may fail in silence.
-	 * @returns false if the board is in no network
+	 * Resolves the server's name, and sends the packet to the server. Either step may fail without a report.
+	 * @returns false if the board is not connected to a network
 	 */
 	send(server: string, packet: DataView): boolean;
 	/** @returns true if a packet has come, which is then in `packet` */

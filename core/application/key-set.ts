@@ -7,7 +7,7 @@ import { compare, copy } from "../bytes";
 export class KeySet {
 	private bytes = new Uint8Array(0);
 
-	/** @returns the offset of the key's length, or -1 */
+	/** @returns the offset of the key's length byte in `bytes`, or -1 if the set does not have the key */
 	private find(key: Uint8Array): number {
 		const { bytes } = this;
 		const last = key[key.length - 1];
@@ -21,9 +21,10 @@ export class KeySet {
 	}
 
 	/**
-	 * Adds a key that the set does not have.
+	 * Adds a key, which must not be in the set yet.
 	 * @param end the offset after the last key
-	 * @param spare further bytes for a buffer that must grow, so that not each of many keys copies it. `reallocate` frees them
+	 * @param spare extra bytes to allocate if the buffer must grow, so that a series of appends does not copy the buffer
+	 * each time. `reallocate` frees them
 	 * @returns the next `end`
 	 */
 	append(key: Uint8Array, end: number, spare: number): number {
@@ -51,7 +52,7 @@ export class KeySet {
 		return true;
 	}
 
-	/** Visits the keys that the set has now. The visitor may delete its key. */
+	/** Calls `visit` for each key that the set has now. `visit` may delete the key that it is given. */
 	forEach(visit: (key: Uint8Array) => void): void {
 		const bytes = this.bytes.slice();
 		for (let at = 0; at < bytes.length; at += 1 + bytes[at]) visit(bytes.subarray(at + 1, at + 1 + bytes[at]));

@@ -25,43 +25,48 @@ import type { Activity, Runtime } from "./runtime";
  * The board stops relying on a lease this long before the cluster may end it, because the board's turn may come late.
  */
 const MARGIN_MS = 1000;
-/** The time of a lease unless the program chooses another. */
+/** The length of a lease, unless the program chooses another. */
 export const LEASE_SECONDS = 5;
 export const SECONDS_MIN = 3;
 /**
- * The shortest lease with `exact`. Without that option, the cluster would keep it for 4.8 s, so nothing would be
- * gained.
+ * The shortest lease with the option `exact`. Without that option, the cluster keeps any lease for at least 4.8 s, so
+ * such a short lease would gain nothing.
  */
 export const EXACT_SECONDS_MIN = 2;
 export const SECONDS_MAX = 300;
-/** How many times the board renews the lease within the time for which it relies on one answer. */
+/** How many times the board renews the lease within `reliedMs`, the time for which one successful renewal is good. */
 const RENEWALS = 4;
 
 export class Lease extends BackgroundRequest implements Activity {
-	/** 0 while the board has none. */
+	/** The id of the lease; 0 while the board has no lease. */
 	id = 0;
-	/** The board may rely on the lease until then, by its own clock. */
+	/** The time until which the board may rely on the lease, by the board's own clock. */
 	untilMs = 0;
-	/** The cluster's revision at the last answer. */
+	/** The store's revision at the last successful grant or renewal. */
 	revision = 0;
-	/** The cluster's revision at the grant. */
+	/** The store's revision when the lease was granted. */
 	grantRevision = 0;
-	/** How many campaigns, queues and sets of ephemeral keys want a lease. */
+	/** How many campaigns, queues and sets of ephemeral keys use this lease. */
 	private holders = 0;
 	/**
-	 * How many jobs run under this lease, each until the end of its `onStop`. The lease is not revoked while one runs.
+	 * How many jobs run under this lease, each until the end of its `onStop`. The lease is not revoked while a job runs.
 	 */
 	private jobs = 0;
 	/** True from the decision to revoke the lease until the lease is gone. */
 	isEnding = false;
 	readonly seconds: number;
-	/** The Raft term of the last answer, or of the last extra chance that `givesWay` has granted. */
+	/**
+	 * The Raft term of the last grant or renewal, or the last term in which `givesWay` has allowed more time to renew.
+	 */
 	private term = 0;
 	/** Until when the board tries to renew the lease. */
 	private renewsUntilMs = 0;
 	/** True if the cluster's minimum lease time of 4.8 s does not apply. To save RAM, other leases lack the field. */
 	declare private isExact?: true;
-	/** Extra seconds for which the cluster keeps the lease, so that a load can ramp down. To save RAM, it is missing if 0. */
+	/**
+	 * Extra seconds for which the cluster keeps the lease, so that a load can ramp down. To save RAM, the field is
+	 * missing if it would be 0.
+	 */
 	declare private followSeconds?: number;
 
 	constructor(runtime: Runtime, seconds: number) {
@@ -117,8 +122,9 @@ export class Lease extends BackgroundRequest implements Activity {
 	}
 
 	/**
-	 * True if the Raft leadership should move away from this board, so that its death does not also cost an election. A
-	 * follower's short lease may lapse during an election, so short leases ask for that only with the option `exact`.
+	 * True if the Raft leadership should move away from this board, so that the death of a job's holder does not also
+	 * cost an election. A follower's short lease may lapse during an election, so a lease shorter than the default asks
+	 * for the move only with the option `exact`.
 	 */
 	get holdsJob(): boolean {
 		return this.jobs > 0 && (this.isExact || this.seconds >= LEASE_SECONDS);
@@ -154,8 +160,8 @@ export class Lease extends BackgroundRequest implements Activity {
 		if (this.id !== 0 && !this.isEnding && (!isWanted || (nowMs >= this.renewsUntilMs && this.givesWay(nowMs))))
 			this.abandon();
 		if (this.isEnding) return this.revoke(nowMs);
-		// Do not renew while the copy is not keeping up. The board would never see that it is first in the queue, and would
-		// block the others.
+		// Do not renew while this board's copy of the store lags behind. The board would never see that it is first in a
+		// job's queue, and would block the other boards.
 		if (!this.runtime.side.keepsUp(this.revision)) return Infinity;
 		if (this.id === 0) return this.attempt(nowMs);
 		const leftMs = this.renewsUntilMs - nowMs;
@@ -180,7 +186,7 @@ export class Lease extends BackgroundRequest implements Activity {
 		this.isEnding = true;
 		this.untilMs = 0;
 		this.dueMs = 0;
-		// Campaigns that have already had their turn need another one to notice this.
+		// Campaigns that have already had their turn need another turn to notice that the lease is given up.
 		this.runtime.host.wake();
 	}
 
@@ -226,7 +232,8 @@ export class Lease extends BackgroundRequest implements Activity {
 		// Renew an exact lease at once, because the cluster's minimum lease time applies until the first renewal.
 		if (this.isExact) this.hurry();
 		const { activities, side } = this.runtime;
-		// Note the leases for the next boot to revoke, except those that must stay while a load ramps down.
+		// Save the ids of the leases, so that the next boot can revoke them. Leave out leases that must stay while a load
+		// ramps down.
 		side.noteLeases(activities.map((one) => (one instanceof Lease && !one.followSeconds ? one.id : 0)));
 	}
 }
@@ -249,7 +256,7 @@ export class LastBoot implements Activity {
 		const ids = this.isOver ? undefined : runtime.side.notedLeases();
 		if (ids === undefined) return Infinity;
 		this.isOver = true;
-		// A `Lease` without holders revokes itself. No new holder will share this one, because its `seconds` is 0.
+		// A `Lease` without holders revokes itself. No new holder will share these leases, because their `seconds` is 0.
 		for (const id of ids) runtime.begin(new Lease(runtime, 0)).id = id;
 		return Infinity;
 	}

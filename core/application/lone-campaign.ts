@@ -6,8 +6,9 @@
  *   a waiter                       ╞══════════════════════════════════════╡
  *                        ├─ after ─┤                        ├─ settling ──┤
  *
- * When the majority is back, the first waiter of the queue may be a board that has died meanwhile. So the others go on
- * until its lease must have ended. By then the first living board holds the job, without having stopped.
+ * When the majority is back, the first waiter of the queue may be a board that has died meanwhile. So the other boards
+ * keep running the job until the dead board's lease must have expired. By then the first living board of the queue
+ * holds the job, without having stopped.
  */
 import { DONE } from "../reasons";
 import { Campaign, type LeadOptions } from "./campaign";
@@ -16,13 +17,15 @@ import type { Place } from "./job/place";
 import { LEASE_SECONDS } from "./lease";
 import type { Runtime } from "./runtime";
 
-/** The time for the end of a lease to reach the next waiter. */
+/** A margin for the next board in the job's queue to learn that the lease of the board ahead of it has expired. */
 const HANDOVER_MS = 1500;
-/** How often the deadline is extended at which the outputs switch off by themselves. */
+/** How often the board extends the deadline at which the job's output pins switch off by themselves. */
 const TURN_MS = 250;
 
 export class LoneCampaign extends Campaign {
-	/** True while the board may run the job without holding it. */
+	/**
+	 * True while the board may run the job without a fencing token, because it lacks a majority or did until recently.
+	 */
 	isAlone = false;
 	private readonly afterMs: number;
 	/** The last time at which the board is known to have had a majority. */
@@ -44,12 +47,16 @@ export class LoneCampaign extends Campaign {
 		place.look();
 		const hasToken = this.tokenAt(nowMs) > 0;
 		this.followMajority(nowMs, hasToken);
-		// If `allowManyHoldersAfterMs` is over before the lease is, a holder that loses its majority goes on without a gap.
+		// If `allowManyHoldersAfterMs` elapses before the lease does, a holder that loses its majority keeps running the
+		// job without a gap.
 		const goesOn = this.isAlone || (hasToken && afterMs <= reliedMs);
 		return Math.min(this.run(nowMs, goesOn ? nowMs + reliedMs : place.firstUntilMs, this.isAlone), nowMs + TURN_MS);
 	}
 
-	/** Only an answer proves a majority, because a board may hear the leader without reaching it. */
+	/**
+	 * Only an answer to a lease request proves that the board has a majority, because a board may hear the leader without
+	 * being able to reach it.
+	 */
 	private followMajority(nowMs: number, hasToken: boolean): void {
 		const { lease } = this.place;
 		if (lease.isAlive || (lease.refusal !== DONE && this.runtime.calls.link.hasLeader)) {

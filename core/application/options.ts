@@ -24,9 +24,10 @@ export interface ClusterOptions {
 	 * Give this if your program manages Wi-Fi or Ethernet itself, and start the network before you make the `Cluster`.
 	 * Keep `address` set to the board's IPv4 address in dotted form, or to "" while the board has no address.
 	 *
-	 * The console's commands `wifi` and `ip` then have no effect. Node.js and emulated boards ignore the option. A
-	 * program with `radio` or `machine` cannot be left out after five crashes, because the member needs it. Its next
-	 * exception ends its jobs instead, and the board stays on for five minutes.
+	 * The console's commands `wifi` and `ip` then have no effect. Node.js and emulated boards ignore the option. After
+	 * five crashes, a board cannot start without its program (safe mode) if that program gives `radio` or `machine`,
+	 * because the member needs them. The program's next exception ends its jobs instead, and the board stays on for five
+	 * minutes.
 	 */
 	readonly radio?: { readonly address: string | undefined };
 	/**
@@ -36,14 +37,14 @@ export interface ClusterOptions {
 	 */
 	readonly machine?: StateMachine;
 	/**
-	 * Only on a client board: the longest time of a waking, in milliseconds since the boot. If the program has not called
-	 * `sleep` by then, the board sleeps anyway, and a write that was under way may or may not happen. By default there is no
-	 * limit.
+	 * Only on a client board: the longest time that it stays awake, in milliseconds since the boot. If the program has
+	 * not called `sleep` by then, the board sleeps anyway, and a write that was under way may or may not happen. By
+	 * default there is no limit.
 	 */
 	readonly awakeMs?: number;
 	/**
-	 * Only on a client board: how many milliseconds the board sleeps after its program has failed or has exceeded `awakeMs`.
-	 * By default it sleeps for a minute, and doubles that after each further failure, up to 16 minutes.
+	 * Only on a client board: how many milliseconds the board sleeps after its program has failed or has exceeded
+	 * `awakeMs`. By default it sleeps for a minute, and doubles that after each further failure, up to 16 minutes.
 	 *
 	 * A program has failed if it throws within five minutes after a sleep, or crashes five times in a row. After any
 	 * other crash, the board restarts at once. It has also failed if nobody catches a rejection, and no call, timer,

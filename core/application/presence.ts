@@ -15,7 +15,10 @@ import type { Activity, Runtime } from "./runtime";
 import type { View } from "./view";
 
 const SECONDS = 10;
-/** A key that is deleted again and again returns after a pause that doubles, because each return wears the flash. */
+/**
+ * An ephemeral key that is deleted again and again is rewritten after a pause that doubles, because each write wears
+ * the flash.
+ */
 const PAUSE_MS_MIN = 250;
 const PAUSE_MS_MAX = 60_000;
 
@@ -23,9 +26,12 @@ const PAUSE_MS_MAX = 60_000;
 export interface Wish {
 	readonly key: Uint8Array;
 	readonly value: Uint8Array;
-	/** False if the key returns only after its lease has ended. */
+	/** False if a deleted key is written again only after the lease to which it was attached has ended. */
 	readonly restore: boolean;
-	/** The revision that the board knew at the call. A value that another writer has put later stays. */
+	/**
+	 * The latest revision that the board knew when the program called `put`. A value that another writer has put after
+	 * this revision is not overwritten.
+	 */
 	readonly known: number;
 }
 
@@ -33,9 +39,12 @@ interface Pair extends Wish {
 	readonly view: View;
 	/** The lease with which the key was put last; 0 while the program's own put has not succeeded yet. */
 	lease: number;
-	/** The revision after the last attempt. An older view says nothing about the key. */
+	/**
+	 * The store's revision after the last attempt to write the key. A view before this revision says nothing about the
+	 * key.
+	 */
 	revision: number;
-	/** The key does not return before this time. */
+	/** A deleted key is not written again before this time. */
 	dueMs: number;
 	pauseMs: number;
 }
@@ -44,7 +53,7 @@ export class Presence extends BackgroundRequest implements Activity {
 	isOver = false;
 	readonly lease: Lease;
 	private pairs: Pair[] = [];
-	/** The pair that is being put again. */
+	/** The ephemeral key that is being written again, with its value. */
 	private sent: Pair | null = null;
 	private sentLease = 0;
 
@@ -67,7 +76,7 @@ export class Presence extends BackgroundRequest implements Activity {
 		return Math.max(this.runtime.side.applied, this.lease.revision);
 	}
 
-	/** @param call the put, if it has succeeded */
+	/** @param call the program's own put of the key, if that put has succeeded */
 	keep(wish: Wish, call?: Call): void {
 		this.forget(wish.key);
 		const view = this.runtime.view(wish.key, nextKey(wish.key));
@@ -107,18 +116,18 @@ export class Presence extends BackgroundRequest implements Activity {
 	begin(client: Client, call: number): number {
 		const { host } = this.runtime;
 		const { id } = this.lease;
-		// Without a lease the key would stay forever.
+		// Write nothing without a lease, because the key would then stay forever.
 		this.sent = id === 0 ? null : this.missing();
 		this.sentLease = id;
 		if (this.sent === null) return LEASE_NOT_FOUND;
 		const { key, value, view } = this.sent;
 		const seen = view.find(key)?.modRevision ?? 0;
-		// Another writer may have set the key meanwhile, and its value stays.
+		// Make the put conditional, so that it does not overwrite a value that another writer has set meanwhile.
 		const builder = new TransactionBuilder(host.limits.commandBytes - COMMAND_OVERHEAD_BYTES);
 		builder.compare(TARGET_MOD_REVISION, EQUAL, seen, key, 0, key.length);
 		const fits = builder.put(id, key, 0, key.length, value, 0, value.length) === DONE;
-		// A transaction contains the key twice. The largest pairs of profile L do not fit then, so they are written without
-		// the condition.
+		// A transaction contains the key twice. With the largest keys and values of profile L it would not fit into a
+		// command, so those keys are written without the condition.
 		return fits ? transact(client, call, builder) : client.put(call, key, 0, key.length, value, 0, value.length, id);
 	}
 

@@ -17,11 +17,11 @@ import { CLOSED, ClusterError, isPassing } from "./errors";
 import { Presence, type Wish } from "./presence";
 import type { Activity, Runtime } from "./runtime";
 
-/** Calls that may wait at once. */
+/** The most calls of the program that may be pending at once. */
 export const CALLS_MAX = 8;
 
 interface Order<Result> {
-	/** The call in words, for its error. */
+	/** Describes the call, for its error message. */
 	readonly subject: string;
 	readonly timeoutMs?: number | undefined;
 	readonly verb: Verb;
@@ -38,8 +38,8 @@ export function promise<Result>(runtime: Runtime, order: Order<Result>): Promise
 }
 
 /**
- * Turns an exception into a rejection, as `async` does. An async function that only returns a promise would hold two more
- * promises for as long as the call waits.
+ * Turns an exception into a rejection, as `async` does. An async function that only returns a promise would hold two
+ * more promises for as long as the call waits.
  */
 export function rejecting<Result>(begin: () => Promise<Result>): Promise<Result> {
 	try {
@@ -52,11 +52,14 @@ export function rejecting<Result>(begin: () => Promise<Result>): Promise<Result>
 export abstract class Promised<Result> extends Request implements Activity {
 	declare isOver: boolean;
 	protected readonly runtime: Runtime;
-	/** Resolves the program's promise. Results are wrapped in a promise like errors, so that both arrive in their order. */
+	/**
+	 * Resolves the program's promise. A result is wrapped in a promise just as an error is, so that results and errors
+	 * reach the program in the order in which the calls ended.
+	 */
 	protected resolve!: (outcome: Promise<Result>) => void;
 	/**
-	 * The result and its revision. The promise resolves only when this board's copy has reached that revision, so that
-	 * `get` shows what `put` has written.
+	 * The call's result, and the store's revision in the leader's answer. The promise resolves only when this board's
+	 * copy of the store has reached that revision, so that `get` shows what `put` has written.
 	 */
 	declare protected answer?: { readonly result: Result; readonly revision: number } | undefined;
 	declare protected isClosed?: boolean;
@@ -66,9 +69,9 @@ export abstract class Promised<Result> extends Request implements Activity {
 		this.runtime = runtime;
 	}
 
-	/** The call in words, for its error. */
+	/** Describes the call, for its error message. */
 	abstract get subject(): string;
-	/** Makes the result from an answer that is DONE or KEY_NOT_FOUND, before the bytes of the answer are gone. */
+	/** Makes the result from an answer that is DONE or KEY_NOT_FOUND, before the answer's buffer is reused. */
 	protected abstract result(call: Call): Result;
 	/**
 	 * Is called if the call fails.
@@ -180,7 +183,7 @@ export class Read extends KeyCall<string | Uint8Array | undefined> {
 	}
 }
 
-/** Keys stop being ephemeral when a call has or may have changed them. */
+/** Stops restoring these keys if they were ephemeral, because a call has changed them or may have. */
 function forget({ activities }: Runtime, keys: readonly Uint8Array[]): void {
 	for (const one of activities) if (one instanceof Presence) for (const key of keys) one.forget(key);
 }
@@ -221,7 +224,8 @@ export class Put extends KeyCall<void> {
 	}
 
 	begin(client: Client, call: number): number {
-		// Return before encoding the value, because a waiting put gets here in each turn.
+		// Without a free slot in the client, return before encoding the value, because a waiting put gets here in each
+		// turn.
 		if (client.attempts.free(true) === null) return BUSY;
 		const { key } = this;
 		const value = bytesOfKept(this.value);

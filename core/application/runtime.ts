@@ -12,20 +12,22 @@ import type { Side } from "./side";
 import type { View } from "./view";
 
 const IDLE_MS_MAX = 60_000;
-/** The longest time for which the end of a board or a process waits for the promise of an `onStop`. */
+/** The longest time for which a board's restart or a process's exit waits for the promise of an `onStop`. */
 const STOP_MS_MAX = 10_000;
 /** A member looks for problems in its first turn after each multiple of this time. */
 export const LOOK_MS = 1000;
 
 /** Anything that gets a turn until it ends, such as a watch or the competition for a job. */
 export interface Activity {
-	/** True once it needs no more turns. */
+	/** True once the activity needs no more turns. */
 	readonly isOver: boolean;
-	/** True while a planned restart should wait for it, as for the promise of an `onStop`. */
+	/** True while a planned restart should wait for the activity, for example for the promise of an `onStop`. */
 	readonly isStopping?: boolean;
-	/** True if it never calls the program, so that it cannot keep a failed program going. */
+	/** True if the activity never calls the program's code, and so cannot keep a failed program going. */
 	readonly isPassive?: boolean;
-	/** True if it tells the owner of problems, and so goes on when the program has failed. */
+	/**
+	 * True if the activity reports problems to people, as alerts do, and so keeps running after the program has failed.
+	 */
 	readonly outlivesProgram?: boolean;
 	/**
 	 * True for the lease of a running job if the Raft leadership should move away from this board
@@ -33,11 +35,11 @@ export interface Activity {
 	 */
 	readonly holdsJob?: boolean;
 	/**
-	 * Says what keeps its work from being done, for the cluster's list of problems. A member asks about once a second,
-	 * between two turns of the node. It must allocate nothing while it returns undefined.
+	 * Says what blocks the activity's work, for the cluster's list of problems. A member calls this method about once a
+	 * second, between two turns of the node. The method must allocate nothing while it returns undefined.
 	 */
 	problem?(): Finding | undefined;
-	/** @returns true if it drives this pin, so that nothing else may open it */
+	/** @returns true if the activity drives this pin, so that nothing else may open the pin */
 	usesPin?(pin: number): boolean;
 	/** @returns the board's encoded problems. Only the activity of problems/reporter.ts has this method */
 	problemReport?(): Uint8Array;
@@ -57,13 +59,15 @@ export class Runtime {
 	exceptions = 0;
 	/** When the last exception was logged as an event. */
 	exceptionEventMs = 0;
-	/** How often `closeAll` has run. It ends the waits that have begun before. */
+	/** How often `closeAll` has run. A `Wait` ends when this count rises above the count at its start. */
 	closings = 0;
 	/** The state of recipes/receipts.ts. To save RAM, the field is created when a recipe first needs it. */
 	declare receipts?: { readonly key: Uint8Array };
 	/** The list of problems/sources.ts. To save RAM, the field is created when it is first needed. */
 	declare problemSources?: object[];
-	/** True once a planned restart has closed the activities, of which the program knows nothing. */
+	/**
+	 * True once a planned restart has closed the activities. The program is not told of that, and may go on making calls.
+	 */
 	declare isWindingDown?: boolean;
 	readonly activities: Activity[] = [];
 
@@ -78,19 +82,20 @@ export class Runtime {
 		return Math.floor(this.host.clock.milliseconds());
 	}
 
-	/** True if all activities are over. */
+	/** True if all activities have ended. */
 	get isIdle(): boolean {
 		return this.activities.length === 0;
 	}
 
-	/** True once a member has its copy, or a client its id and the network. */
+	/** True once a member has its copy of the store, or once a client has its id and a network connection. */
 	get isReady(): boolean {
 		return this.side.isReady;
 	}
 
 	get holdsJob(): boolean {
 		const { activities } = this;
-		// A lease usually begins after the page and the alerts, and XS is slow to find that they lack the property.
+		// Search from the end, because a lease is usually added after the status page and the alerts, and XS is slow to
+		// find that those activities lack `holdsJob`.
 		for (let at = activities.length - 1; at >= 0; at--) if (activities[at].holdsJob) return true;
 		return false;
 	}
@@ -110,7 +115,10 @@ export class Runtime {
 		return this.activities.find((one) => one.problemReport)?.problemReport?.();
 	}
 
-	/** Opens a view of the keys with a prefix, or of those up to `to` exclusive. On a member it takes no memory. */
+	/**
+	 * Opens a view of the keys that begin with `from`, or of the range from `from` up to but excluding `to`. On a member,
+	 * a view takes no memory.
+	 */
 	view(from: Uint8Array, to?: Uint8Array): View {
 		return this.side.view(from, to);
 	}
@@ -120,7 +128,7 @@ export class Runtime {
 		return call;
 	}
 
-	/** @returns the network for the node, which shares the driver with the application's client */
+	/** @returns the `Network` to give to the node, through which the node and the program's client share one driver */
 	share(driver: Network): Network {
 		const link = this.calls.link as Link;
 		link.network = driver;
@@ -134,8 +142,8 @@ export class Runtime {
 	}
 
 	/**
-	 * Closes all activities. Each campaign that leads gets its `onStop`.
-	 * @param hasFailed true spares those that outlive the program
+	 * Closes all activities. `onStop` is called for each job that this board runs.
+	 * @param hasFailed true if the program has failed. Activities with `outlivesProgram` then keep running
 	 */
 	closeAll(hasFailed = false): void {
 		this.closings++;

@@ -14,7 +14,7 @@ export interface LocalView extends View {
 
 export interface Side extends Caller {
 	readonly isMember: boolean;
-	/** True once a member has its copy of the store, or a client its id and the network. */
+	/** True once a member has its copy of the store, or once a client has its id and a network connection. */
 	readonly isReady: boolean;
 	/** False on a client board, which keeps no local copy of keys for `get` and `list` to read. */
 	readonly hasViews: boolean;
@@ -24,9 +24,12 @@ export interface Side extends Caller {
 	readonly label: string;
 	/** A counter that rises with each change of the store's keys or leases. On a client it is always NO_STATE. */
 	readonly changes: number;
-	/** The revision that the node has applied, whether the program may see it or not; 0 on a client. */
+	/** The store's revision that the node has applied, even if the program may not see it yet; 0 on a client. */
 	readonly applied: number;
-	/** The revision of the log that this boot has found; 0 until the node has applied that log, and on a client. */
+	/**
+	 * The store's revision at the end of the log that the node found on flash at boot; 0 until the node has applied that
+	 * log, and on a client.
+	 */
 	readonly bootRevision: number;
 	/** The node's Raft term; 0 on a client. */
 	readonly term: number;
@@ -34,26 +37,35 @@ export interface Side extends Caller {
 	/** Is called before the activities get their turns. */
 	beginTurn(calls: Calls, nowMs: number): void;
 
-	/** Opens a view of the keys with a prefix, or of those up to `to` exclusive. On a member it takes no memory. */
+	/**
+	 * Opens a view of the keys that begin with `from`, or of the range from `from` up to but excluding `to`. On a member,
+	 * a view takes no memory.
+	 */
 	view(from: Uint8Array, to?: Uint8Array): View;
 	/**
-	 * Lets the node finish a change that is half done, so that the copy can be read outside a turn of the runtime.
+	 * Returns this board's copy of the store. The node first finishes any half-applied change, so that the copy can be
+	 * read outside a turn of the runtime.
 	 * @returns undefined on a client, and on a member that has no copy yet
 	 */
 	local(): LocalView | undefined;
-	/** Serves `Cluster.list` from the copy. */
+	/** Serves `Cluster.list` from this board's copy of the store. */
 	pairs(prefix: Uint8Array, asBytes: boolean): Iterable<[string, string | Uint8Array]>;
 
-	/** @returns true if this board is a member that has yet to apply a revision */
+	/** @returns true if this board is a member that has not yet applied `revision` */
 	isBehind(revision: number): boolean;
-	/** @returns false if this board is a member whose copy has not reached a revision, or is missing for long */
+	/**
+	 * @returns false if this board is a member that has not yet applied `revision`, or whose copy of the store is
+	 * unavailable for another reason than a half-applied change
+	 */
 	keepsUp(revision: number): boolean;
-	/** @returns true if the copy shows that a lease has ended */
+	/** @returns true if this board's copy of the store shows that the lease with this id has ended */
 	hasEnded(lease: number): boolean;
 
 	/** Remembers the ids of this board's leases, so that its next boot can revoke them. Only a member does that. */
 	noteLeases(ids: readonly number[]): void;
-	/** @returns the leases that an earlier boot has noted; undefined while the node does not run yet */
+	/**
+	 * @returns the lease ids that an earlier boot has saved with `noteLeases`; undefined while the node does not run yet
+	 */
 	notedLeases(): number[] | undefined;
 	/** Notes an exception of the program for `balsa log`. The arguments are those of EVENT_EXCEPTION. */
 	noteException(callback: number, error: number, count: number): void;

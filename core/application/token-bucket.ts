@@ -8,7 +8,7 @@ export class TokenBucket {
 		this.pauseMs = pauseMs;
 	}
 
-	/** @returns the earliest time at which a bucket of `burst` tokens has one to spend */
+	/** @returns the earliest time at which a bucket with a capacity of `burst` tokens has a token to spend */
 	freeMs(burst: number): number {
 		return this.paidMs - (burst - 1) * this.pauseMs;
 	}

@@ -1,4 +1,4 @@
-/** Turns the object that an application gives to `Cluster.transaction` into the program of core/program.ts. */
+/** Encodes the object that an application gives to `Cluster.transaction` in the store's format (core/program.ts). */
 import { COMMAND_OVERHEAD_BYTES } from "../client/limits";
 import { TransactionBuilder } from "../client/transaction-builder";
 import type { Limits } from "../limits";
@@ -54,11 +54,11 @@ class Builder extends TransactionBuilder {
  */
 export class Draft implements Transaction {
 	declare readonly leading?: never;
-	/** The keys that it changes. */
+	/** The keys that the transaction puts or deletes. */
 	readonly changed: Uint8Array[] = [];
 	private readonly limits: Limits;
 	private state: Builder | Uint16Array | undefined;
-	/** Caches the encoded transaction until the next change. */
+	/** Caches the encoded transaction until the draft is changed again. */
 	declare private finished?: ArrayBufferLike | undefined;
 
 	constructor(limits: Limits) {
@@ -74,14 +74,17 @@ export class Draft implements Transaction {
 		return builder;
 	}
 
-	/** Frees the builder until the next change. Call it before waiting, because a builder takes about 2 KB on a board. */
+	/**
+	 * Frees the builder until the draft is changed again. Call this method before waiting, because a builder takes about
+	 * 2 KB on a board.
+	 */
 	shrink(): void {
 		if (this.state instanceof Builder) this.state = this.state.save();
 	}
 
 	/**
-	 * The encoded transaction. It is cached, because retries come in an outage, when waiting calls leave no RAM to encode
-	 * it.
+	 * The encoded transaction. It is cached, because retries happen in an outage, when the pending calls leave no RAM to
+	 * encode the transaction again.
 	 */
 	get program(): ArrayBufferLike {
 		if (this.finished) return this.finished;
@@ -116,7 +119,7 @@ export class Draft implements Transaction {
 		return this;
 	}
 
-	/** @param end deletes all keys from `key` up to this one, exclusive */
+	/** @param end if given, all keys from `key` up to but excluding `end` are deleted */
 	remove(key: Uint8Array, end?: Uint8Array): this {
 		check(this.builder.delete(key, 0, key.length, end, 0, end?.length));
 		this.changed.push(key);

@@ -19,7 +19,7 @@ export interface Revisions {
 
 export interface Entry extends Pair, Revisions {}
 
-/** Where a key and its value stand in a buffer. */
+/** The offsets and lengths of a key and its value in a buffer. */
 interface Located extends Revisions {
 	readonly keyOffset: number;
 	readonly keyLength: number;
@@ -35,13 +35,13 @@ export interface Listener {
 export interface View {
 	/** The view has all changes up to this revision. Over the network, some keys may already be in a later state. */
 	readonly revision: number;
-	/** Differs from its earlier value if a key or a lease may have changed. */
+	/** A counter that changes whenever a key or a lease may have changed. */
 	readonly changes: number;
-	/** No lease that a key of the view is attached to, or has been, has a higher id. */
+	/** An upper bound on the ids of all leases to which the view's keys are attached, or ever were. */
 	readonly leaseIdMax: number;
-	/** Why the cluster refuses to show these keys, if it does. */
+	/** The reason code, if the cluster refuses to let this client read the view's keys. */
 	readonly refusal?: number;
-	/** @returns true if the view has this revision or a later one. Otherwise it tries to get there */
+	/** @returns true if the view has this revision or a later one. Otherwise the view starts to catch up */
 	reach(revision: number): boolean;
 	/** Finds a key without allocating. The result is valid until the next use of any view. */
 	find(key: Uint8Array): Revisions | undefined;
@@ -49,14 +49,15 @@ export interface View {
 	/** @returns the keys of a range, in the order of their bytes. Without `to`, those that begin with `from` */
 	entries(from: Uint8Array, to?: Uint8Array): Iterable<Entry>;
 	/**
-	 * As `entries`, for a view that may have to pass thousands of deleted keys on flash. It yields undefined when those
-	 * have taken the work of a turn. Go on in a later turn, in which the view has a state.
+	 * Like `entries`, for a view that may have to skip thousands of deleted keys on flash. It yields undefined when the
+	 * skipping has used up the work budget of a turn. The caller then continues in a later turn, once the view's
+	 * `revision` is not NO_STATE.
 	 */
 	scan?(prefix: Uint8Array): Iterable<Entry | undefined>;
-	/** @returns true if the view knows that no key with a prefix has changed after a revision */
+	/** @returns true if the view knows that no key that begins with `prefix` has changed after `revision` */
 	isUnchanged?(prefix: Uint8Array, revision: number): boolean;
 	/**
-	 * Reports each change of the keys with a prefix after a revision, in order.
+	 * Reports to `listener`, in order, each change after `revision` of the keys that begin with `prefix`.
 	 * @returns false if the view does not remember all of those changes. Then it reports none
 	 */
 	replay(prefix: Uint8Array, revision: number, listener: Listener): boolean;
@@ -67,11 +68,14 @@ export interface View {
 	 * @param endOfGap returns, for a key that the caller does not need, the key at which the view goes on reading
 	 */
 	skim?(endOfGap: (key: Uint8Array) => Uint8Array | undefined): void;
-	/** @returns true if the view has read its keys up to this one, or all of them for undefined. Otherwise it reads more */
+	/**
+	 * @returns true if the view has read its keys up to `key`, or all its keys if `key` is undefined. Otherwise the view
+	 * starts to read more keys
+	 */
 	covers?(key: Uint8Array | undefined): boolean;
 	/**
-	 * A view over the network follows changes only while it listens, because members have few slots for watches.
-	 * Otherwise only `reach` moves it on.
+	 * A view over the network follows changes only while it listens, because members have few slots for watches. While it
+	 * does not listen, only `reach` updates it.
 	 */
 	listen?(isOn: boolean): void;
 	close?(): void;
@@ -82,7 +86,9 @@ export function entryAt(bytes: Uint8Array, at: Located): Entry {
 	return entryOf(copyOf(bytes, at.keyOffset, at.keyLength), copyOf(bytes, at.valueOffset, at.valueLength), at);
 }
 
-/** Makes an entry. It is separate from its caller, because the build cannot optimize a function with an object literal. */
+/**
+ * Makes an entry. It is separate from its caller, because the build cannot optimize a function with an object literal.
+ */
 function entryOf(
 	key: Uint8Array,
 	value: Uint8Array,

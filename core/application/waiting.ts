@@ -21,7 +21,10 @@ import { type Entry, entryAt } from "./view";
 /** The pause before a call is repeated in an outage. */
 const PAUSE_MS = 250;
 
-/** Given as `closings`, it lets a wait go on after the `Cluster` is closed, for work that a planned restart waits for. */
+/**
+ * Pass this as the argument `closings` of a `Wait` that must go on after the `Cluster` is closed, because a planned
+ * restart waits for its work.
+ */
 export const OUTLASTING = 0x7fffffff;
 
 export interface WaitOptions extends CallOptions {
@@ -53,7 +56,7 @@ export class Wait {
 		this.closings = closings;
 	}
 
-	/** The call in words, for its error. */
+	/** Describes the call, for its error message. */
 	get subject(): string {
 		return this.words ?? "";
 	}
@@ -66,7 +69,7 @@ export class Wait {
 		if (endMs < this.endMs) this.deadlineMs = endMs;
 	}
 
-	/** Why the wait is over; DONE while it is not. */
+	/** Why the wait has ended: CLOSED, CANCELLED or TIMEOUT. DONE while the wait goes on. */
 	get reason(): number {
 		if (this.runtime.closings > this.closings) return CLOSED;
 		if (this.signal?.aborted) return CANCELLED;
@@ -83,15 +86,15 @@ export class Wait {
 		return new ClusterError(this.isInDoubt ? OUTCOME_UNKNOWN : reason, this.subject);
 	}
 
-	/** @throws ClusterError if the wait is over */
+	/** @throws ClusterError if the wait has timed out, or was cancelled or closed */
 	check(): void {
 		if (this.reason !== DONE) throw this.error(this.reason);
 	}
 
 	/**
 	 * Waits for a condition.
-	 * @param holds is asked in each turn, so it should allocate nothing
-	 * @param withinMs resolves after this time, although the condition does not hold
+	 * @param holds tests the condition. It is called in each turn, so it should allocate nothing
+	 * @param withinMs the promise resolves after this time even if the condition does not hold
 	 */
 	until(holds: () => boolean, withinMs = Infinity): Promise<void> {
 		const { runtime } = this;
@@ -118,7 +121,8 @@ export class Wait {
 	}
 
 	/**
-	 * Pauses before a failed request is repeated. Await it outside the `catch`, which would keep the error in memory.
+	 * Pauses before a failed request is repeated. Await the pause outside the `catch` block, because that block would
+	 * keep the error in memory.
 	 * @throws the error, unless its cause is temporary
 	 */
 	recover(error: unknown): Promise<void> {
@@ -142,17 +146,17 @@ export class Wait {
 	}
 
 	/**
-	 * Finds the leader, and the store's latest revision.
-	 * @param key any that this client may read
+	 * Asks the leader for the store's latest revision.
+	 * @param key any key that this client may read
 	 */
 	revision(key: Uint8Array): Promise<number> {
 		return this.request(() => new Probe(this, key));
 	}
 
 	/**
-	 * Sets a key unless it has changed.
-	 * @param refusal a further reason for which it returns undefined
-	 * @returns undefined if it has changed, which an unanswered attempt of this call may have done
+	 * Sets a key unless the key has changed since `old` was read (compare-and-swap).
+	 * @param refusal a reason besides CONFLICT for which the result is undefined instead of an error
+	 * @returns undefined if the key has changed, perhaps through an unanswered attempt of this same call
 	 */
 	replace(key: Uint8Array, old: Entry | undefined, value: Uint8Array, refusal = CONFLICT): Promise<Entry | undefined> {
 		return this.request(() => new Replacement(this, key, old?.modRevision ?? 0, value, refusal));
@@ -177,8 +181,9 @@ export class Wait {
 	}
 
 	/**
-	 * Visits the keys with a prefix: in this board's copy if there is one, and else page by page at the leader.
-	 * @param isDone ends the listing early, at the latest after the present page
+	 * Visits the keys that begin with `prefix`. It reads this board's copy of the store if there is one, and otherwise
+	 * asks the leader page by page.
+	 * @param isDone returns true to end the listing early, at the latest after the current page
 	 */
 	async list(prefix: Uint8Array, visit: (entry: Entry) => void, isDone = never): Promise<void> {
 		const copy = this.runtime.side.local();
@@ -206,8 +211,8 @@ export class Wait {
 }
 
 /**
- * A request of a wait. It can repeat itself by the rules of `Wait.insist`, and is then one record that makes neither an
- * error nor a promise for each attempt.
+ * One request of a `Wait`. It can retry by itself, by the rules of `Wait.insist`. That saves RAM, because one object
+ * serves all attempts, and no attempt allocates an error or a promise.
  */
 export abstract class Step<Result> extends Promised<Result> {
 	protected readonly wait: Wait;
@@ -234,7 +239,7 @@ export abstract class Step<Result> extends Promised<Result> {
 		return this.start(this.timeoutMs);
 	}
 
-	/** Makes attempts until the cluster has answered, or the wait is over. */
+	/** Makes attempts until the cluster has answered, or until the `Wait` has timed out or was cancelled or closed. */
 	insist(): Promise<Result> {
 		const result = new Promise<Result>((resolve) => (this.resolve = resolve));
 		this.attempt();
@@ -287,7 +292,7 @@ export abstract class Step<Result> extends Promised<Result> {
 		else this.fail(BUSY);
 	}
 
-	/** Call it in place of `settle`, to make a further request. */
+	/** A subclass calls this instead of `settle`, to send a further request before the promise resolves. */
 	protected repeat(): void {
 		this.answer = undefined;
 		this.dueMs = 0;
@@ -311,7 +316,7 @@ class Asking<Result> extends Step<Result> {
 	}
 }
 
-/** Reads a key, unless a subclass does something else with it. */
+/** A request about one key. It reads the key, unless a subclass overrides `begin`. */
 export abstract class KeyRequest<Result> extends Step<Result> {
 	protected readonly key: Uint8Array;
 

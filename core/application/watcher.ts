@@ -24,9 +24,9 @@ export class Watcher implements Activity, Listener {
 	private readonly view: View;
 	private readonly onChange: OnChange<never>;
 	private readonly asBytes: boolean;
-	/** The application has all changes up to this revision. */
+	/** The watch has reported all changes up to this revision to the program. */
 	private revision = NO_STATE;
-	/** The keys that exist, as far as the application knows. */
+	/** The keys that the watch has reported to the program, and has not since reported as deleted. */
 	private readonly known = new KeySet();
 
 	constructor(runtime: Runtime, prefix: Uint8Array, onChange: OnChange<never>, asBytes: boolean) {

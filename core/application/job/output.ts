@@ -1,6 +1,6 @@
 /**
- * The pins that belong to a job. The program says which level it wants, the job says until when it may rely on its lease,
- * and the platform switches the pin off at that time, whatever the program does meanwhile.
+ * The pins that belong to a job. The program sets each pin's wanted level. The job gives the time until which the board
+ * may rely on its lease, and the platform switches the pin off at that time, whatever the program does meanwhile.
  */
 import { DRIFT_PER_MILLE } from "../../configuration";
 import { checkOptions, checkRange, WEEK_MS } from "../data";
@@ -16,17 +16,23 @@ export interface OutputOptions {
 	 * job waits for the whole time, unless a `record` tells it when the output went off.
 	 */
 	readonly restMs?: number;
-	/** What `outputRecord` of "balsa/recipes" has returned. The output then keeps its state, hours and starts there. */
+	/**
+	 * What `outputRecord` of "balsa/recipes" has returned. The output then keeps its state, its running hours and its
+	 * number of starts in that record.
+	 */
 	readonly record?: OutputRecord;
 }
 
 /** What the cluster remembers of an output. `outputRecord` returns it. */
 export interface OutputRecord {
-	/** It is "unknown" while this board has no leader, and after the holder has left without saying "off". */
+	/**
+	 * The output's state. It is "unknown" while this board has no leader, and after the job's holder has left without
+	 * recording "off".
+	 */
 	readonly state: "on" | "off" | "resting" | "unknown";
 	/** The stored time for which the output has been on, at all boards together. Undefined until there is a record. */
 	readonly hours: number | undefined;
-	/** The stored number of its starts. Undefined until there is a record. */
+	/** The stored number of times that the output was switched on. Undefined until there is a record. */
 	readonly starts: number | undefined;
 }
 
@@ -38,7 +44,7 @@ export interface OutputMaker extends OutputRecord {
 /** A pin that is on only while this board holds a job. `Job.output` returns it. */
 export interface Output {
 	/**
-	 * Says whether the load should be on. The wish is remembered, and applies whenever this board holds the job.
+	 * Says whether the load should be on. The level is remembered, and applies whenever this board holds the job.
 	 * @param level 1 or `true` for on, and 0 or `false` for off, also if the pin is active low
 	 */
 	write(level: number | boolean): void;
@@ -71,7 +77,7 @@ class JobOutput implements Output {
 		return 0;
 	}
 
-	/** When the output's minimum off time ends; 0 if none is running. */
+	/** When the output's minimum off time ends; 0 if no minimum off time is running. */
 	get restedMs(): number {
 		return 0;
 	}
@@ -92,15 +98,18 @@ class JobOutput implements Output {
 		driver.drive(this.pin, 0);
 	}
 
-	/** Sets the pin to the wanted level until a deadline. @returns false if its previous deadline has already passed */
+	/**
+	 * Sets the pin to the wanted level. A pin that is on switches off by itself at `untilMs`.
+	 * @returns false if the pin's previous deadline has already passed
+	 */
 	drive(driver: OutputDriver, untilMs: number): boolean {
 		return driver.drive(this.pin, this.isWanted ? untilMs : 0);
 	}
 }
 
 /**
- * An output with a minimum off time, called its rest. It is a subclass, so that other outputs need no RAM for its
- * fields.
+ * An output with a minimum off time, which the code calls its rest. It is a subclass, so that other outputs need no RAM
+ * for the extra fields.
  */
 export class RestingOutput extends JobOutput {
 	private readonly lengthMs: number;
@@ -175,7 +184,9 @@ export class Outputs {
 		this.driver = driver;
 	}
 
-	/** When the next minimum off time of an output ends; Infinity if none is running. */
+	/**
+	 * The earliest time at which the minimum off time of one of these outputs ends; Infinity if no such time is running.
+	 */
 	get restedMs(): number {
 		let firstMs = Infinity;
 		for (let at = 0; at < this.all.length; at++) firstMs = Math.min(firstMs, this.all[at].restedMs || Infinity);
@@ -196,7 +207,9 @@ export class Outputs {
 		return this.all.find((output) => output.pin === pin);
 	}
 
-	/** A pin that is open already stays as it is, so a program may ask for it in each `onStart`. */
+	/**
+	 * Opens a pin as an output. A pin that is already open stays as it is, so a program may open it in each `onStart`.
+	 */
 	open(pin: number, options: OutputOptions): Output {
 		if (!(Number.isInteger(pin) && pin >= 0)) throw new TypeError("output needs the number of a pin, such as 4");
 		checkOptions(options, { activeLow: "boolean", restMs: "number", record: "object" });
@@ -218,12 +231,15 @@ export class Outputs {
 		return output;
 	}
 
-	/** Leaves a pin to another job. */
+	/** Removes a pin from this job's outputs, because another job has opened the pin. */
 	forget(pin: number): void {
 		this.all = this.all.filter((output) => output.pin !== pin);
 	}
 
-	/** Follows a renewal of the lease. @returns false if that comes too late for a pin, so that the job must stop */
+	/**
+	 * Extends the pins' deadlines after a renewal of the lease.
+	 * @returns false if a pin's previous deadline has already passed, so that the job must stop
+	 */
 	extend(untilMs: number): boolean {
 		if (this.untilMs === 0) return true;
 		this.untilMs = untilMs;
@@ -238,7 +254,9 @@ export class Outputs {
 		this.untilMs = 0;
 	}
 
-	/** Drives an output's pin, but only while the job runs, because the pin may otherwise belong to another job by now. */
+	/**
+	 * Drives an output's pin, but only while the job runs, because the pin may otherwise belong to another job by now.
+	 */
 	apply(output: JobOutput): boolean {
 		const { all, driver, untilMs } = this;
 		return untilMs === 0 || !all.includes(output) || output.drive(driver, untilMs);

@@ -1,7 +1,7 @@
 /**
  * A board's place in the queue of a job. Each waiter is a key that is attached to its board's lease, and the keys are
- * ordered by create revision (core/client/keys.ts). A place writes its key, follows the older waiters, and deletes the key
- * again. Whether the job runs is decided in ../campaign.ts.
+ * ordered by create revision (core/client/keys.ts). A place writes its key, follows the older waiters, and deletes the
+ * key again. Whether the job runs is decided in ../campaign.ts.
  */
 import { compare } from "../../bytes";
 import type { Call } from "../../client/call";
@@ -18,7 +18,7 @@ import type { Entry, View } from "../view";
 import { waitersIn } from "./waiters";
 
 /*
- * The key stays for as long as the job runs or stops:
+ * The states of a place. The board's key stays in the queue while the job runs, and until `onStop` has ended:
  *
  *   WAITING ── hold ──▶ HELD ── release ──▶ WAITING
  *      │                 │ leave
@@ -32,9 +32,10 @@ const RESIGNED = 2;
 const LEAVING = 3;
 
 /*
- * Where the board stands in the queue. Any older waiter of the other kind is in its way, and no older waiter can appear
- * later. So the board follows one kind at a time. A view of both kinds would also have every key of the program that
- * sorts between them, such as NAME/sample/1, and a client would have to download those.
+ * Where the board stands in the queue. There are two kinds of waiters: exclusive ones and sharing ones. Any older
+ * waiter of the other kind blocks this board, and no older waiter can appear later. So the board watches one kind at a
+ * time. A view of both kinds would also have every key of the program that sorts between them, such as NAME/sample/1,
+ * and a client would have to download those keys.
  */
 const BEHIND_OTHER_KIND = 0;
 const BEHIND_OWN_KIND = 1;
@@ -47,13 +48,16 @@ interface PlaceOptions {
 	readonly followSeconds?: number;
 }
 
-/** The place of a waiter that excludes all others. A subclass can describe a waiter that shares. */
+/** The queue entry of a board that wants the job exclusively. A subclass can describe a board that shares the job. */
 export class Place extends BackgroundRequest {
 	readonly name: Uint8Array;
 	readonly lease: Lease;
 	/** This board's key in the queue. Until the board has a lease, it is the name of the job. */
 	key: Uint8Array;
-	/** The create revision of `key`, which is its queue position and the token. 0 while the key must still be written. */
+	/**
+	 * The create revision of `key`, which is both its queue position and the fencing token. 0 while the key must still be
+	 * written.
+	 */
 	position = 0;
 	isClosed = false;
 	private readonly options: PlaceOptions;
@@ -87,7 +91,7 @@ export class Place extends BackgroundRequest {
 		return `${this.subject}("${textOf(this.name)}")`;
 	}
 
-	/** The value of the key. */
+	/** The value that is stored under this board's key in the queue. */
 	protected get label(): string {
 		return this.options.label ?? this.runtime.side.label;
 	}
@@ -102,27 +106,33 @@ export class Place extends BackgroundRequest {
 		return EXCLUDING;
 	}
 
-	/** The total amount that older waiters may use while this board holds the job. */
+	/**
+	 * How much of a shared capacity the older waiters may use in total while this board holds the job; 0 for an exclusive
+	 * job.
+	 */
 	protected get room(): number {
 		return 0;
 	}
 
-	/** @returns the amount that another waiter uses */
+	/** @returns how much of the job's shared capacity another waiter uses */
 	protected amountOf(_waiter: Entry): number {
 		return 1;
 	}
 
-	/** Until when the board may rely on being first; 0 while an older waiter is in its way. */
+	/** Until when the board may rely on being first in the job's queue; 0 while an older waiter blocks it. */
 	get firstUntilMs(): number {
 		return this.rank === FIRST ? this.lease.untilMs : 0;
 	}
 
-	/** True if the view is as new as the last renewal. After an outage the lease may have survived, and the key not. */
+	/**
+	 * True if the view has reached the revision of the lease's last renewal. An older view could mislead, because after
+	 * an outage the lease may have survived while this board's key has not.
+	 */
 	get isCurrent(): boolean {
 		return this.position > 0 && this.view.reach(this.lease.revision);
 	}
 
-	/** True if this board may have a key in the queue whose lease is not about to end. */
+	/** True if this board may have a key in the queue, and the key's lease is not about to be revoked. */
 	get hasKey(): boolean {
 		return this.keyLease !== 0 && this.keyLease === this.lease.id && !this.lease.isEnding;
 	}
@@ -162,18 +172,18 @@ export class Place extends BackgroundRequest {
 		this.view.close?.();
 	}
 
-	/** Follows the lease and the queue. Call it at the start of each turn. */
+	/** Updates this place from the current lease and the job's queue. Call it at the start of each turn. */
 	look(): void {
 		if (this.keyLease !== this.lease.id) this.forget();
 		this.moveUp();
-		// A view over the network moves on only when it is asked to.
+		// A view over the network catches up only when `reach` asks it to.
 		if (this.position > 0) this.view.reach(this.lease.revision);
 		this.view.listen?.(this.lookedAt !== 0 && this.rank !== FIRST);
 	}
 
 	/**
-	 * Writes the key if it is missing or outdated.
-	 * @returns as `Activity.turn`
+	 * Writes this board's key in the queue if the key is missing or outdated.
+	 * @returns the latest time for the next turn, or Infinity
 	 */
 	write(nowMs: number): number {
 		const mustPut = nowMs < this.lease.untilMs && this.state <= HELD && (this.position === 0 || this.isOutdated);
@@ -181,10 +191,10 @@ export class Place extends BackgroundRequest {
 	}
 
 	/**
-	 * Deletes the key, unless the end of the lease will do that. Unless the place is closed, it then joins the queue again
-	 * after a pause.
+	 * Deletes this board's key from the queue, unless the end of the lease will delete it. Unless the place is closed,
+	 * the board then joins the queue again after `pauseMs`.
 	 * @param needsNoMajority true if the pause must begin even if the key cannot be deleted
-	 * @returns as `Activity.turn`
+	 * @returns the latest time for the next turn, or Infinity
 	 */
 	withdraw(nowMs: number, pauseMs: number, needsNoMajority: boolean): number {
 		const skipsKey = needsNoMajority && !this.isClosed && !this.lease.isAlive;
@@ -232,8 +242,8 @@ export class Place extends BackgroundRequest {
 	}
 
 	/**
-	 * @returns the total amount of the older waiters in the view. It is Infinity if this board should be among the waiters
-	 * and is not, because a list that lacks one waiter may lack others too
+	 * @returns how much of the job's capacity the older waiters in the view use in total. It is Infinity if this board
+	 * should be among the waiters and is not, because a list that lacks one waiter may lack others too
 	 */
 	private usedAhead(): number {
 		let used = 0;
@@ -250,7 +260,7 @@ export class Place extends BackgroundRequest {
 		if (this.state === LEAVING || this.state === RESIGNED) return KEY_NOT_FOUND;
 		if (this.keyLease !== this.lease.id) this.forget();
 		this.keyLease = this.lease.id;
-		// Without a lease the key would stay forever.
+		// Write nothing without a lease, because the key would then stay forever.
 		if (this.keyLease === 0) return LEASE_NOT_FOUND;
 		const key = waiterKey(this.name, this.kind, this.keyLease);
 		const label = keyOf(this.label, "");
@@ -258,15 +268,16 @@ export class Place extends BackgroundRequest {
 		return client.put(call, key, 0, key.length, label, 0, label.length, this.keyLease);
 	}
 
-	/** An unknown outcome needs no care, because repeating the put keeps the key's create revision. */
+	/** A put with an unknown outcome needs no handling, because repeating the put keeps the key's create revision. */
 	protected ended(reason: number, call: Call | null): void {
 		if (call === null || (reason !== DONE && reason !== KEY_NOT_FOUND)) return;
 		if (call.command === DELETE) this.keyLease = 0;
 		else if (call.createRevision !== this.position && this.keyLease === this.lease.id) {
 			this.position = 0;
 			this.follow(BEHIND_OTHER_KIND);
-			// A key that is older than its lease was somebody else's. Its create revision would overtake the holder.
-			// A board that still holds the job stops first, and then gets the same answer again.
+			// A key that was created before its lease was granted came from another writer. With that old create revision,
+			// this board would overtake the job's holder, so it leaves the queue instead. A board that still holds the job
+			// stops first, and then gets the same answer again.
 			if (call.createRevision > this.lease.grantRevision) this.position = call.createRevision;
 			else if (this.state === WAITING) this.state = LEAVING;
 		}

@@ -1,4 +1,7 @@
-/** The client of a client board. It has its own client key, and follows the members to new addresses. */
+/**
+ * A client board's connection to the cluster. It uses the board's own client key, and follows the members when their
+ * addresses change.
+ */
 import { Client } from "../../client/client";
 import { NO_ENDPOINT } from "../../client/endpoints";
 import { COMMAND_OVERHEAD_BYTES } from "../../client/limits";
@@ -9,7 +12,7 @@ import { ClientNetwork } from "../../secure/client-network";
 import { type ClientKey, ClientSeal } from "../../secure/client-seal";
 import type { Host, Route } from "../host";
 
-/** How often a board that stays awake asks the leader for the addresses. */
+/** How often a client board that stays awake asks the leader for the members' current addresses. */
 const REFRESH_MS = 10_000;
 
 export interface Credentials {
@@ -26,9 +29,9 @@ export interface Contact {
 
 export class RemoteLink implements Route, ScoutDriver {
 	client: Client | null = null;
-	/** The host sets it while the board is in a network. */
+	/** True while the board is connected to a network. The host sets this field. */
 	isOnline = false;
-	/** True if an address has changed. The host clears it when it has saved the `contacts`. */
+	/** True if a member's address has changed. The host clears this field when it has saved the `contacts`. */
 	hasMoved = false;
 	private scout: Scout | null = null;
 	private network: Network | null = null;
@@ -43,12 +46,18 @@ export class RemoteLink implements Route, ScoutDriver {
 		return this.isOnline && this.scout !== null ? this.scout.dueMs : Infinity;
 	}
 
-	/** True for about a second at most, while a new address waits for its proof. The board should not sleep yet. */
+	/**
+	 * True for about a second at most, while the link checks whether a member answers at a new address. The board should
+	 * not sleep yet.
+	 */
 	get isProving(): boolean {
 		return this.isOnline && this.scout?.isProving === true;
 	}
 
-	/** True if a member is silent, or the leader is not in the list. Then the host should search for the members. */
+	/**
+	 * True if a member does not answer a call, or the leader is not among the known members. Then the host should search
+	 * the network for the members.
+	 */
 	get isLost(): boolean {
 		if (this.client === null) return false;
 		const { attempts, leader, members } = this.client;
@@ -59,7 +68,10 @@ export class RemoteLink implements Route, ScoutDriver {
 		return members.count === 0;
 	}
 
-	/** The members, the leader first; none until a leader has answered, because only that shows that the list is good. */
+	/**
+	 * The members' addresses, the leader's first. Empty until a leader has answered, because only an answer shows that
+	 * the addresses are right.
+	 */
 	get contacts(): Contact[] {
 		if (this.client === null || this.client.leader.place === NO_ENDPOINT) return [];
 		const { leader, members } = this.client;
@@ -89,8 +101,8 @@ export class RemoteLink implements Route, ScoutDriver {
 	}
 
 	/**
-	 * Takes a member's address from a search of the network. It may be forged, so it is used only once the member answers
-	 * there.
+	 * Takes a member's address from a search of the network. The address may be forged, so it is used only once the
+	 * member answers there.
 	 */
 	learn({ address, id, port }: Contact): void {
 		this.scout?.rumour(id, address, port);
@@ -99,7 +111,8 @@ export class RemoteLink implements Route, ScoutDriver {
 	found(id: number, address: number, port: number): void {
 		if (this.client === null || id > 255) return;
 		const { attempts, members } = this.client;
-		// If the list is full, one of its members must have left the cluster. Replace a random one.
+		// If the list of members is full and lacks this id, a listed member must have left the cluster. Replace a random
+		// one.
 		if (members.count === members.ids.length && members.placeOf(id) === NO_ENDPOINT)
 			members.ids[attempts.jitter.below(members.count)] = id;
 		members.set(id, address, port);

@@ -1,4 +1,7 @@
-/** The side of a client board, and of a process that has called `connect()`. It has no node and no copy of the store. */
+/**
+ * The `Side` of a client board, and of a process that has called `connect()`. Neither has a Raft node or a copy of the
+ * store.
+ */
 import { assert } from "../../assert";
 import type { Remote, Route } from "../host";
 import type { Side } from "../side";

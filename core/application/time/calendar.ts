@@ -2,7 +2,7 @@
 
 export const DAY_MS = 86_400_000;
 
-/** @param month from 1; 13 is January of the next year */
+/** @param month from 1 for January to 12, or 13 for January of the next year */
 export function firstDayOf(year: number, month: number): number {
 	// In a year that begins with March the leap day comes last, and each five months have 153 days.
 	const years = month > 2 ? year : year - 1;
@@ -16,7 +16,7 @@ export function yearOf(day: number): number {
 	return year;
 }
 
-/** @returns 0 for Sunday */
+/** @returns the day of the week, from 0 for Sunday to 6 for Saturday */
 export function weekdayOf(day: number): number {
 	return (day + 4) % 7;
 }

@@ -1,13 +1,14 @@
 /**
- * Keeps a board's time of day: a stamp from a time server, plus the stamp's age by the board's own clock. Boards compare
- * their stamp with the leader's, and the younger one wins:
+ * Keeps a board's time of day: a timestamp ("stamp") from a time server, plus the stamp's age by the board's own clock.
+ * Boards compare their stamp with the leader's, and the younger stamp wins:
  *
  *   board                                       leader (core/replica/calls/time-relay.ts)
  *     ── ask ────────────────────────────────▶
  *     ◀─ at my clock C, my stamp had age A ───
  *     ── at your clock C, mine had age B ────▶  only if B is less than A
  *
- * The offer refers to the leader's clock, so it stays right however late it arrives. Nothing is written to flash.
+ * The last message, the board's offer of its stamp, refers to the leader's clock, so it stays right however late it
+ * arrives. Nothing is written to flash.
  */
 import { readIntegers, writeIntegers } from "../../bytes";
 import type { Call } from "../../client/call";
@@ -21,16 +22,25 @@ import { DRIFT } from "../expiry";
 import type { Activity, Runtime } from "../runtime";
 import { Sntp } from "./sntp";
 
-/** A board asks the time server when its stamp is this old. */
+/** A board asks the time server again when its last timestamp from a server is this old. */
 const REFRESH_MS = 3_600_000;
-/** The pause between two comparisons with the leader, and the shorter one after a comparison that gave no time. */
+/**
+ * The pause between two comparisons of this board's time with the leader's. The shorter `RETRY_MS` applies after a
+ * comparison that gave no time of day.
+ */
 const COMPARE_MS = 60_000;
 const RETRY_MS = 5000;
-/** The longest round trip to the leader that is accepted. The time of day can be wrong by half of it. */
+/** The longest round trip to the leader that is accepted. The time of day can be wrong by half of the round trip. */
 const ANSWER_MS = 2000;
-/** After a correction backwards of up to this much, the time stands still, so that a schedule sees no minute twice. */
+/**
+ * If the time of day is corrected backwards by up to this much, it stands still instead of jumping back, so that a
+ * schedule sees no minute twice.
+ */
 const STANDSTILL_MS_MAX = 60_000;
-/** How many answers in a row are discarded because their request was retried. It is limited, as on a slow link all are. */
+/**
+ * The most answers of the leader that are discarded in a row because their request was retried. There is a limit,
+ * because on a slow link every request is retried.
+ */
 const DISCARDS_MAX = 3;
 const INTEGER_BYTES_MAX = 9;
 
@@ -40,9 +50,9 @@ export class Keeper extends Request implements Activity {
 	server = "pool.ntp.org";
 	/** True once the first request to the leader has ended. */
 	hasAsked = false;
-	/** True if the leader had this board's stamp, or a younger one, at the last comparison. */
+	/** True if the leader had this board's timestamp, or a more recent one, at the last comparison. */
 	isShared = false;
-	/** Why the leader refuses this board's stamp; DONE if it does not. */
+	/** Why the leader refuses this board's timestamp; DONE if it does not. */
 	refusal = DONE;
 	readonly runtime: Runtime;
 	private readonly sntp: Sntp | undefined;
@@ -53,9 +63,9 @@ export class Keeper extends Request implements Activity {
 	private readonly row = new DataView(new ArrayBuffer(8 * TIME_COLUMNS));
 	private readonly offer = new Uint8Array(INTEGER_BYTES_MAX * TIME_COLUMNS);
 	private offerLength = 0;
-	/** When to ask the leader; Infinity while a request is under way. */
+	/** When to ask the leader for its time of day; Infinity while a request is under way. */
 	private dueMs = 0;
-	/** The node's term at the last request. */
+	/** The node's Raft term at the last request to the leader. */
 	private term = 0;
 	private discards = 0;
 	private hasWarned = false;
@@ -81,7 +91,8 @@ export class Keeper extends Request implements Activity {
 
 	/** Milliseconds since 1970, or 0 while the time is unknown. */
 	utcMs(): number {
-		// A computer may have booted without a battery clock, so its own time comes last and is not passed on.
+		// A computer may have booted without a battery-backed clock, so its system time is only a last resort, and is not
+		// passed on to the leader.
 		if (this.stampMs === 0) return (this.hasAsked && this.runtime.host.systemTimeMs?.()) || 0;
 		const utcMs = this.stampMs + this.ageMs;
 		if (utcMs > this.shownMs || utcMs < this.shownMs - STANDSTILL_MS_MAX) this.shownMs = utcMs;
@@ -107,7 +118,7 @@ export class Keeper extends Request implements Activity {
 	private askServer(nowMs: number): number {
 		const { server, sntp } = this;
 		const { host, side } = this.runtime;
-		// A client board asks the leader first, or it would ask the server at each waking.
+		// A client board asks the leader first. Otherwise it would ask the time server in each wake cycle.
 		if (sntp === undefined || server === "" || (!side.isMember && !this.hasAsked)) return Infinity;
 		if (nowMs < this.stampedMs + REFRESH_MS) return this.stampedMs + REFRESH_MS;
 		const { isInVain } = sntp;
@@ -138,7 +149,8 @@ export class Keeper extends Request implements Activity {
 		const { nowMs } = this.runtime;
 		const wasOffer = this.offerLength > 0;
 		this.offerLength = 0;
-		// After a retry the round trip is unknown (Karn's algorithm), and its error would add up from leader to leader.
+		// Discard the answer to a retried request, because its round-trip time is unknown (Karn's algorithm). The resulting
+		// clock error would add up from leader to leader.
 		if (reason === DONE && call?.attempts !== 1 && this.discards++ < DISCARDS_MAX) {
 			this.dueMs = nowMs;
 			return;
@@ -147,7 +159,8 @@ export class Keeper extends Request implements Activity {
 		this.hasAsked = true;
 		this.dueMs = nowMs + RETRY_MS;
 		if (isLasting(reason) || reason === LEVEL_NOT_SPOKEN) {
-			// A leader with older firmware gives other reasons, because it does not know the operation.
+			// A leader with older firmware does not know this operation and gives other reasons, so treat any refusal of a
+			// plain time query as LEVEL_NOT_SPOKEN.
 			this.refusal = wasOffer ? reason : LEVEL_NOT_SPOKEN;
 			this.dueMs = nowMs + COMPARE_MS;
 			if (!wasOffer) this.warnOfLevel();
@@ -161,8 +174,8 @@ export class Keeper extends Request implements Activity {
 	}
 
 	/**
-	 * Adopts the leader's time if it came from a server more recently, and otherwise prepares to send it this board's
-	 * time.
+	 * Adopts the leader's time if it came from a time server more recently than this board's time. Otherwise prepares to
+	 * offer this board's time to the leader.
 	 */
 	private compare(sentMs: number, nowMs: number): void {
 		const { offer, row } = this;
@@ -174,12 +187,13 @@ export class Keeper extends Request implements Activity {
 		const isSame = stampMs === this.stampMs && Math.abs(this.ageMs - ageMs) <= ANSWER_MS + (DRIFT - 1) * ageMs;
 		this.isShared = isKnown && (isSame || middleMs - ageMs >= this.stampedMs);
 		if (this.isShared) {
-			// If both have the same reading, correct this board's time only by what the round trip's delay cannot explain.
+			// If this board and the leader have the same timestamp, correct this board's time only by as much as the round
+			// trip's delay cannot explain.
 			const guessMs = isSame ? this.stampedMs : middleMs - ageMs;
 			this.stampedMs = Math.min(Math.max(guessMs, sentMs - ageMs), nowMs - ageMs);
 			this.stampMs = stampMs;
 		} else if (this.stampedMs > middleMs) {
-			// This board got its time during the request, so the two cannot be compared. Ask again.
+			// This board got its time during the request, so that time cannot be compared with the leader's. Ask again.
 			this.dueMs = nowMs;
 		} else if (this.stampMs !== 0) {
 			row.setFloat64(8 * TIME_STAMP_MS, this.stampMs, true);

@@ -29,7 +29,7 @@ const KISS_CODE_AT = 12;
 const REFUSALS: readonly number[] = Object.freeze([0x44454e59, 0x52535452, 0x52415445]);
 
 export class Sntp {
-	/** When `step` has something to do. */
+	/** When `step` must be called next. */
 	dueMs = 0;
 	private readonly socket: TimeSocket;
 	private readonly entropy: Entropy;
@@ -45,7 +45,7 @@ export class Sntp {
 		this.entropy = entropy;
 	}
 
-	/** True once the server has been silent for some minutes. */
+	/** True once the time server has given no usable answer for some minutes. */
 	get isInVain(): boolean {
 		return this.pauseMs >= PAUSE_MS_MAX;
 	}

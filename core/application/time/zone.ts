@@ -3,8 +3,8 @@
  *
  *   CET-1CEST,M3.5.0,M10.5.0/3
  *   │  │ │    │      └ summer time ends in month 10, on its last (5) Sunday (0), at 3:00
- *   │  │ │    └ it begins, by default at 2:00
- *   │  │ └ its name; by default it is one hour ahead
+ *   │  │ │    └ summer time begins, by default at 2:00
+ *   │  │ └ the name of summer time, which by default is one hour ahead
  *   │  └ hours WEST of UTC
  *   └ the name of standard time
  */
@@ -14,7 +14,7 @@ const HOUR_MS = 3_600_000;
 const OFFSET_HOURS_MAX = 24;
 const CHANGE_HOURS_MAX = 167;
 
-/** A moment, with its date and time in the zone that `timeOfDay` has got. */
+/** A moment, with its date and time in the time zone that was passed to `timeOfDay`. */
 export interface LocalTime {
 	/** Milliseconds since 1970, the same in all zones. */
 	readonly utcMs: number;
@@ -89,7 +89,7 @@ class Parser {
 
 	/** Parses the rule for the start or end of summer time. @param westMs the offset from UTC before that change */
 	change(westMs: number): Change {
-		// Demand the dates of summer time. A C library would silently assume those of the USA.
+		// Require the dates of summer time. A C library would silently assume the dates of the USA if they were missing.
 		if (!this.skips(",")) this.fail("the dates of summer time");
 		const dayIn = this.skips("M") ? this.dayOfMonth() : this.dayOfYear();
 		const timeMs = westMs + (this.skips("/") ? this.milliseconds(CHANGE_HOURS_MAX) : 2 * HOUR_MS);
@@ -106,7 +106,10 @@ class Parser {
 		};
 	}
 
-	/** With a J, days count from 1 and leave out 29 February. Otherwise they count from 0. */
+	/**
+	 * Parses a day of the year. After the prefix J, days count from 1 and leave out 29 February. Otherwise they count
+	 * from 0.
+	 */
 	private dayOfYear(): (year: number) => number {
 		const isJulian = this.skips("J");
 		const day = isJulian ? this.number("a day", 1, 365) - 1 : this.number("a day", 0, 365);
@@ -118,7 +121,7 @@ export class Zone {
 	private readonly westMs: number;
 	private readonly summer: { readonly westMs: number; readonly start: Change; readonly end: Change } | null = null;
 
-	/** @throws RangeError that says what is wrong with the text */
+	/** @throws RangeError that says what is wrong with the `TZ` string */
 	constructor(text: string) {
 		const parser = new Parser(text === "UTC" ? "UTC0" : text);
 		parser.name();
@@ -161,7 +164,10 @@ export class Zone {
 	}
 }
 
-/** @returns a note if the zone is spelled as people write an offset, which POSIX reads the other way round; else "" */
+/**
+ * @returns a warning if the zone is written like "UTC+2", which POSIX reads as two hours behind UTC and not ahead;
+ * otherwise ""
+ */
 export function zoneNote(text: string): string {
 	const [, sign, hours, minutes = ""] = /^(?:UTC|GMT)([-+]?)(\d\d?)(?::(\d\d))?$/i.exec(text) ?? [];
 	if (hours === undefined || Number(hours + minutes) === 0) return "";
