@@ -1,6 +1,7 @@
 /**
- * The age of a value, without a timestamp in the store. Once a second the board asks the leader for its revision. A key
- * with a higher revision than an answer was written after that question was sent:
+ * The age of a value, without a timestamp in the store. Once a second the board asks the leader for the store's
+ * revision. If a key has a higher revision than an answer, the key was written after the request for that answer was
+ * sent:
  *
  *   sent at second   10   11   12   13
  *   revision         40   40   43   43       a key of revision 42 is no older than second 11
@@ -20,7 +21,7 @@ const PROBE_MS = 1000;
 export class Ages extends BackgroundRequest implements Activity {
 	isOver = false;
 	readonly times = new RevisionTimes();
-	/** When the board began to track ages. */
+	/** When the board began to track the ages of values. */
 	readonly sinceMs = this.runtime.nowMs;
 	/** A linearizable read of any key returns the leader's revision. */
 	private readonly probe = Uint8Array.of(1);
@@ -33,7 +34,7 @@ export class Ages extends BackgroundRequest implements Activity {
 		return "ageOf";
 	}
 
-	/** @returns the earliest time at which a revision may reach an age; -Infinity if its age is unknown */
+	/** @returns the earliest time at which the write of `revision` may be `ageMs` old; -Infinity if its age is unknown */
 	reachesMs(revision: number, ageMs: number): number {
 		return this.times.writtenAfterMs(revision) + Math.floor((ageMs * (1000 - DRIFT_PER_MILLE)) / 1000);
 	}
@@ -57,7 +58,7 @@ export class Ages extends BackgroundRequest implements Activity {
 	}
 }
 
-/** Begins to track ages, unless the board does so already. */
+/** Begins to track the ages of the store's values, unless the board does so already. */
 export function agesOf(runtime: Runtime): Ages {
 	const isTracking = (one: Activity): one is Ages => one instanceof Ages && !one.isOver;
 	return runtime.activities.find(isTracking) ?? runtime.begin(new Ages(runtime));
@@ -69,8 +70,8 @@ export function agesOf(runtime: Runtime): Ages {
  *
  * The board begins to track ages at the first call, so make one call at the start of the program.
  *
- * For that it reads from the leader once a second, writes nothing, and takes 4 KB of RAM. The age counts from the
- * commit of the write, which in an outage can be up to `timeoutMs` after the call of `put`.
+ * To track ages, the board reads from the leader once a second, writes nothing, and takes 4 KB of RAM. The age counts
+ * from the commit of the write, which in an outage can be up to `timeoutMs` after the call of `put`.
  * @returns milliseconds; `Infinity` if the key is missing, or was written before this board began to track ages
  * @example
  * import { ageOf } from "balsa/recipes";

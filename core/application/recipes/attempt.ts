@@ -1,9 +1,9 @@
 /**
  * One try of an item, from its claim to its end. The claim has already counted the try as failed. If an outage ends the
- * try, the board corrects that count as soon as the cluster answers again, even while the program still works.
+ * try, the board takes that failure back as soon as the cluster answers again, even while the program still works.
  *
- * A function that blocks the board also loses the lease, and that is a failure. The board can tell the two apart,
- * because it keeps getting turns during an outage.
+ * A work function that blocks the board also makes it lose the lease, and that does count as a failure. The board can
+ * tell blocking from an outage, because its event loop keeps running during an outage.
  */
 import { noteOf, noteText } from "../../client/keys";
 import { bytesOf } from "../../client/recipes/names";
@@ -20,15 +20,15 @@ export class Attempt implements Activity {
 	private readonly lease: Lease;
 	private readonly leaseId: number;
 	private readonly noteKey: Uint8Array;
-	/** The last turn in which the board could rely on its lease. */
+	/** The time of the last event-loop turn in which the board could rely on its lease. */
 	private aliveMs: number;
 	/**
-	 * The time from the last turn with a valid lease to the next turn, which shows whether the program hung; -1 until
-	 * then.
+	 * The time from the last event-loop turn with a valid lease to the next turn, which shows whether the program hung;
+	 * -1 while the lease is valid.
 	 */
 	private gapMs = -1;
 
-	/** @param leaseId to which the claim is attached */
+	/** @param leaseId the id of the lease to which the item's claim is attached */
 	constructor(receipts: Receipts, lease: Lease, leaseId: number, noteKey: Uint8Array) {
 		this.receipts = receipts;
 		this.lease = lease;
@@ -37,7 +37,7 @@ export class Attempt implements Activity {
 		this.startMs = this.aliveMs = receipts.runtime.nowMs;
 	}
 
-	/** A board that has no turn for this long counts as blocked. A shorter pause cannot cost it the lease. */
+	/** A board whose event loop stalls for this long counts as blocked. A shorter stall cannot cost it the lease. */
 	private get blockedMs(): number {
 		return this.lease.seconds * 500;
 	}
@@ -77,7 +77,10 @@ export class Attempt implements Activity {
 		return true;
 	}
 
-	/** Takes this board's failure out of the note. Another board may have claimed the item and changed the note since. */
+	/**
+	 * Takes this board's failure out of the item's note. Another board may have claimed the item and changed the note
+	 * meanwhile.
+	 */
 	private async forgive(wait: Wait): Promise<void> {
 		const letter = letterOf(wait.runtime.host.id);
 		for (;;) {

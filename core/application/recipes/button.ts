@@ -1,6 +1,7 @@
 /**
- * The program's side of a button. A press puts PRESS into the button's key. The boards race to replace it by TAKEN, and only
- * the one that learns of its success acts. The two have the same size, so a full store takes both.
+ * The program's side of a button. A press puts PRESS into the button's key. The boards race to replace it by TAKEN, and
+ * only the board that learns that it has won calls its callback. PRESS and TAKEN have the same length, so either can
+ * overwrite the other in a full store.
  */
 import type { Client } from "../../client/client";
 import { bytesOf } from "../../client/recipes/names";
@@ -15,9 +16,12 @@ import { NO_STATE } from "../view";
 import { agesOf } from "./age";
 import { PRESS, TAKEN } from "./press";
 
-/** A press that may be older is dropped. An election fits into this time. */
+/** A button press that may be older than this is ignored. The time is long enough for a leader election. */
 const FRESH_MS = 10_000;
-/** If all boards were held up, an old press may have waited in the leader's socket. It arrives within this time. */
+/**
+ * After a stall, a board ignores presses for this long. If all boards have stalled, an old press may have waited in the
+ * leader's socket, and would look new.
+ */
 const BACKLOG_MS = 3000;
 
 class Button extends BackgroundRequest implements Activity {
@@ -90,11 +94,11 @@ class Button extends BackgroundRequest implements Activity {
 }
 
 /**
- * Calls a function when somebody presses a button on the page or in Home Assistant (docs/entities.md). Of all boards that
- * have made this call, at most one acts on a press, and only within 10 s after the cluster has got it. So an outage can
- * lose a press, but never repeats or postpones it.
+ * Calls a function when somebody presses a button on a board's web page or in Home Assistant (docs/entities.md). Of all
+ * boards that have made this call, at most one acts on a press, and only within 10 s after the cluster has got it. So
+ * an outage can lose a press, but never repeats or postpones it.
  * @param key of an entity with the type `button`
- * @returns an object whose `close()` ends the calls
+ * @returns an object whose `close()` stops listening for presses
  * @throws `TypeError` on a client
  * @example
  * import { onPress } from "balsa/recipes";

@@ -1,4 +1,4 @@
-/** An item while this board holds it. The claim is attached to the board's lease, so it ends if the board dies. */
+/** A queue item while this board holds it. The claim is attached to the board's lease, so it ends if the board dies. */
 import { CLAIM, NOTE, type Note, noteText } from "../../client/keys";
 import { bytesOf, keyOf, nextKey } from "../../client/recipes/names";
 import { TARGET_LEASE, TARGET_MOD_REVISION, TARGET_VALUE } from "../../program";
@@ -16,7 +16,8 @@ import { adding, planUpdate } from "./values";
 /**
  * Changes that `Item.finish` makes in the same transaction in which it removes the item.
  *
- * There is room for four operations in profile A, and for twelve in M, F and L. A put takes one, and a counter two.
+ * There is room for four operations in profile A, and for twelve in M, F and L. A put takes one operation, and a
+ * counter takes two.
  */
 export interface ItemChanges {
 	/** Counters to change: for each key, the whole number to add. */
@@ -47,19 +48,19 @@ export interface Item<Value = string> {
 	finish(changes?: ItemChanges, options?: CallOptions): Promise<boolean>;
 	/**
 	 * Returns the item to its old position in the queue, so that any board can take it. In a worker, that is a failed try.
-	 * After `take`, it is one only within the first second.
+	 * After `take`, it counts as a failed try only within the first second.
 	 * @param options with `failed: true`, the try has failed however long it took
 	 */
 	release(options?: CallOptions & { readonly failed?: boolean }): Promise<void>;
 }
 
-/** An item without a claim, as a view shows it. */
+/** A queue item that no board has claimed, as this board has read it from the store. */
 export interface Offer {
 	readonly item: Entry;
 	readonly note: Note;
 	/** The modification revision of the key that counts the item's tries; 0 if that key does not exist. */
 	readonly noteRevision: number;
-	/** When the backoff ends, if the board has waited for it without a claim. */
+	/** When the item's backoff ends. It is set only if the board has waited out the backoff before claiming the item. */
 	readonly dueMs?: number;
 }
 
@@ -67,13 +68,16 @@ export interface Offer {
 export interface Terms extends Patience {
 	readonly lease: Lease;
 	readonly asBytes: boolean;
-	/** A release after this time is no failure, and the item's earlier failures are forgotten. */
+	/**
+	 * If the board has held an item for this long, a release does not count as a failure, and the item's earlier failures
+	 * are forgotten.
+	 */
 	readonly usedMs: number;
-	/** Is passed to each `Wait` of the claim, and decides whether closing the `Cluster` cancels it. */
+	/** Is passed to each `Wait` of the claim, and decides whether closing the `Cluster` cancels that wait. */
 	readonly closings: number;
 }
 
-/** @returns the id of the board that has written the value of a claim */
+/** @returns the id of the board that holds a claim, parsed from the value of the claim's key */
 export function boardOf(mark: string): number {
 	return Number(mark.split(" ")[1]);
 }
@@ -91,7 +95,7 @@ export class Claim<Value> implements Item<Value> {
 	#leaseId: number;
 	/** The value of the claim. It distinguishes this claim from a later claim of the same item. */
 	readonly #mark: Uint8Array;
-	/** The note that counts this try, for as long as the store has had no room for it. */
+	/** The item's note with this try counted. It is kept here only if the store had no room for the note. */
 	#unstored: Note | undefined;
 	#attempt: Attempt | undefined;
 
@@ -132,11 +136,11 @@ export class Claim<Value> implements Item<Value> {
 		const note = afterFailure(this.#offer.note, letterOf(runtime.host.id));
 		let holds = await this.#send(wait, note).catch(ignoring("NO_SPACE"));
 		if (holds === undefined) {
-			// In a full store, delete a receipt to make room. If that is not enough, count the try in RAM until the item is
-			// released.
+			// In a full store, delete a receipt (an idempotency record) to make room. If that is not enough, count the try in
+			// RAM until the item is released.
 			const spare = await this.#receipts.spare(wait);
 			if (spare) holds = await this.#send(wait, note, spare).catch(ignoring("NO_SPACE"));
-			// A crash or an outage would lose a count in RAM.
+			// A crash or an outage would lose a try that is counted only in RAM.
 			if (holds === undefined && boundsDeliveries(this.#terms)) throw wait.error(NO_SPACE);
 			if (holds === undefined) this.#unstored = note;
 			holds ??= await this.#send(wait, { ...note, takes: 0 }, spare);
@@ -202,7 +206,7 @@ export class Claim<Value> implements Item<Value> {
 			isFinished = await receipts.write(wait, write);
 		} catch (error) {
 			// If the program's changes fill the request, leave the item's note behind. The next board that takes an item
-			// deletes it.
+			// deletes the note.
 			ignoring("REQUEST_TOO_LARGE")(error);
 			removesNote = false;
 			isFinished = await receipts.write(wait, write);
@@ -234,11 +238,11 @@ export class Claim<Value> implements Item<Value> {
 
 	/**
 	 * Gives the item back as soon as the cluster answers.
-	 * @param note replaces the item's note, which counts this try as failed
+	 * @param note replaces the item's stored note, in which this try is counted as failed
 	 */
 	abandon(note = this.#unstored): void {
 		this.#attempt?.end();
-		// If this fails, the `Cluster` is closed, and the claim ends with its lease.
+		// Giving the item back fails when the `Cluster` has been closed. The claim then ends with its lease.
 		if (!this.isOver) this.#giveBack(this.#wait("releasing the item", {}), note).catch(() => {});
 		this.#leaseId = 0;
 	}
@@ -248,8 +252,9 @@ export class Claim<Value> implements Item<Value> {
 		const { item } = this.#offer;
 		const move = async (draft: Draft) => this.#receipts.tidy(wait, draft.remove(item.key).set(key, item.value));
 		const fenced = this.#draft().expect(this.#key(CLAIM), TARGET_LEASE, this.#leaseId);
-		// With the longest keys and values, the condition does not fit into the request. Without it, a board that has lost
-		// its claim in an outage may set aside an item that another board has finished.
+		// With the longest keys and values, the condition that this board still holds the claim does not fit into the
+		// request. Without that condition, a board that has lost its claim in an outage may set aside an item that another
+		// board has finished.
 		await move(fenced).catch((error) => ignoring("REQUEST_TOO_LARGE")(error) ?? move(this.#draft()));
 		this.abandon({ ...this.#offer.note, takes: 0 });
 	}
@@ -265,7 +270,7 @@ export class Claim<Value> implements Item<Value> {
 		return claim?.value.join() === this.#mark.join();
 	}
 
-	/** Adds the write of the note to a draft. An item without takes that never expires needs no note. */
+	/** Adds the write of the note to a draft. An item needs no note if it has no deliveries and never expires. */
 	#noting(draft: Draft, note: Note): Draft {
 		if (note.takes === 0 && note.clock === "") return draft.remove(this.#key(NOTE));
 		return draft.set(this.#key(NOTE), bytesOf(noteText(note)));

@@ -1,7 +1,7 @@
 /**
- * The age of items. Boards have no common clock, so an item's note says when it expires by the clock of the member that
- * was the Raft leader at its push. A board that has read that clock can tell later, by its own clock, whether the time
- * may have come. For any other board the age is unknown, and the item has expired.
+ * The age of items. Boards have no common clock, so a queue item's note says when the item expires, by the clock of the
+ * member that was the Raft leader at the push. A board that has read that clock can tell later, by its own clock,
+ * whether the item may have expired. Any other board cannot know the age, and treats the item as expired.
  */
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
@@ -22,10 +22,10 @@ interface Reading {
 	readonly revision: number;
 }
 
-/** Finds the leader with a read, and then asks it for its clock. After a failure it begins again with the read. */
+/** Finds the leader with a read, and then asks it for its clock. A failure restarts both steps. */
 class Question extends KeyRequest<Reading | undefined> {
 	private readonly clocks: Clocks;
-	/** The store's revision in the answer to the first read; -1 until that has come. */
+	/** The store's revision in the answer to the first read; -1 until that answer has come. */
 	private revision = -1;
 
 	constructor(wait: Wait, key: Uint8Array, clocks: Clocks) {
@@ -76,7 +76,10 @@ export class Clocks {
 		this.reports = [report, ...this.reports.filter(({ clock }) => clock !== report.clock)].slice(0, CLOCKS_MAX);
 	}
 
-	/** Reads the clock by which an item expires, in the background. After an election, that leader's clock cannot be read. */
+	/**
+	 * Reads the clock by which an item expires, in the background. It is the leader's clock at the push, so it can no
+	 * longer be read once another member leads.
+	 */
 	meet({ clock }: Note, runtime: Runtime, key: Uint8Array): void {
 		if (clock === "" || clock === this.met || this.reports.some((one) => one.clock === clock)) return;
 		this.met = clock;

@@ -14,15 +14,15 @@ import { SavedKeys } from "../member/saved-keys";
 import type { Activity, Runtime } from "../runtime";
 
 const SECONDS = 10;
-/** How many times the board asks the leader within `seconds`. */
+/** How many times within the option `seconds` the board asks the leader for the store's revision. */
 const PROBES = 4;
-/** How long the last snapshot may take after `close`, and how often the board checks whether it is complete. */
+/** The timeout for the final snapshot after `close`, and how often the board checks whether that snapshot is saved. */
 const CLOSING_MS = 10_000;
 const CLOSING_POLL_MS = 50;
 
 /** The options of `lastKnown`. */
 export interface LastKnownOptions {
-	/** How long the copy counts as current after a leader has confirmed it: 3 to 300, by default 10. */
+	/** How long this board's copy counts as current after a leader has confirmed it: 3 to 300, by default 10. */
 	readonly seconds?: number;
 	/** Is called when the values have been read from flash, when one of them changes, and when `isCurrent` changes. */
 	onChange?(): unknown;
@@ -57,18 +57,18 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 	private readonly probe: Uint8Array;
 	private readonly options: LastKnownOptions;
 	private readonly currentMs: number;
-	/** The send time of the latest read whose revision the copy has reached. */
+	/** The send time of the latest probe read whose answer has a revision that this board's copy has reached. */
 	private confirmedMs = -Infinity;
-	/** The send time of the latest read that was answered. */
+	/** The send time of the latest probe read that the leader has answered. */
 	private askedMs = -Infinity;
-	/** The leader's revision in the answer to the latest read. */
+	/** The leader's revision in the answer to the latest probe read. */
 	private askedRevision = 0;
 	private wasCurrent = false;
 	/** The value of `Runtime.closings` when this object was made. A change means that the whole `Cluster` was closed. */
 	private readonly closings: number;
 	/** After `close`, the board tries to save the last change until this time. */
 	private endMs = Infinity;
-	/** After `close`, true while further changes must still be saved. */
+	/** After `close`, true while the board still watches the settings for further changes to save. */
 	private isLooking = true;
 
 	constructor(runtime: Runtime, prefix: Uint8Array, seconds: number, options: LastKnownOptions) {
@@ -118,7 +118,7 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 		runtime.host.wake();
 	}
 
-	/** Saves the last change after `close`. An `onStop` or a worker that is still running may make another one. */
+	/** Saves the last change after `close`. An `onStop` or a worker that is still running may change a key again. */
 	private finish(nowMs: number): number {
 		if (this.isLooking) this.saved.look(nowMs);
 		this.isLooking &&= this.runtime.activities.some((one) => one.isStopping && !(one instanceof Keeper));
@@ -133,7 +133,8 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 		const hasChanged = this.saved.look(nowMs);
 		const saveMs = this.saved.save(nowMs);
 		if (hasChanged || this.isCurrent !== this.wasCurrent) this.notify();
-		// Do not ask again until the copy has caught up with the last answer, or a slow copy would chase a moving revision.
+		// Do not ask for the leader's revision again until this board's copy has reached the last one. Otherwise a slow
+		// copy would never catch up.
 		const probeMs = this.confirmedMs === this.askedMs ? this.attempt(nowMs) : Infinity;
 		return Math.min(saveMs, probeMs, this.wasCurrent ? this.confirmedMs + this.currentMs : Infinity);
 	}
@@ -157,7 +158,7 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 
 /**
  * Keeps settings readable when the board boots without a leader, for example while the router is down. It also reports
- * how old this board's copy is. The board saves a change to flash 20 s after it, or later if changes are frequent, so a
+ * how old this board's copy is. The board saves a change to flash after 20 s, or later if changes are frequent, so a
  * power cut within that time brings back the earlier value. A planned restart saves the change first.
  *
  * The board saves by taking a snapshot, because after a boot it cannot know which entries of its log were committed. It

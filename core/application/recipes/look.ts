@@ -1,4 +1,7 @@
-/** One pass over the head of a queue, up to the first item that this board may claim. It may take several turns. */
+/**
+ * One pass over the head of a queue, up to the first item that this board may claim. The pass may be spread over
+ * several turns of the event loop.
+ */
 import { CLAIM, isItem, isNote, NOTE, noteOf, spellingOf } from "../../client/keys";
 import { endOf, keyOf, SORTABLE_BYTES } from "../../client/recipes/names";
 import type { Entry, View } from "../view";
@@ -7,21 +10,21 @@ import type { Offer } from "./claim";
 import type { Receipts } from "./receipts";
 
 /**
- * A scan of the queue stops after this many items in backoff. That bounds its work, and how many a broken board can
- * fail.
+ * A scan of the queue stops after this many items in backoff. That bounds the scan's work, and the number of items that
+ * a broken board can fail.
  */
 const DELAYED_MAX = 8;
 
 export class Look {
-	/** The view's revision when the look began. */
+	/** The view's revision when this scan of the queue began. */
 	readonly revision: number;
 	/** The oldest item that this board may claim at once, or a note whose item somebody has deleted. */
 	found: Offer | Entry | undefined = undefined;
 	/** Of the older items that this board may not claim yet, the one with the fewest failures. */
 	delayed: Offer | undefined = undefined;
-	/** The values of the claims that the look has passed. */
+	/** The values of the claims that the scan has passed. Each names the board that holds the item. */
 	readonly marks: string[] = [];
-	/** The result depends on no key after this one. */
+	/** The result of the scan depends on no key after this one. */
 	lastKey: Uint8Array | undefined = undefined;
 	private delayedCount = 0;
 	private readonly receipts: Receipts;
@@ -39,7 +42,7 @@ export class Look {
 		this.rest = (view.scan?.(prefix) ?? view.entries(prefix))[Symbol.iterator]();
 	}
 
-	/** @returns false if the look has done the work of a turn, and must go on in the next one */
+	/** @returns false if the scan has used up this turn's work budget, and must continue in the next turn */
 	advance(): boolean {
 		for (let step = this.rest.next(); !step.done; step = this.rest.next()) {
 			const entry = step.value;
@@ -67,9 +70,9 @@ export class Look {
 		const claim = this.view.get(keyOf(item.key, CLAIM));
 		if (claim) return void this.marks.push(spellingOf(claim.value));
 		const stored = this.view.get(keyOf(item.key, NOTE));
-		// An older note is left from another item with the same key.
+		// Ignore a note that is older than the item, because it is left over from an earlier item with the same key.
 		let note = noteOf(stored && stored.modRevision >= item.createRevision ? stored.value : undefined);
-		// Boards with other options may not have counted their deliveries as failures.
+		// Count every delivery as a failure here, because boards without `countOutages` may not have done so.
 		if (boundsDeliveries(this.patience)) note = { ...note, failures: note.takes };
 		const offer = { item, note, noteRevision: stored?.modRevision ?? 0 };
 		if (isFreeFor(note, letterOf(this.receipts.runtime.host.id), this.patience)) this.found = offer;
@@ -82,7 +85,10 @@ export function itemOf({ key }: Pick<Entry, "key">): Uint8Array {
 	return key.slice(0, -NOTE.length);
 }
 
-/** @returns for a key that belongs to no item, such as `NAME/aside/…`, the end of the keys that begin like it */
+/**
+ * @returns for a key that belongs to no item, such as `NAME/aside/…`, the end of the range of similar keys that a scan
+ * can skip; undefined for the key of an item
+ */
 export function endOfForeign(key: Uint8Array, prefix: Uint8Array): Uint8Array | undefined {
 	const at = spellingOf(key.subarray(prefix.length, prefix.length + SORTABLE_BYTES)).search(/[^0-9a-f]/);
 	return at < 0 ? undefined : endOf(key.subarray(0, prefix.length + at + 1));

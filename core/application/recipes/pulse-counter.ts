@@ -1,4 +1,4 @@
-/** A counter that gathers pulses in one number, and adds that number to its key at an interval. */
+/** A counter that sums up pulses in RAM, and periodically adds the sum to its key in the store. */
 import { CALLBACK_COUNTER } from "../../text/thrown";
 import type { Finding } from "../../wire/problems";
 import type { Cluster } from "../cluster";
@@ -11,7 +11,7 @@ import { adding, planUpdate } from "./values";
 
 const SECONDS = 60;
 const SECONDS_MAX = 86_400;
-/** After each refusal the interval doubles, up to this time. */
+/** After each failed write, the pause before the next write doubles, up to this time. */
 const BACKOFF_MS_MAX = 60_000;
 
 /** This board's part in a counter. `pulseCounter` returns it. */
@@ -38,12 +38,12 @@ class Gatherer implements Activity, PulseCounter {
 	private readonly key: Uint8Array;
 	private readonly intervalMs: number;
 	private pauseMs: number;
-	/** When the next write begins; Infinity while one is under way. */
+	/** When the next write begins; Infinity while a write is under way. */
 	private dueMs: number;
-	/** How many writes have ended, and why the last one has failed. */
+	/** How many writes have ended, and the error of the last write if it has failed. */
 	private writes = 0;
 	private failure: unknown;
-	/** A `flush` waits until so many writes have ended. */
+	/** A `flush` waits until `writes` has reached this number. */
 	private wantedWrites = 0;
 
 	constructor(receipts: Receipts, key: Uint8Array, intervalMs: number) {
@@ -88,7 +88,10 @@ class Gatherer implements Activity, PulseCounter {
 		return { code: "WRITE_REFUSED", name: this.subject, text };
 	}
 
-	/** Asks for a write of all pulses so far. A write that is under way may lack the latest. */
+	/**
+	 * Asks for a write of all pulses so far. A write that is under way may lack the latest pulses, so another must
+	 * follow.
+	 */
 	private hurry(): number {
 		this.wantedWrites = this.writes + (this.dueMs === Infinity ? 2 : 1);
 		this.receipts.runtime.host.wake();

@@ -38,28 +38,35 @@ import { Queued, Receipts } from "./receipts";
 import { EXPIRED, Taker } from "./taker";
 import { Worker } from "./worker";
 
-/** Bytes that the key of a claim has after the name of its queue. */
+/** The number of bytes that follow the queue's name in the key of a claim. */
 const OWN_BYTES = 1 + SORTABLE_BYTES + CLAIM.length;
 const CAPACITY = 32;
-/** A bound for the bytes of a claim, a note, a receipt or an item's key, besides the name of the queue. */
+/** An upper bound for the bytes of a claim, a note, a receipt or an item's key, not counting the queue's name. */
 const KEY_BYTES = 48;
 /**
  * If the store has room for fewer items than this, boards that push at the same moment could together use up the room
- * for a claim. A push then gets a guard: the condition that no other item was pushed since it has checked the room.
+ * for a claim. A push then gets a guard: the condition that no other item was pushed since this push checked the free
+ * room.
  */
 const TIGHT_ITEMS = 16;
 /**
- * The guard covers the items whose keys are within this many revisions of the new one. With three keys for each item,
- * that stays below the 256 keys that one command may compare in profile F.
+ * The guard condition of a push covers the items whose keys are within this many revisions of the new item's key. With
+ * three keys for each item, the range stays below the 256 keys that one command may compare in profile F.
  */
 const GUARD_REVISIONS = 40;
-/** The bytes for keys, value and note in a push that has the guard condition, in profile A with revisions of 48 bits. */
+/**
+ * The most bytes for keys, value and note that fit into a push that has the guard condition, in profile A with
+ * revisions of 48 bits.
+ */
 const GUARDED_BYTES_MAX = 397;
 /** The most bytes that a new item's note adds to the request of a push, besides the item's key. */
 const NOTE_BYTES = 56;
-/** `take` backs off after this many failures in a row. */
+/** `take` delays an item by a backoff once the item has failed this many times in a row. */
 const TAKE_BACKOFF_FROM = 4;
-/** After `take`, a release is no failure if the board has held the item for a second. A timer may fire slightly early. */
+/**
+ * After `take`, releasing an item does not count as a failure if the board has held it this long. It is just under a
+ * second, because a timer may fire slightly early.
+ */
 const TAKE_USED_MS = 990;
 const TRIES = 4;
 const TRIES_MAX = 1000;
@@ -69,7 +76,7 @@ export interface QueueOptions {
 	/**
 	 * How long it takes until the item of a dead board returns to the queue: 3 to 300, by default 5.
 	 *
-	 * A queue has no option `exact`, so that takes at least 4.8 s.
+	 * A queue has no option `exact`, so the item returns after 4.8 s at the earliest.
 	 */
 	readonly seconds?: number;
 	/**
@@ -87,9 +94,9 @@ export interface WorkOptions {
 	/** After how many failed tries an item is set aside: 1 to 1,000, by default 4. */
 	readonly tries?: number;
 	/**
-	 * With true, a try that an outage ends has failed too, so an item is delivered at most `tries` times. Use it with
-	 * `tries: 1` for work that must not be repeated, such as a dose. If the store has no room for the count, the worker
-	 * waits.
+	 * With true, a try that an outage interrupts also counts as failed, so an item is delivered at most `tries` times.
+	 * Use it with `tries: 1` for work that must not be repeated, such as a dose. If the store has no room for the count,
+	 * the worker waits.
 	 */
 	readonly countOutages?: boolean;
 	/**
@@ -170,7 +177,7 @@ class Push extends Queued<void> {
 		const size = length + keys * (prefix.length + KEY_BYTES);
 		for (;;) {
 			const { report, revision } = await clocks.ask(this, prefix);
-			// The key sorts after those of all earlier items.
+			// The new item's key sorts after the keys of all earlier items.
 			const key = keyOf(prefix, sortable(revision));
 			if (key.length + CLAIM.length > report.keyBytes) throw this.error(KEY_TOO_LARGE);
 			const room = Math.min(report.freeKeys / keys, report.freeBytes / size);
@@ -192,24 +199,26 @@ class Push extends Queued<void> {
 	}
 
 	/**
-	 * Checks the capacity. A client first asks for the number of keys, because it would have to download them to list them.
-	 * @param revision any that the store has had before this call
-	 * @param fits true if the store has room
-	 * @returns false if it has first removed an expired item, and must be asked again
+	 * Checks that the queue is below its capacity. A client first asks only for the number of keys, because a listing
+	 * would download them all.
+	 * @param revision any revision that the store has had before this call
+	 * @param fits true if the store has room for the new item
+	 * @returns false if it has first removed an expired item, and must be called again
 	 * @throws ClusterError NO_SPACE
 	 */
 	private async hasRoom(revision: number, fits: boolean): Promise<boolean> {
 		const { prefix, receipts } = this.taker;
 		const { clocks } = receipts;
-		// The count includes claims and notes. The listing subtracts them, until the rest is below the capacity.
+		// The number of keys includes claims and notes. The listing subtracts each one that it finds, and stops as soon as
+		// the remainder is below the capacity.
 		let itemsMax = fits && !this.runtime.side.isMember ? await this.count(prefix) : Infinity;
 		const isBelow = () => itemsMax < this.capacity;
 		let items = 0;
 		let followsItem = false;
 		let expired = undefined as Entry | undefined;
 		const visit = (entry: Entry) => {
-			// A claim's key sorts between an item and its note, so a note that directly follows its item means that it is
-			// unclaimed.
+			// A claim's key sorts between an item and its note, so a note that directly follows its item means that the item
+			// is unclaimed.
 			if (followsItem && isNote(entry) && clocks.hasExpired(noteOf(entry.value), this.runtime.nowMs)) expired ??= entry;
 			followsItem = isItem(entry.key, prefix);
 			if (followsItem || isAside(entry.key, prefix)) items++;
@@ -248,7 +257,7 @@ class Retry extends Queued<number> {
 		for (let item = await this.read(aside); item; item = await this.read(aside)) {
 			const key = keyOf(prefix, sortable(await this.revision(prefix)));
 			const draft = new Draft(this.runtime.host.limits).expect(aside, TARGET_MOD_REVISION, item.modRevision);
-			// From here on, a timeout cannot say that nothing has happened.
+			// From here on an item may have been moved, so a timeout must report an unknown outcome.
 			this.isInDoubt = true;
 			await receipts.tidy(this, draft.expect(key, TARGET_MOD_REVISION, 0).remove(aside).set(key, item.value));
 		}
@@ -386,8 +395,8 @@ export class Queue {
 	 * ends the wait. If an item was released at once or has crashed its board four times in a row, the boards that have
 	 * failed it get it only after a backoff. Prefer `work`, which handles errors.
 	 *
-	 * `take` never sets an item aside. Each item has its own backoff, which grows to about five minutes, and ends with a
-	 * release that is no failure.
+	 * `take` never sets an item aside. Each item has its own backoff, which grows to about five minutes, and is reset by
+	 * a release that does not count as a failure.
 	 * @param options with `countOutages: true`, losing the item in an outage is a failure too
 	 * @example
 	 * import { Queue } from "balsa/recipes";

@@ -1,7 +1,7 @@
 /**
  * Writes that happen exactly once, however long an outage lasts. A write whose answer is lost may have been applied.
  * Reading the value does not settle that, because another board may have changed it since. So each write also puts a
- * random stamp into the board's receipt, a key that only this board writes:
+ * random stamp into the board's receipt (its idempotency record), a key that only this board writes:
  *
  *   read the receipt ──▶ it has this write's stamp ──▶ done
  *          ▲        └──▶ read the values, and send: if neither they nor the receipt have changed, put both
@@ -11,8 +11,8 @@
  * after the other.
  *
  * A process may end without deleting its receipt, so each new writer deletes the oldest receipts. That is safe
- * because the receipt is created before the first attempt: no attempt can succeed once it is gone, and a write in doubt
- * then ends as OUTCOME_UNKNOWN.
+ * because the receipt is created before the first attempt: no attempt can succeed once the receipt is gone, and a write
+ * whose answer was lost then ends as OUTCOME_UNKNOWN.
  */
 import { isBookkeeping, RECEIPTS, spellingOf } from "../../client/keys";
 import { bytesOf } from "../../client/recipes/names";
@@ -30,30 +30,37 @@ import { TICKET, Tickets, ticketFor } from "./tickets";
 
 /**
  * The first character of a receipt that other writers may delete (sweep), because its owner notices the loss. Release
- * 0.3.0 writes its receipts without it, so they are never swept.
+ * 0.3.0 writes its receipts without this character, so they are never swept.
  */
 const SWEEPABLE = "~";
 /** The upper bound of the random backoff after repeated conflicts. */
 const BACKOFF_MS = 250;
 /**
- * The kinds of writers, by the end of their receipts' keys: members, client boards, and processes, whose ids are long.
- * The receipts of one kind under one prefix may take `part` of the store's keys. That is generous, because a writer that
- * has ended cannot be told from one that still needs its receipt to settle a lost answer.
+ * The kinds of writers, told apart by the suffix of their receipts' keys: members, client boards, and processes on
+ * computers, whose ids are long. The receipts of one kind under one prefix may take the fraction `part` of the store's
+ * keys. That is generous, because a writer that has ended cannot be told from one that still needs its receipt to
+ * settle a lost answer.
  */
 const KINDS = Object.freeze([
 	Object.freeze({ pattern: "/\\d+$", part: 0 }),
 	Object.freeze({ pattern: "/c\\d{1,5}$", part: 1 / 2 }),
 	Object.freeze({ pattern: "/c\\d{6,}$", part: 1 / 4 }),
 ]);
-/** How many receipts each kind of writer may always keep. It keeps no more if the store has at most this many free keys. */
+/**
+ * How many receipts each kind of writer may always keep. This is also the maximum while the store has at most this many
+ * free keys.
+ */
 const RECEIPTS_MIN = 8;
-/** No kind keeps more receipts than this, however large the store is. */
+/** No kind of writer keeps more receipts than this, however large the store is. */
 const RECEIPTS_MAX = 256;
 
 export interface Write<Result> {
 	/** The keys for which other writers may compete. */
 	readonly contested: readonly Uint8Array[];
-	/** True if the plan's own conditions can hold only once. That saves one of the transaction's few operations. */
+	/**
+	 * True if the conditions that `plan` adds can hold only once. The write then needs no condition on the receipt, which
+	 * saves one of the transaction's few operations.
+	 */
 	readonly holdsOnce?: boolean;
 	/**
 	 * Reads what the write depends on, and adds conditions and changes to the draft.
@@ -72,7 +79,8 @@ function hasStamp(receipt: Entry | undefined, stamp: string): boolean {
 
 /**
  * Notes that an attempt to send a transaction has failed. Await the result outside the `catch`, as for `Wait.recover`.
- * @returns the pause before the next attempt; undefined if there is none, and only a read can end the doubt
+ * @returns the pause before the next attempt; undefined if no attempt follows, and only a read can show whether the
+ * transaction was applied
  */
 function pauseAfter(wait: Wait, error: unknown): Promise<void> | undefined {
 	if (!(error instanceof ClusterError)) throw error;
@@ -85,10 +93,10 @@ export class Receipts {
 	readonly runtime: Runtime;
 	readonly clocks = new Clocks();
 	readonly tickets = new Tickets();
-	/** The calls that have their turn or wait for it, in order. */
+	/** This board's writes in order: the first may run, and the others wait for their turn. */
 	readonly line: Wait[] = [];
 	private readonly cluster: Cluster;
-	/** The number of admitted calls that have not ended. */
+	/** The number of calls that `admit` has accepted and that have not ended. */
 	private count = 0;
 
 	private constructor(cluster: Cluster, runtime: Runtime) {
@@ -118,12 +126,15 @@ export class Receipts {
 		this.count++;
 	}
 
-	/** Notes that a number of admitted calls have ended. */
+	/** Notes that `count` of the calls that `admit` has accepted have ended. */
 	dismiss(count: number): void {
 		this.count -= count;
 	}
 
-	/** Waits for the board's earlier writes. The turn lasts until `leave`, which must also follow a rejection. */
+	/**
+	 * Waits for the board's earlier writes. The caller's turn lasts until `leave`. Call `leave` even if this promise
+	 * rejects.
+	 */
 	enter(wait: Wait): Promise<void> {
 		this.line.push(wait);
 		return wait.until(() => this.hasTurn(wait));
@@ -149,8 +160,8 @@ export class Receipts {
 	}
 
 	/**
-	 * Applies a transaction exactly once. Call it only in the wait's turn.
-	 * @returns what the plan has returned for the attempt that was applied; undefined if it has given up
+	 * Applies a transaction exactly once. Call it only while `wait` is first in this board's line of writes.
+	 * @returns what the plan has returned for the attempt that was applied; undefined if the plan has given up
 	 */
 	async write<Result>(wait: Wait, write: Write<Result>): Promise<Result | undefined> {
 		const { holdsOnce } = write;
@@ -174,8 +185,9 @@ export class Receipts {
 				await this.sweep(wait);
 				receipt = (await this.mark(wait, receipt, SWEEPABLE)) ?? (await wait.read(key));
 			}
-			// In a full store the receipt may still be missing, and the write itself may free the room for it. The write's
-			// condition is then that the receipt is missing. A sweep would make that true again, so such a receipt is not swept.
+			// In a full store the receipt may still be missing, and the write itself may free the room for the receipt. The
+			// write's condition is then that the receipt is missing. A sweep would make that true again, so such a receipt is
+			// not swept.
 			const text = receipt || holdsOnce ? SWEEPABLE + stamp : stamp;
 			if (!holdsOnce) draft.expect(key, TARGET_MOD_REVISION, receipt?.modRevision ?? 0);
 			draft.set(key, bytesOf(text));
@@ -201,7 +213,8 @@ export class Receipts {
 
 	/**
 	 * Sends a transaction until the cluster has answered.
-	 * @returns false if a condition did not hold. If the wait is then in doubt, an earlier attempt may be the reason
+	 * @returns false if a condition did not hold. If `wait.isInDoubt` is then set, the reason may be that an earlier
+	 * attempt was applied
 	 */
 	async send(wait: Wait, draft: Draft): Promise<boolean> {
 		for (let pause: Promise<void> | undefined; ; await pause) {
@@ -219,7 +232,8 @@ export class Receipts {
 
 	/**
 	 * Reads the receipt to learn whether an attempt without an answer was applied.
-	 * @throws ClusterError OUTCOME_UNKNOWN if the receipt was deleted or overwritten, so that it no longer tells
+	 * @throws ClusterError OUTCOME_UNKNOWN if the receipt was deleted or overwritten, so that it no longer shows the
+	 * outcome
 	 */
 	private async reread(wait: Wait, before: Entry | undefined, stamp: string): Promise<Entry | undefined> {
 		if (!wait.isInDoubt) return wait.read(this.key);
@@ -232,13 +246,13 @@ export class Receipts {
 
 	/**
 	 * Creates the receipt or sets its value.
-	 * @returns undefined if it has changed meanwhile, or the store is full
+	 * @returns undefined if the receipt has changed meanwhile, or the store is full
 	 */
 	private mark(wait: Wait, receipt: Entry | undefined, text: string): Promise<Entry | undefined> {
 		return wait.replace(this.key, receipt, bytesOf(text), NO_SPACE);
 	}
 
-	/** Deletes the least recently used receipts of this board's kind, until one more is within their bound. */
+	/** Deletes the least recently used receipts of this board's kind of writer, until a new receipt fits their quota. */
 	private async sweep(wait: Wait): Promise<void> {
 		const kindOf = (key: Uint8Array) => KINDS.find(({ pattern }) => spellingOf(key).match(pattern));
 		const kind = kindOf(this.key);
@@ -252,7 +266,10 @@ export class Receipts {
 		}
 	}
 
-	/** @returns a receipt that may be deleted to make room, preferably this board's own. Call it only in the wait's turn */
+	/**
+	 * @returns a receipt that may be deleted to make room, preferably this board's own. Call it only while `wait` is
+	 * first in this board's line of writes
+	 */
 	async spare(wait: Wait): Promise<Entry | undefined> {
 		return (await wait.read(this.key)) ?? (await this.survey(wait, () => true)).oldest;
 	}
@@ -269,15 +286,16 @@ export class Receipts {
 		return found;
 	}
 
-	/** Sends a transaction that does no harm twice, and whose outcome does not concern the program. */
+	/** Sends a transaction that is safe to repeat, and whose outcome does not concern the program. */
 	tidy(wait: Wait, draft: Draft): Promise<boolean> {
 		return wait.insist(() => this.cluster.transaction(draft, { timeoutMs: wait.timeoutMs }));
 	}
 }
 
 /**
- * A write that the program has called. Such calls pile up in an outage, so until its turn a call is only this record
- * and its promise, without a closure or an async function. It saves slots in the ways that promised.ts lists.
+ * A call by the user's program that writes, such as `add` or `push`. Such calls pile up in an outage, so until its turn
+ * a call is only this record and its promise, without a closure or an async function. It saves slots of the JavaScript
+ * heap in the ways that promised.ts lists.
  */
 export abstract class Queued<Result> extends Wait implements Activity {
 	/** True once the call has stopped waiting in line. */
@@ -294,7 +312,7 @@ export abstract class Queued<Result> extends Wait implements Activity {
 		return make().insist();
 	}
 
-	/** Does the work in the call's turn, and sets `result`. */
+	/** Does the call's reads and writes once the board's earlier writes have ended, and sets `result`. */
 	protected abstract act(): Promise<unknown>;
 
 	/** @throws ClusterError BUSY if too many writes wait */
@@ -319,7 +337,7 @@ export abstract class Queued<Result> extends Wait implements Activity {
 		return Infinity;
 	}
 
-	/** @param reason DONE if the call has got its turn */
+	/** @param reason DONE if the call has got its turn, and otherwise why it has stopped waiting */
 	protected async run(reason: number): Promise<void> {
 		try {
 			if (reason !== DONE) throw this.error(reason);

@@ -1,13 +1,16 @@
 /**
- * A table of marks, each of which says that the store had no higher revision at some time. Old marks are thinned out, so
- * that a fixed table spans decades with the same relative error (an exponential histogram).
+ * A table of marks. A mark is a revision and a time, and says that the store had no higher revision at that time. Old
+ * marks are thinned out, so that a fixed table spans decades with the same relative error (an exponential histogram).
  */
 
-/** The gap between two marks may grow to this share of its age. With a drift of 2 %, that stays below a tenth. */
+/**
+ * The gap between two marks may grow to this fraction of their age. With a clock drift of 2 % on top, the error of an
+ * age stays below 10 %.
+ */
 const GAP_SHARE = 0.075;
-/** The size of the table. Thinning leaves at most 480 marks after ten years, which is two for each gap of GAP_SHARE. */
+/** How many marks the table holds. After ten years, thinning leaves at most 480: two for each gap of GAP_SHARE. */
 const MARKS = 512;
-/** In 32 bits, this unit lasts for 34 years. */
+/** The unit of the stored times. A 32-bit count of this unit overflows after 34 years. */
 const UNIT_MS = 250;
 const UINT32_MAX = 0xffffffff;
 
@@ -18,7 +21,7 @@ export class RevisionTimes {
 	private count = 0;
 	private base = 0;
 
-	/** Notes that the store had no higher revision at this time. It allocates nothing. */
+	/** Notes that at `timeMs` the store's revision was at most `revision`. It allocates nothing. */
 	note(revision: number, timeMs: number): void {
 		const { revisions, times } = this;
 		const last = this.count === 0 ? Infinity : this.base + revisions[this.count - 1];
@@ -34,14 +37,16 @@ export class RevisionTimes {
 		times[this.count - 1] = time;
 	}
 
-	/** @returns a time after which this revision was written; -Infinity if there is no such mark */
+	/** @returns a time after which this revision was written; -Infinity if no mark has a lower revision */
 	writtenAfterMs(revision: number): number {
 		let at = this.count - 1;
 		while (at >= 0 && this.base + this.revisions[at] >= revision) at--;
 		return at < 0 ? -Infinity : this.times[at] * UNIT_MS;
 	}
 
-	/** Drops each mark whose neighbours are close enough for their age. If that frees too little, the oldest one goes. */
+	/**
+	 * Drops each mark whose two neighbours are within GAP_SHARE of their age. If none qualifies, drops the oldest mark.
+	 */
 	private thin(now: number): void {
 		const { revisions, times } = this;
 		let kept = 1;

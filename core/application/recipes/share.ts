@@ -5,8 +5,8 @@
  *   fuse/r000000000031 = 16   has its share, because 16 + 16 is within the total of 32
  *   fuse/r000000000033 = 10   waits
  *
- * Older waiters can only leave the queue or lower their amounts, so a view that is behind never underestimates what is
- * in use (../campaign.ts).
+ * Older waiters can only leave the queue or lower their amounts, so an outdated copy of the store never underestimates
+ * what is in use (../campaign.ts).
  */
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
@@ -30,8 +30,8 @@ export interface ShareOptions extends Omit<LeadOptions, "label" | "allowManyHold
 /** This board's part in a budget. `share` returns it. */
 export interface Share extends Job {
 	/**
-	 * Lowers this board's amount, without losing its share or its turn. Reduce the load first, because another board may
-	 * get the difference at once.
+	 * Lowers this board's amount, without losing its share or its queue position. Reduce the load first, because another
+	 * board may get the difference at once.
 	 * @throws `RangeError` for a larger amount. To get more, close the share and ask again
 	 */
 	lower(amount: number): void;
@@ -42,7 +42,7 @@ type Options = Partial<ShareOptions> & Pick<ShareOptions, "total">;
 class SharedPlace extends Place {
 	private readonly total: number;
 	private amount: number;
-	/** The amount in the last request; 0 if that request has failed. */
+	/** The amount in the last write of this board's waiter key; 0 if that write has failed. */
 	private written = 0;
 
 	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: Options) {

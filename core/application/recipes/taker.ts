@@ -1,6 +1,6 @@
 /**
- * Finds the next item of a queue, and claims it. On its way it removes expired items, and sets aside those that have
- * had their tries. backoff.ts decides when an item that has failed gets another try.
+ * Finds the next item of a queue, and claims it. On its way it removes expired items, and sets aside (as dead letters)
+ * the items that have used up their tries. backoff.ts decides when an item that has failed gets another try.
  */
 import { ASIDE, CLAIM, NOTE } from "../../client/keys";
 import { keyOf, sortable } from "../../client/recipes/names";
@@ -16,11 +16,11 @@ import { boardOf, Claim, type Offer, type Terms } from "./claim";
 import { endOfForeign, itemOf, Look } from "./look";
 import type { Receipts } from "./receipts";
 
-/** The pause after a failed claim. */
+/** The pause after the claim of an item has failed because the board's lease was gone. */
 const PAUSE_MS = 500;
 /** The pause after the store had no room for a claim. It is longer, because each such refusal wears the flash. */
 const FULL_PAUSE_MS = 10_000;
-/** A refusal stays a problem for so long after the next attempt is due. */
+/** A refused write stays listed as a problem for this long after its retry is due. */
 const ATTEMPT_MS = 5000;
 export const EXPIRED = "has expired";
 
@@ -29,7 +29,10 @@ export type AnyClaim = Claim<string | Uint8Array>;
 export class Taker {
 	readonly receipts: Receipts;
 	readonly prefix: Uint8Array;
-	/** The item whose backoff this board waits for, and since when. It is kept across calls, which may time out sooner. */
+	/**
+	 * The item whose backoff this board waits for, and since when. The field outlives a call of `take`, because the call
+	 * may time out before the backoff ends.
+	 */
 	private waiting: { readonly subject: string; readonly sinceMs: number } | undefined;
 
 	constructor(receipts: Receipts, prefix: Uint8Array) {
@@ -61,7 +64,7 @@ export class Taker {
 				try {
 					const claim = "item" in found ? await this.claim(wait, found, terms) : await this.drop(wait, found);
 					if (claim instanceof Claim) return claim;
-					// The view must show what has happened to the item.
+					// Wait until the view has caught up with the leader, so that the next scan sees the item's new state.
 					const revision = await wait.revision(this.prefix);
 					await wait.until(() => view.reach(revision) || Boolean(view.refusal));
 				} catch (error) {
@@ -81,7 +84,7 @@ export class Taker {
 		}
 	}
 
-	/** Waits until there is an item to claim, or a note to delete. */
+	/** Waits until there is an item to claim, or a leftover note of a deleted item to remove. */
 	private async next(wait: Wait, view: View, terms: Terms): Promise<Offer | Entry> {
 		for (;;) {
 			const look = await this.look(wait, view, terms);
@@ -100,7 +103,7 @@ export class Taker {
 		}
 	}
 
-	/** Waits until the board has its lease, and looks at the head of the queue. */
+	/** Waits until the board has its lease, and then scans the head of the queue. */
 	private async look(wait: Wait, view: View, terms: Terms): Promise<Look> {
 		let look = undefined as Look | undefined;
 		await wait.until(() => {
@@ -115,18 +118,18 @@ export class Taker {
 		return look as Look;
 	}
 
-	/** @returns what the board takes now, if anything, and when the delayed item is due */
+	/** @returns what the board takes now, if anything, and when the item that is in backoff may be claimed */
 	private choose({ delayed, found, marks }: Look, terms: Terms): { choice: Offer | Entry | undefined; dueMs: number } {
 		if (!delayed) return { choice: found, dueMs: Infinity };
 		const { clocks, runtime } = this.receipts;
 		const { item, note } = delayed;
 		const busy = marks.map((mark) => letterOf(boardOf(mark)));
 		const { awaits, delayMs, keepsOrder } = delayOf(note, letterOf(runtime.host.id), terms, busy);
-		// The time starts again when the awaited board has finished its item, so that it can claim this one first.
+		// The delay restarts when the busy board has finished its own item, so that it can claim the delayed item first.
 		const subject = `${item.createRevision} ${note.takes} ${marks[awaits]}`;
 		if (this.waiting?.subject !== subject) this.waiting = { subject, sinceMs: runtime.nowMs };
 		const dueMs = this.waiting.sinceMs + delayMs;
-		// An item that expires before it is due must not hold up the next ones.
+		// An item that expires before its backoff ends must not hold up the items behind it.
 		const isDue = runtime.nowMs >= dueMs || (keepsOrder && clocks.hasExpired(note, dueMs));
 		if (isDue) return { choice: { ...delayed, dueMs }, dueMs };
 		return { choice: keepsOrder ? undefined : found, dueMs };
@@ -171,8 +174,9 @@ export class Taker {
 	}
 
 	/**
-	 * Removes a note and its item, unless a board has taken the item meanwhile.
-	 * @param why is printed after the key. Without it, the item must be missing already
+	 * Removes an item and its note (the key with its tries and its expiry), unless a board has taken the item meanwhile.
+	 * @param why the reason, which is printed after the item's key. Without a reason, the note is removed only if the
+	 * item is already gone
 	 */
 	async drop(wait: Wait, note: Pick<Entry, "key" | "modRevision">, why?: string): Promise<boolean> {
 		const { host } = wait.runtime;

@@ -1,6 +1,7 @@
 /**
  * Fairness among writers that read a key and then write it if it has not changed. A board with a slow link would lose
- * against a quick one every time. So the loser puts a ticket into its receipt, and the others let it go first:
+ * against a quick one every time. So the loser puts a ticket into its receipt (its idempotency record), and the other
+ * writers let the loser go first:
  *
  *   quick board   ─ write ─ write ─ write ─ write ─┤ waits           ├─ write ─
  *   slow board    ─ read ──── write, fails ──── ticket ── read ──── write, whose stamp replaces the ticket
@@ -15,7 +16,7 @@ import { ignoring, type Wait } from "../waiting";
 
 /** The first character of a receipt that holds a ticket. A mask follows, with one bit for the hash of each key. */
 export const TICKET = "?";
-/** How long a writer waits for the next ticket to be used, because its owner may have died. */
+/** The timeout for one of the writers with a ticket to make its write. A ticket's owner may have died. */
 const PATIENCE_MS = 2000;
 const POLL_MS = 50;
 /** How long a write or a conflict counts as recent. */
@@ -41,30 +42,30 @@ function foldersOf(key: Uint8Array, ownPrefix: string): Uint8Array[] {
 }
 
 export class Tickets {
-	/** When this board last lost against another writer. */
+	/** When a conditional write of this board last failed because another writer was faster. */
 	lostMs = -Infinity;
 	private gaveWayMs = -Infinity;
 	private wroteMs = -Infinity;
-	/** This board ignores tickets up to this revision, because it has waited for them in vain. */
+	/** This board ignores tickets up to this revision, because their owners did not write in time. */
 	private staleRevision = 0;
 
 	hasLost(nowMs: number): boolean {
 		return nowMs < this.lostMs + RECENT_MS;
 	}
 
-	/** If this board has recently lost a write conflict, restarts the time for which that counts as recent. */
+	/** If this board has recently lost a write conflict, treats the conflict as if it had happened just now. */
 	prolong(nowMs: number): void {
 		if (this.hasLost(nowMs)) this.lostMs = nowMs;
 	}
 
-	/** @returns true if this board has recently lost against another writer, or has waited for one */
+	/** @returns true if this board has recently lost a write conflict, or has let another writer go first */
 	isContested(nowMs: number): boolean {
 		return this.hasLost(nowMs) || nowMs < this.gaveWayMs + RECENT_MS;
 	}
 
 	/**
 	 * Waits for the writers that have a ticket for these keys now, unless this board's own ticket is older. A board that
-	 * has not written recently does not look for tickets, because it starves nobody.
+	 * has not written recently does not look for tickets, because it cannot be starving another writer.
 	 */
 	async giveWay(wait: Wait, keys: readonly Uint8Array[], receipt: Entry | undefined): Promise<void> {
 		const { runtime } = wait;
@@ -82,7 +83,7 @@ export class Tickets {
 		this.wroteMs = runtime.nowMs;
 	}
 
-	/** @returns the revisions of the tickets for these keys, up to `last` */
+	/** @returns the revisions of the tickets for these keys, up to the revision `last` */
 	private async find(wait: Wait, keys: readonly Uint8Array[], last: number): Promise<number[]> {
 		const mask = maskOf(keys);
 		const found: number[] = [];
@@ -92,7 +93,7 @@ export class Tickets {
 		};
 		const folders = foldersOf(keys[0], wait.runtime.prefix);
 		const copy = wait.runtime.side.local();
-		// A member reads its copy directly, because the promises of `Wait.list` would take much of its memory.
+		// A member reads its copy of the store directly, because the promises of `Wait.list` would take much of its memory.
 		if (copy) for (const folder of folders) for (const entry of copy.entries(folder)) visit(entry);
 		else await Promise.all(folders.map((one) => wait.list(one, visit).catch(ignoring("FORBIDDEN", "KEY_TOO_LARGE"))));
 		return found;

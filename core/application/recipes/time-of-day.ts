@@ -35,8 +35,8 @@ export interface TimeOfDay {
 	/** How many milliseconds ago a time server or `set` has given the time to some board. `Infinity` if none has. */
 	readonly ageMs: number;
 	/**
-	 * Sets the time from a source of your own, such as a battery clock. It holds on this board at once. The promise
-	 * resolves when the leader has it, and the other boards follow within a minute.
+	 * Sets the time from a source of your own, such as a battery clock. The new time applies on this board at once. The
+	 * promise resolves when the leader has the time, and the other boards follow within a minute.
 	 *
 	 * A server's answer replaces this time an hour later.
 	 * @param utcMs milliseconds since 1970
@@ -116,7 +116,7 @@ export function timeOfDay(cluster: Cluster, options: TimeOfDayOptions = {}): Tim
 	const zone = new Zone(options.zone ?? "UTC");
 	if (server !== undefined && (server.length > SERVER_LENGTH_MAX || /[^\w.-]/.test(server)))
 		throw new RangeError('the option server must be a name or an IPv4 address without a port, such as "pool.ntp.org"');
-	// All calls share one keeper, so a call in `onStart` or in a timer leaks nothing.
+	// All calls of `timeOfDay` share one `Keeper`, so a call in `onStart` or in a timer leaks nothing.
 	const known = runtime.activities.find((one) => one instanceof Keeper);
 	const keeper = known ?? runtime.begin(new Keeper(runtime));
 	const note = known ? "" : zoneNote(options.zone ?? "");

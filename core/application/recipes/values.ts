@@ -1,4 +1,4 @@
-/** Changes of a value that depend on that value: `update`, and `add` for counters. */
+/** Read-modify-write operations on one key: `update`, and `add` for counters. */
 import { TARGET_MOD_REVISION } from "../../program";
 import { DONE } from "../../reasons";
 import type { Cluster } from "../cluster";
@@ -93,8 +93,9 @@ class Update extends Change<Data | undefined> {
  * Computes a key's new value from its current value, and writes it exactly once. During an outage it waits.
  *
  * The writes of one board's recipes run one after the other. Eight may be pending, and a ninth rejects with `BUSY`. A
- * call rejects with `OUTCOME_UNKNOWN` if an answer is still missing when its time is over, the `Cluster` is closed, or
- * the board's receipt is deleted. On a member of profile A, a value of 256 bytes always fits if its key has up to 55 bytes.
+ * call rejects with `OUTCOME_UNKNOWN` if an answer is still missing when its timeout expires, the `Cluster` is closed,
+ * or the board's receipt is deleted. On a member of profile A, a value of 256 bytes always fits if its key has up to 55
+ * bytes.
  *
  * Boards that compete for a key take turns, so a slow link shuts no board out. A client whose key is limited to a
  * prefix takes turns only with the clients under that prefix, so do not let it write a shared key without a pause.
@@ -139,7 +140,10 @@ function checkAmount(amount: number): void {
 	if (!Number.isSafeInteger(amount)) throw new RangeError("the amount for a counter must be a whole number");
 }
 
-/** @returns the change that adds to a counter, whose value is decimal digits as for the recipe `Counter` */
+/**
+ * @returns a function that computes a counter's value plus `amount`. The value is decimal text, as for the recipe
+ * `Counter`
+ */
 export function adding(amount: number): (value: Uint8Array | undefined) => string {
 	checkAmount(amount);
 	return (value) => String(sumOf(value ? textOf(value) : "0", amount));
@@ -152,16 +156,16 @@ function sumOf(text: string, amount: number): number {
 }
 
 /**
- * Calls of `add` for one key that follow each other. While other boards compete for the key, this board gets a turn only
- * now and then, so it writes all waiting calls at once. Each call still gets its own sum.
+ * A batch of consecutive calls of `add` for one key. While other boards compete for the key, this board gets a turn
+ * only now and then, so it writes all waiting calls at once. Each call still gets its own sum.
  */
 class Additions extends Change<number> {
 	readonly amount: number;
-	/** The calls that have not ended, once another has joined this one or the turn has come. */
+	/** The pending calls of this batch. The field is set when a second call joins, or when the batch starts to run. */
 	declare private calls: Pick<Additions, "amount" | "resolve">[];
 	/** The results of the calls that the present write includes. */
 	declare private sums: number[];
-	/** The value of the previous write. */
+	/** The counter's value that this batch has written last. */
 	declare private written?: string;
 
 	constructor(runtime: Runtime, key: Kept, amount: number, options: CallOptions) {
@@ -169,7 +173,7 @@ class Additions extends Change<number> {
 		this.amount = amount;
 	}
 
-	/** A call with a timeout stays alone, because all calls of one write end together. */
+	/** A call with a timeout is never batched with others, because all calls of one write end together. */
 	mayJoin({ endMs, key }: Additions): boolean {
 		return this.reason === DONE && this.endMs === Infinity && endMs === Infinity && key.join() === this.key.join();
 	}
@@ -216,8 +220,8 @@ class Additions extends Change<number> {
 	}
 
 	private remove(count: number): Additions["calls"] {
-		// Count these calls as pending a moment longer. Their callers may add again at once, and a busy writer needs a
-		// ticket.
+		// Count these calls as pending a moment longer. Their callers may add again at once, and only a board with several
+		// pending calls asks in advance for priority over other writers (tickets.ts).
 		void Promise.resolve().then(() => this.receipts.dismiss(count));
 		return this.calls.splice(0, count);
 	}

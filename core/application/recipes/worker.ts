@@ -6,7 +6,7 @@ import { OUTLASTING, Wait } from "../waiting";
 import type { Terms } from "./claim";
 import type { AnyClaim, Taker } from "./taker";
 
-/** The pause after the cluster has refused the worker itself, for example for lack of rights. */
+/** The pause after the cluster has refused a worker's request for an item, for example for lack of rights. */
 const REFUSED_PAUSE_MS = 60_000;
 
 export class Worker implements Activity {

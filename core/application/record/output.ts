@@ -12,7 +12,7 @@ export class RecordedOutput extends RestingOutput {
 	override readonly record: OutputRecord;
 	readonly job: Campaign;
 	private readonly writer: RecordWriter;
-	/** The pin's deadline; 0 while it is off. */
+	/** The time at which the pin switches off by itself unless it is driven again; 0 while the pin is off. */
 	private onUntilMs = 0;
 	private countedMs = 0;
 	private isRetired = false;
@@ -37,7 +37,7 @@ export class RecordedOutput extends RestingOutput {
 		return this.job.options.allowManyHoldersAfterMs === undefined;
 	}
 
-	/** True if the watch has seen all older waiters leave. */
+	/** True if this board is first in the job's queue, as its `RecordWatch` has last read the queue. */
 	get isFirst(): boolean {
 		const { front } = this.writer.watch;
 		return front > 0 && front === this.job.place.position;
@@ -47,7 +47,7 @@ export class RecordedOutput extends RestingOutput {
 		return this.outputs.runtime.nowMs < this.onUntilMs;
 	}
 
-	/** What the record should say. It is "on" also while the pin only waits for the record. */
+	/** The state that the record should have. It is already "on" while the pin only waits for the record to say so. */
 	get aim(): OutputState {
 		if (this.isOn || (this.isWanted && this.endMs === 0 && this.outputs.untilMs !== 0)) return "on";
 		return this.restMs > 0 && this.outputs.runtime.nowMs < this.restedMs ? "resting" : "off";
@@ -82,7 +82,8 @@ export class RecordedOutput extends RestingOutput {
 	}
 
 	/**
-	 * Counts the starts and the running time. The time ends at the pin's deadline, where it went off if the program hung.
+	 * Counts the starts and the running time. If the program has hung, the running time counts only up to the pin's
+	 * deadline, when the pin switched off by itself.
 	 * @param untilMs the pin's next deadline
 	 */
 	private count(untilMs: number): void {

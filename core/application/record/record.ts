@@ -1,27 +1,29 @@
 /**
- * An output that keeps a record: one key says whether the output is on, and counts its starts and its time on. A new
- * holder then waits only for the remainder of the rest:
+ * An output that keeps a record: one key says whether the output is on, and counts its starts and its running time. A
+ * new holder of the job then waits only for the remainder of the rest (the minimum off time):
  *
  *   record    off │ on                │ resting                      │ on
  *   board 1         ╞═══ pin ═══╡ writes      ✗ dies
  *   board 2                             ├─ sees it ─ rest ─────────┤   ╞═══ pin ═══
  *
- * Here "off" includes "resting". The numbers in brackets are mutants. While the record says "off", the pins of all boards
- * that keep it are low, because:
+ * Here "off" includes "resting". The numbers in brackets name mutation tests. While the record says "off", the pins of
+ * all boards that keep the record are low, because:
  *
  * 1. A pin rises only when its board has seen that it is first in the queue (430), and that the record does not say "off"
- *    (430b). No "off" of its own may be under way (430c). Each write expects one version of the record (430d), so
- *    that danger ends with the next version. A missing record stops no pin, so none is created as "off" (430e).
+ *    (430b). No write of "off" by this board may be under way (430c). Each write expects one version of the record
+ *    (430d), so a delayed "off" cannot be applied once the next version exists. A missing record keeps no pin low, so a
+ *    record is never created as "off" (430e).
  * 2. A board writes "off" only while its pin is low. The write is applied only while that board is first in the queue
  *    (431), or the queue is empty (431b). All earlier holders have stopped by then (../campaign.ts).
  * 3. A waiter enrols to say that it follows these rules. It does so only after all older waiters (432), and no older one
- *    can appear later. So one number, `enrolled`, names all of them.
+ *    can appear later. So one queue position, `enrolled`, names all enrolled waiters.
  *
- * A board counts a rest from the time at which it saw "off" itself, by its own clock. So a late copy only lengthens a
- * rest, and a boot means a whole one (433). The board begins again whenever a pin may have been high:
+ * A board counts a rest from the time at which it saw "off" itself, by its own clock. So a lagging copy of the store
+ * only lengthens a rest, and after a boot the board waits for a whole rest (433). The board restarts the rest whenever
+ * a pin may have been high:
  *
- * 4. The record has said anything else, however briefly (433b).
- * 5. The board has missed changes, as with a snapshot (433c).
+ * 4. The record has said anything but "off", however briefly (433b).
+ * 5. The board has missed changes, as when it installs a snapshot (433c).
  * 6. A waiter that has not enrolled may have held the job (433d), however briefly (433e). Its program may lack the record.
  *
  * A job with `allowManyHoldersAfterMs` cannot follow rule 1 (434). So it neither enrols (434b) nor shortens a rest (434c).
@@ -40,11 +42,11 @@ import { type OutputState, presentState } from "./value";
 import { RecordWatch } from "./watch";
 import { RecordWriter } from "./writer";
 
-/** A running output saves its time this often. */
+/** While an output is on, its running time is written to the record this often. */
 const SAVE_MS = 60_000;
 /**
- * The rate limit for writes that are not urgent. Urgent ones need none, as each follows an "off" or a change of the
- * queue.
+ * The rate limit for writes of the record that are not urgent. Urgent writes need no limit, because each follows an
+ * "off" or a change of the job's queue.
  */
 const BURST = 6;
 const PAUSE_MS = 20_000;
@@ -56,7 +58,7 @@ class Recorder implements Activity, OutputMaker {
 	private readonly writer: RecordWriter;
 	private readonly writes = new TokenBucket(PAUSE_MS);
 	private output: RecordedOutput | undefined = undefined;
-	/** The queue position at which this board has last been first. */
+	/** The queue position that this board had when it last held the job. */
 	private heldAt = 0;
 
 	constructor(runtime: Runtime, watch: RecordWatch) {
@@ -85,7 +87,7 @@ class Recorder implements Activity, OutputMaker {
 		return true;
 	}
 
-	/** True if the key has a value of somebody else, which must not be overwritten. */
+	/** True if the record's key holds a value that is not a record. That value must not be overwritten. */
 	private get isTaken(): boolean {
 		return this.watch.modRevision > 0 && !this.watch.value;
 	}
@@ -120,7 +122,7 @@ class Recorder implements Activity, OutputMaker {
 
 	turn(nowMs: number): number {
 		const { output, runtime, watch } = this;
-		// After a change, ask for another turn, because the job may already have run in this one and missed the change.
+		// After a change, ask for another turn, because the job may already have run in this turn and missed the change.
 		if (watch.look(runtime.view(watch.prefix), nowMs)) runtime.host.wake();
 		if (output && runtime.isReady && !this.isOver && !this.isTaken && this.writer.settle()) this.save(output, nowMs);
 		return Infinity;

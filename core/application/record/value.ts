@@ -1,5 +1,5 @@
 /**
- * The value of an output's record (record.ts). It always has 64 bytes, so that a full store can overwrite it:
+ * The value of an output's record (record.ts). It always has 64 bytes, so that it can be overwritten in a full store:
  *
  *   resting 0000000012 starts 0000003600 s 00000000002a 00000000002f
  *   state                     time on      holder       enrolled
@@ -17,7 +17,7 @@ export interface RecordValue {
 	readonly enrolled: number;
 }
 
-/** What people see of a record. Without a record, the figures are missing. */
+/** An output's record as it is shown to people. If no record is stored, `hours` and `starts` are missing. */
 export interface OutputReading {
 	readonly state: OutputState;
 	readonly hours?: number;
@@ -50,7 +50,8 @@ export function isOff(state: OutputState | undefined): boolean {
 }
 
 /**
- * A state counts only while its writer holds the job. "Off" also counts while nobody does.
+ * The stored state is valid only while the board that wrote it holds the job. "Off" is also valid while no board holds
+ * the job.
  * @param front the queue position of the job's oldest waiter; 0 if there is none
  */
 export function presentState(value: RecordValue | undefined, front: number): OutputState {

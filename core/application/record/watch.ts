@@ -14,11 +14,11 @@ export class RecordWatch implements Listener {
 	value: RecordValue | undefined = undefined;
 	/** The modification revision of the record's key; 0 if the key is missing. */
 	modRevision = 0;
-	/** The positions of the job's waiters, the oldest first. */
+	/** The queue positions of the job's waiters, the oldest first. */
 	queue: number[] = [];
 	/** Since when the output is certainly off, by this board's clock; Infinity if it may be on. */
 	offSinceMs = Infinity;
-	/** All fields are as of this revision. */
+	/** The store's revision at which the record and the queue were last checked. */
 	revision = NO_STATE;
 	leaseIdMax = 0;
 	private leaseChanges = 0;
@@ -34,7 +34,7 @@ export class RecordWatch implements Listener {
 		return this.prefix.subarray(0, -1);
 	}
 
-	/** The queue position of the holder; 0 if there is none. */
+	/** The queue position of the job's holder; 0 if there is none. */
 	get front(): number {
 		return this.queue.length > 0 ? this.queue[0] : 0;
 	}
@@ -44,8 +44,8 @@ export class RecordWatch implements Listener {
 		const { changes, revision } = view;
 		if (revision === NO_STATE) return false;
 		this.leaseIdMax = view.leaseIdMax;
-		// Read the queue again when leases change. A waiter whose key was overwritten leaves with its lease, without a
-		// deletion.
+		// Read the queue again when leases change. A waiter whose key was overwritten leaves the queue when its lease ends,
+		// and no deletion of its key reports that.
 		this.isOutdated = changes - revision !== this.leaseChanges;
 		if (revision !== this.revision && !view.replay(this.prefix, this.revision, this)) {
 			this.offSinceMs = Infinity;
@@ -75,8 +75,8 @@ export class RecordWatch implements Listener {
 	}
 
 	/**
-	 * Reads the job's queue. Call it before `readRecord`, because only the old record tells whether departed waiters kept
-	 * it.
+	 * Reads the job's queue. Call it before `readRecord`, because only the old record tells whether the waiters that have
+	 * left had enrolled to keep the record up to date.
 	 */
 	private readQueue(view: View): void {
 		const before = this.queue;

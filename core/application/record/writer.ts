@@ -1,4 +1,6 @@
-/** Writes an output's record. Each write adds the time and the starts that this board has counted, at most once. */
+/**
+ * Writes an output's record. Each write adds the running time and the starts that this board has counted, at most once.
+ */
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
 import { EXCLUDING, leaseIdBound, waiterRange } from "../../client/keys";
@@ -19,7 +21,10 @@ import type { RecordWatch } from "./watch";
 const REFUSED_MS = 30_000;
 const BLANK: RecordValue = Object.freeze({ state: "unknown", starts: 0, seconds: 0, holder: 0, enrolled: 0 });
 
-/** The time and the starts to add to one version of the record. Each retry adds the same, and at most one is applied. */
+/**
+ * The running time and the starts to add to one version of the record. Each retry adds the same amounts, and at most
+ * one retry is applied.
+ */
 interface Addition {
 	readonly base: RecordValue;
 	readonly modRevision: number;
@@ -36,7 +41,7 @@ export class RecordWriter extends BackgroundRequest {
 	/** The revisions of the record that this board's last write, and its last write of "off", were conditional on. */
 	private triedRevision = 0;
 	private offRevision = 0;
-	/** The cluster's revision at the last answer. */
+	/** The store's revision in the answer to this board's last write of the record. */
 	private answered = 0;
 	private addition: Addition | undefined = undefined;
 	private program: Uint8Array | undefined = undefined;
@@ -50,17 +55,17 @@ export class RecordWriter extends BackgroundRequest {
 		return `outputRecord("${textOf(this.watch.key)}")`;
 	}
 
-	/** True if the record does not say "off", and no write of this board can still make it say so. */
+	/** True if the record does not say "off", and no write of this board can still change the record to "off". */
 	get allowsOn(): boolean {
 		const { modRevision, value } = this.watch;
 		return !value || (!isOff(value.state) && modRevision > this.offRevision);
 	}
 
-	/** Takes the outcome of the last write from the record. @returns true if the next write may follow */
+	/** Infers from the stored record whether the last write was applied. @returns true if the next write may start */
 	settle(): boolean {
 		const { addition, watch } = this;
 		if (this.isUnderWay || watch.revision < this.answered) return false;
-		// Forget a refusal once the record has changed, because another board may have found room to create it.
+		// Forget a refusal once the record has changed, because another board may have found room to create the record.
 		if (this.refusal !== DONE && watch.modRevision !== this.triedRevision) {
 			this.refusal = DONE;
 			this.dueMs = 0;
@@ -68,8 +73,8 @@ export class RecordWriter extends BackgroundRequest {
 		if (!addition || (addition.mayBeApplied && addition.modRevision === watch.modRevision)) return true;
 		const { base, mayBeApplied, seconds, starts } = addition;
 		const now = watch.value ?? BLANK;
-		// If the counters have grown enough, assume that this write was applied. It may have been another board's, but
-		// counting too little is better than counting twice.
+		// If the counters have grown enough, assume that this write was applied. The growth may come from another board's
+		// write, but counting too little is better than counting twice.
 		if (mayBeApplied && now.seconds >= base.seconds + seconds && now.starts >= base.starts + starts) {
 			this.unsavedMs -= 1000 * seconds;
 			this.unsavedStarts -= starts;
@@ -106,7 +111,7 @@ export class RecordWriter extends BackgroundRequest {
 		return true;
 	}
 
-	/** Lets the write fail if another board may hold the job by then. */
+	/** Adds a condition that makes the write fail if another board may hold the job when the write is applied. */
 	private fence(draft: Draft, place: Place): void {
 		const { front, leaseIdMax, name, revision } = this.watch;
 		const [from, to] = waiterRange(name, EXCLUDING, leaseIdBound(leaseIdMax));

@@ -5,25 +5,25 @@ import { Division, type Limit, type Waiter } from "./division";
 import type { Totals } from "./totals";
 
 /**
- * Without the option `tolerance`, an excess must be above both 10 % of the total and 2 units, to rule out a meter's
- * error.
+ * Without the option `tolerance`, a load counts as drawing too much only if its excess is above both 10 % of the total
+ * and 2 units, to rule out a meter's error.
  */
 const CLEAR_SHARE = 0.1;
 const CLEAR_AMOUNT = 2;
 
 export class Allocation {
 	fair = 0;
-	/** The board's claim if all claims on its limits fit, and otherwise 0. */
+	/** The board's claim if the claims of all boards fit into each limit that its load uses, and otherwise 0. */
 	granted = 0;
-	/** Until when the totals are fresh. */
+	/** Until when the stored totals are younger than `maxAgeMs`. */
 	freshUntilMs = 0;
-	/** The revision and `View.changes` at the last review. */
+	/** The store's revision and `View.changes` at the last call of `review`. */
 	revision = 0;
 	changes = 0;
 	/** A load clearly overloads a limit if it is above `overload`, and more than `margin` above its own amount. */
 	private overload = Infinity;
 	private margin = 0;
-	/** A fingerprint of the waiters and their demands at the last review, to detect a change. */
+	/** A fingerprint of the waiters and their demands at the last call of `review`, to detect a change. */
 	private demand = "";
 
 	/** Resets the allocation, as when the board has lost its place in the queue and so knows nothing of the other loads. */
@@ -38,7 +38,7 @@ export class Allocation {
 	}
 
 	/**
-	 * Computes the division again, after the store has changed.
+	 * Divides the budget among the boards again, after the store has changed.
 	 * @returns an amount to which the board must lower first, because a total may have been lower since the last review
 	 */
 	review(view: View, { name, position }: ClaimPlace, limits: readonly Limit[], totals: Totals): number {

@@ -6,45 +6,49 @@
  *   fuse/r000000000033 = 10 of 6-16, board 3     waits, because the claims are 36 of 32
  *   fuse/total = 32
  *
- * Loads that obey never exceed the total by more than their tolerances, under these conditions. Each names its mutants
- * (scripts/verify/mutants):
+ * Loads that obey never exceed the total by more than their tolerances, under these conditions. The numbers in brackets
+ * name the mutation tests of each condition (scripts/verify/mutants):
  *
  * 1. A load is within its board's claim or its safe amount. A claim falls only after the program has confirmed the lower
- *    amount (350), a confirmation does not count while the load may still be rising (350b), and the outputs go off if it
- *    is late (350c).
- * 2. A board raises its amount only to a claim that it has written, and only if its copy has that write (350d), and shows
- *    that all claims and safe amounts fit into the total (350e, 350f). Of all boards that have raised, the one with the
- *    latest copy has seen the claims of the others. So the loads fit.
+ *    amount (350), a confirmation does not count while the load may still be rising (350b), and the outputs go off if
+ *    the confirmation is late (350c).
+ * 2. A board raises its amount only to a claim that it has written, and only if its copy of the store has that write
+ *    (350d), and shows that all claims and safe amounts fit into the total (350e, 350f). Of all boards that have
+ *    raised, the one with the latest copy has seen the claims of the others. So the loads fit.
  * 3. A claim outlasts its load. A board that cannot renew lowers to its safe amount (350g), while the cluster keeps its
- *    lease for the response time longer (350h). The board does not revoke it meanwhile (350m), nor at its next boot (350i).
- * 4. A waiter of `share` counts if it is older (350j). A younger one does not start, because a claim is no number.
+ *    lease for the response time longer (350h). The board does not revoke the lease meanwhile (350m), nor at its next
+ *    boot (350i).
+ * 4. A waiter of `share` counts if it is older (350j). A younger one does not start, because it cannot parse a claim as
+ *    a number, and takes it for the whole budget.
  *
- * When the total falls, the claims exceed it, so by 2 nobody who knows of that raises. The loads fit again after the
- * lease and the response time:
+ * When the total falls, the claims exceed it, so by condition 2 no board that knows the new total raises its amount.
+ * The loads fit again after the lease and the response time:
  *
- * 5. A board relies on a renewal only once its copy has the revision of that answer (350k). So within the lease, it sees
- *    the new total or falls back by 3.
+ * 5. A board relies on a renewal only once its copy has the revision in the renewal's answer (350k). So within the
+ *    lease, it sees the new total or falls back as in condition 3.
  * 6. Boards that see the new total with the same waiters lower to fair amounts, which add up to it. A board that has
  *    missed that state could compute another division. It lowers to what the claims of the others leave instead (350l).
  *
  * With several limits, 1 to 6 hold for each of them:
  *
- * 7. One key has a load's claim on all its limits, so it never holds some and waits for others. A raise needs room on each
- *    (351), and a safe amount counts only if each has it (351b). A claim on unknown limits counts on all (351c).
- * 8. A fair amount depends on all totals. So for 6, a board that finds several changed lowers for each state in between
- *    (351d).
+ * 7. One key has a load's claim on all its limits, so a load never holds some limits while it waits for others. A raise
+ *    needs room on each (351), and a safe amount counts only if each limit lists it (351b). A claim on unknown limits
+ *    counts on all (351c).
+ * 8. A fair amount depends on all totals. So for condition 6, a board that finds several totals changed lowers for each
+ *    intermediate state (351d).
  *
  * Loads and meters may fail:
  *
- * 9. A reading confirms an amount only within the tolerance (352). The end of a rest counts as a raise for 1 (352b).
+ * 9. A reading confirms an amount only within the tolerance (352). For condition 1, the end of an output's minimum off
+ *    time counts as a raise (352b).
  * 10. A load that reads higher for the response time loses its outputs (352c), also if it pauses in between (352d) or the
- *    program hangs meanwhile (352e). It then stays away for ten times as long or more (352f). Without a tolerance, a
- *    confirmation may be a mere upper bound, so it counts only if it clearly overloads a limit (352g).
- * 11. A board relies on a total only while it is fresh, and then falls back as in 3 (352h).
+ *    program hangs meanwhile (352e). The load is then locked out for ten times as long or more (352f). Without a
+ *    tolerance, a confirmation may be a mere upper bound, so it counts only if it clearly overloads a limit (352g).
+ * 11. A board relies on a total only while it is fresh, and then falls back as in condition 3 (352h).
  *
  * Two boards may have one id, and the division has room for only one of them:
  *
- * 12. A board that has proof of its successor lowers to 0, and then leaves the queue (succession.ts).
+ * 12. A board that has proof that another board has replaced it lowers to 0, and then leaves the queue (succession.ts).
  */
 
 import { OPERATIONS_LEVEL } from "../../../level";
@@ -65,9 +69,9 @@ import { Load } from "./load";
 import { isReplaced, wasReplaced } from "./succession";
 import { Totals } from "./totals";
 
-/** How often the deadline is extended at which the outputs switch off by themselves. */
+/** How often the board extends the deadline at which the share's outputs switch off by themselves. */
 const TURN_MS = 250;
-/** After running for so long, a board that has failed begins with the shortest backoff again. */
+/** Once a share has run for this long without a failure, its backoff is reset to the shortest. */
 const PROVEN_MS = 600_000;
 /** A meter counts as silent after this long without a reading. After twice this time, that is reported as a problem. */
 const SILENT_MS = 15_000;
@@ -77,7 +81,7 @@ export interface FairTerms {
 	readonly least: number;
 	readonly most: number;
 	readonly limits: readonly Limit[];
-	/** The limits of this load. */
+	/** The limits that this board's load draws from. */
 	readonly uses: readonly Limit[];
 	readonly tolerance: number | undefined;
 	readonly seconds: number;
@@ -140,7 +144,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	override problem(): Finding | undefined {
 		if (this.terms.tolerance !== undefined && this.isOpen) this.watchMeter();
 		const found = this.totals.problem(this.allocation.freshUntilMs);
-		// A refused write takes precedence over STALE_TOTAL, because lower cluster levels do not list STALE_TOTAL at all.
+		// A refused write takes precedence over STALE_TOTAL, because a cluster at a level below SITE_LEVEL does not list
+		// STALE_TOTAL at all.
 		return found?.code === "SHARE_TOTAL" ? found : (super.problem() ?? found);
 	}
 
@@ -167,7 +172,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		return nowMs < this.trustedUntilMs ? Math.min(dueMs, this.trustedUntilMs) : dueMs;
 	}
 
-	/** `onAmount` takes the place of `onStart`. */
+	/** Does nothing, because a fair share calls `onAmount` instead of `onStart`. */
 	protected override announce(): void {}
 
 	protected override isWilling(nowMs: number): boolean {
@@ -189,7 +194,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		return amount;
 	}
 
-	/** What the board may use without a majority. */
+	/** The amount that this board's load may use without a majority. */
 	private get floor(): number {
 		if (!this.earlier?.isStopping) this.earlier = undefined;
 		return this.earlier ? 0 : Math.min(this.safeAmount, this.most);
@@ -218,11 +223,11 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		return Math.min(load.confirmByMs, followedMs, this.excess?.overflowsMs ?? Infinity);
 	}
 
-	/** Follows the lease and the store. */
+	/** Recomputes the board's fair amount from the store, and `trustedUntilMs` from the lease and the totals' age. */
 	private follow(nowMs: number): void {
 		const { allocation, place } = this;
 		const { lease } = place;
-		// Do not backdate the end of the board's allowance, because the load's time to ramp down counts from that end.
+		// Never move `trustedUntilMs` back into the past, because the load's time to ramp down counts from it.
 		const endedMs = Math.min(this.trustedUntilMs, nowMs);
 		if (nowMs >= place.firstUntilMs) {
 			this.trustedUntilMs = endedMs;
@@ -236,7 +241,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		if (hasNews) this.lowerTo(bound, nowMs);
 	}
 
-	/** @returns the given time, or an earlier one if the present amount depends on the lease */
+	/** @returns `timeMs`, but at most `trustedUntilMs` if the load has more than its safe amount */
 	private reliedUntilMs(timeMs: number): number {
 		return this.amount > this.safeAmount ? Math.min(timeMs, this.trustedUntilMs) : timeMs;
 	}
@@ -247,7 +252,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		this.needsLease = isNeeded;
 	}
 
-	/** Lowers the amount at once, and raises it as far as that is safe. */
+	/** Moves the load's amount towards its fair amount: down at once, and up only as far as is safe. */
 	private adjust(nowMs: number): void {
 		if (this.isLeaving || !this.isWilling(nowMs)) return this.amount > 0 ? this.tell(0, nowMs) : undefined;
 		const fair = nowMs < this.trustedUntilMs ? Math.min(this.allocation.fair, this.most) : 0;
@@ -264,7 +269,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 
 	private tell(amount: number, nowMs: number): void {
 		this.load.change(amount, amount < this.amount ? this.reliedUntilMs(nowMs) : nowMs);
-		// After an exception, the load may still have its old limit.
+		// If `onAmount` fails, the load may still have its old amount, so switch the load off.
 		const onEnd = (hasSucceeded: boolean, error?: unknown) => {
 			if (!hasSucceeded && this.load.used > 0) this.stopAtOnce(error);
 		};

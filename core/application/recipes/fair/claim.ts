@@ -4,8 +4,8 @@
  *   10 of 6-16, board 2               on all limits
  *   10 of 6-16, board 2, on L1 L2
  *
- * A board that cannot read a value takes it for the whole budget. So does `share` with both forms, and release 0.5.0 with
- * the second.
+ * A board that cannot parse a value treats it as a claim of the whole budget. `share` cannot parse either form, and
+ * release 0.5.0 cannot parse the second.
  */
 import type { Call } from "../../../client/call";
 import type { Client } from "../../../client/client";
@@ -17,18 +17,20 @@ import { waitersIn } from "../../job/waiters";
 import type { Entry, View } from "../../view";
 import type { Claims, Limit, Waiter } from "./division";
 
-/** A board may write its claim so many times in a row, and then once in WRITE_MS. A late write only delays a raise. */
+/**
+ * A board may write its claim this many times in a row, and then once in WRITE_MS. A late write only delays a raise.
+ */
 const WRITES_AT_ONCE = 10;
 const WRITE_MS = 20_000;
 
-/** A claim without names, or with a name that this board does not know, may draw from any limit. */
+/** A claim that names no limits, or names a limit that this board does not know, may draw from any limit. */
 function limitsNamed(text: string | undefined, limits: readonly Limit[]): readonly Limit[] {
 	const names = text?.split(" ");
 	const named = limits.filter(({ name }) => names?.includes(name));
 	return named.length === names?.length ? named : limits;
 }
 
-/** @param position of this board's waiter */
+/** @param position the queue position of this board's waiter */
 export function readClaims(view: View, name: Uint8Array, position: number, limits: readonly Limit[]): Claims {
 	const waiters: Waiter[] = [];
 	let foreign = 0;
@@ -53,11 +55,11 @@ interface Claimant {
 }
 
 export class ClaimPlace extends Place {
-	/** The share that owns this place. It sets the field before its first turn. */
+	/** The fair share that owns this key in the queue. The share sets this field in its constructor. */
 	declare claimant: Claimant;
-	/** The revision of the last write; Infinity until that has succeeded. */
+	/** The revision of the last write of this board's claim; Infinity until that write has succeeded. */
 	writtenRevision = Infinity;
-	/** After leaving the queue, the board stays away at least until then. */
+	/** After leaving the queue, the board does not enter it again before this time. */
 	barredUntilMs = 0;
 	private writtenClaim = 0;
 	private writtenMost = 0;

@@ -16,20 +16,20 @@ export interface Limit {
 
 export interface Waiter {
 	readonly position: number;
-	/** The board uses no more than this. */
+	/** The amount that the waiter's board has reserved. Its load uses no more than this. */
 	readonly claim: number;
 	readonly least: number;
 	readonly most: number;
 	readonly board: number;
-	/** The limits that its load draws from. */
+	/** The limits that this waiter's load draws from. */
 	readonly uses: readonly Limit[];
 }
 
-/** The queue at one revision, as one of its waiters sees it. */
+/** The queue of a budget at one revision, as one of its waiters sees it. */
 export interface Claims {
 	/** The waiters of `fairShare`, the oldest first. */
 	readonly waiters: readonly Waiter[];
-	/** What other kinds of waiters may use of each limit. Infinity if one of them cannot be read. */
+	/** How much of each limit the older waiters of `share` may use. Infinity if a waiter's value cannot be parsed. */
 	readonly foreign: number;
 }
 
@@ -41,7 +41,7 @@ function within({ least, most }: Waiter, level: number): number {
 	return Math.max(least, Math.min(level, most));
 }
 
-/** @returns the highest whole number in a range that fits, or the lowest if none does */
+/** @returns the highest whole number from `from` to `to` for which `fits` is true; `from` if there is none */
 function highest(from: number, to: number, fits: (level: number) => boolean): number {
 	let level = from;
 	let tooHigh = to + 1;
@@ -70,7 +70,10 @@ export class Division {
 		return Math.min(...uses.map((limit) => this.left(limit, this.claims.waiters, ({ claim }) => claim)));
 	}
 
-	/** @returns what the others' claims leave of a limit, without room for safe amounts or for unreadable waiters */
+	/**
+	 * @returns what the other boards' claims leave of a limit. Safe amounts and waiters whose values cannot be parsed are
+	 * not subtracted
+	 */
 	roomOf(own: Waiter, limit: Limit): number {
 		const { foreign, waiters } = this.claims;
 		const others = waiters.filter((waiter) => waiter !== own && waiter.uses.includes(limit));
@@ -83,7 +86,7 @@ export class Division {
 
 	/**
 	 * Max-min fairness by progressive filling: all amounts rise to one level, each within its own range. When a limit is
-	 * full, its loads stay where they are, and the others rise further.
+	 * full, its loads keep their amounts, and the other loads rise further.
 	 * @returns the fair amount of a waiter; 0 if it must wait
 	 */
 	fairOf(own: Waiter): number {
@@ -120,7 +123,7 @@ export class Division {
 		return admitted;
 	}
 
-	/** @returns what is left of a limit. Each of its safe amounts counts, whether that board waits for the limit or not */
+	/** @returns what is left of a limit. Each safe amount is subtracted, even if its board is not in the queue */
 	private left(limit: Limit, waiters: readonly Waiter[], amountOf: (waiter: Waiter, at: number) => number): number {
 		const { safe } = limit;
 		const present: number[] = [];

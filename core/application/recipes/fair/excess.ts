@@ -1,28 +1,29 @@
 /**
  * The time for which a load has drawn too much, as a leaky bucket. A short peak is forgiven, but a load cannot escape by
- * obeying for a moment now and then. An overflow bars the load for a while, and is the problem LOAD_EXCEEDS.
+ * obeying for a moment now and then. An overflow locks the load out for a while, and is reported as the problem
+ * LOAD_EXCEEDS.
  */
 import type { Finding } from "../../../wire/problems";
 import { doubled } from "../../background-request";
 import type { ProblemSource } from "../../problems/sources";
 
-/** The bucket empties so many times more slowly than it fills. */
+/** The bucket empties this many times more slowly than it fills. */
 const LEAK = 10;
 const BAR_MS_MIN = 60_000;
 const BAR_MS_MAX = 960_000;
-/** An overflow is forgotten so long after the load was allowed to return. */
+/** This long after a load's lockout has ended, the problem clears and the next lockout is the shortest again. */
 const PROBATION_MS = 600_000;
 
 export class Excess implements ProblemSource, Finding {
 	readonly code = "LOAD_EXCEEDS";
 	readonly name: string;
 	text = "";
-	/** When the last overflow is forgotten. */
+	/** When the problem of the last overflow clears, and the length of the lockout is reset. */
 	untilMs = 0;
-	/** When the bucket overflows; Infinity while the load obeys. */
+	/** When the leaky bucket will overflow; Infinity while the load stays within its amount. */
 	overflowsMs = Infinity;
 	private readonly capacityMs: number;
-	/** When the bucket is empty, if the load obeys. */
+	/** When the leaky bucket will be empty, if the load stays within its amount. */
 	private emptyMs = 0;
 	private barMs = 0;
 
@@ -31,7 +32,7 @@ export class Excess implements ProblemSource, Finding {
 		this.capacityMs = capacityMs;
 	}
 
-	/** Notes whether the load draws too much from now on. An overflow that is already due stays. */
+	/** Notes whether the load draws too much from now on. That cannot cancel an overflow whose time has come. */
 	note(isTooHigh: boolean, nowMs: number): void {
 		const { capacityMs, emptyMs, overflowsMs } = this;
 		if (isTooHigh === overflowsMs < Infinity || nowMs >= overflowsMs) return;
@@ -41,8 +42,8 @@ export class Excess implements ProblemSource, Finding {
 
 	/**
 	 * Takes note of an overflow, and empties the bucket.
-	 * @param isOn false if the load draws although its outputs are off, so that there is nothing to bar
-	 * @returns when the load may return
+	 * @param isOn false if the load draws although its outputs are off, so that there is nothing to lock out
+	 * @returns when the load's lockout ends
 	 */
 	overflow(text: string, isOn: boolean, nowMs: number): number {
 		if (nowMs >= this.untilMs) this.barMs = 0;

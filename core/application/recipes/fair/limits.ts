@@ -2,7 +2,7 @@
 import { checkOptions, checkRange, WEEK_MS } from "../../data";
 import { type Limit, type SafeAmounts, sumOf } from "./division";
 
-/** With these bounds, a claim fits into a value of each profile. */
+/** With these bounds, a board's claim with the names of its limits fits into one value in every profile. */
 const LIMITS_MAX = 8;
 const NAME_LENGTH_MAX = 16;
 const MEMBER_ID_MAX = 255;
@@ -73,7 +73,7 @@ export function checkLeast({ name, safe, total }: Limit, id: number, least: numb
 	checkRange(least, `least${where(name)}`, 1, total);
 	if (safe[id] < least)
 		throw new RangeError(`the safe amount of board ${id}${where(name)} is below its least amount of ${least}`);
-	// A blank board has no id yet.
+	// A board that has not joined a cluster yet has the id 0, and is not checked.
 	if (id !== 0 && safe[id] === undefined && left < least)
 		throw new RangeError(
 			`the safe amounts${where(name)} leave board ${id} only ${left}, which is below its least amount`,

@@ -1,11 +1,11 @@
 /** What a board knows about a load that follows its limit slowly, such as a car at a charger. */
 
-/** The last part of the response time, which is reserved for the program's call of `confirm`. */
+/** The last part of a load's response time (`followSeconds`), which is reserved for the program's call of `confirm`. */
 const CONFIRMING_MS = 500;
-/** After such a pause between two turns, the program has missed measurements. */
+/** If two turns of the event loop are further apart than this, the program has hung and missed measurements. */
 const BLOCKED_MS = 1000;
 
-/** A lowering that the program has not confirmed yet. */
+/** A reduction of the load's amount that the program has not confirmed yet. */
 interface Step {
 	readonly from: number;
 	readonly to: number;
@@ -13,22 +13,22 @@ interface Step {
 }
 
 export class Load {
-	/** The limit that the program was told last. */
+	/** The amount that the load may use, as last passed to `onAmount`. */
 	amount = 0;
 	/** The response time: how long the load may take to follow a new limit. */
 	readonly followMs: number;
-	/** What the program has confirmed last. */
+	/** The consumption that the program has last passed to `confirm`. */
 	reading = 0;
 	private readonly tolerance: number;
-	/** What the program has confirmed since the amount changed, and when. */
+	/** The consumption last passed to `confirm` since the amount changed (Infinity if none), and the time of the call. */
 	measured = Infinity;
 	measuredMs = 0;
 	private settledMs = 0;
-	/** The lowerings that are not confirmed yet, the oldest first. */
+	/** The reductions of the amount that the program has not confirmed yet, the oldest first. */
 	private readonly steps: Step[] = [];
-	/** Until then, the load may still be on its way up, so a low measurement proves nothing. */
+	/** Until this time, the load may still be ramping up, so a low measurement proves nothing. */
 	private risesUntilMs = 0;
-	/** When the response time of the last confirmed lowering ends. */
+	/** When the response time for the last confirmed reduction of the amount ends. */
 	private fallsUntilMs = 0;
 
 	constructor(followMs: number, tolerance: number) {
@@ -46,15 +46,16 @@ export class Load {
 	}
 
 	/**
-	 * Checks the last reading. Just after a lowering it allows three tolerances: a meter that reads low can confirm a
-	 * load that is still two tolerances too high, and its next reading can err upwards by a third.
+	 * Checks the last reading. Just after a reduction, the reading may exceed the amount by three tolerances: a meter
+	 * that reads low can confirm a load that is still two tolerances too high, and its next reading can be one more
+	 * tolerance too high.
 	 * @returns true if the reading is too high, or is no number
 	 */
 	readsTooHigh(nowMs: number): boolean {
 		return !(this.reading <= this.used + (nowMs < this.fallsUntilMs ? 3 : 1) * this.tolerance);
 	}
 
-	/** When the next confirmation is due. */
+	/** The deadline by which the program must confirm the oldest pending reduction; Infinity if there is none. */
 	get confirmByMs(): number {
 		return this.isFalling ? this.steps[0].byMs : Infinity;
 	}
@@ -67,7 +68,7 @@ export class Load {
 		this.measured = Infinity;
 	}
 
-	/** The load may begin to rise, because its amount has risen or its contactor closes. */
+	/** Notes that the load may begin to draw more, because its amount has risen or its contactor closes. */
 	rise(nowMs: number): void {
 		this.risesUntilMs = nowMs + this.followMs - CONFIRMING_MS;
 	}
@@ -78,9 +79,10 @@ export class Load {
 	}
 
 	/**
-	 * Ends the lowerings that the program has confirmed. Call it in each turn. A reading that was taken while the load
-	 * may still have been rising counts only at the end of the response time, and only if the program has not hung since.
-	 * @returns true if a lowering has ended
+	 * Removes the pending reductions that the program has confirmed. Call it in each turn. A reading that was taken while
+	 * the load may still have been rising counts only at the end of the response time, and only if the program has not
+	 * hung since.
+	 * @returns true if a reduction was removed
 	 */
 	settle(nowMs: number): boolean {
 		const { length } = this.steps;
@@ -95,7 +97,7 @@ export class Load {
 		return this.steps.length < length;
 	}
 
-	/** The outputs go off, which needs no confirmation. */
+	/** Sets the amount to 0 because the outputs are switched off. The program need not confirm that. */
 	cut(): void {
 		this.steps.length = 0;
 		this.amount = this.reading = 0;

@@ -1,4 +1,7 @@
-/** A budget that is divided fairly, and whose amounts change. campaign.ts argues why the total holds. */
+/**
+ * A budget that is divided fairly among boards, whose amounts change over time. campaign.ts explains why the loads stay
+ * within the total.
+ */
 import { checkCampaign, type Job } from "../../campaign";
 import { Cluster } from "../../cluster";
 import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../../data";
@@ -6,7 +9,7 @@ import { FairCampaign } from "./campaign";
 import { checkLeast, limitsOf, usedOf } from "./limits";
 import { totalKey } from "./totals";
 
-/** IEC 61851-1 gives a car five seconds, and the program needs a moment to confirm. */
+/** IEC 61851-1 gives a car five seconds to follow a lower current limit, and the program needs a moment to confirm. */
 const FOLLOW_SECONDS = 6;
 const FOLLOW_SECONDS_MAX = 60;
 const TOTAL_MAX = 1_000_000_000;
@@ -42,7 +45,7 @@ export interface FairShareOptions {
 	 */
 	readonly tolerance?: number;
 	/**
-	 * If the key of the total is missing or older than this, the load gets only its safe amount. Choose several times the
+	 * If the key `NAME/total` is missing or older than this, the load gets only its safe amount. Choose several times the
 	 * interval of the meter, and at least 5,000. By default `Infinity`.
 	 *
 	 * The option uses `ageOf` and its memory, so the first share after a boot waits for the meter's next write.
@@ -86,12 +89,12 @@ export interface FairShare extends Pick<Job, "output"> {
 	/** The amount that `onAmount` got last. */
 	readonly amount: number;
 	/**
-	 * Says that the load uses no more than this now. Call it after each lower amount, or with each measurement. Other boards
-	 * get the difference only then. If it does not come within `followSeconds`, the outputs go off.
+	 * Says that the load uses no more than this now. Call it after each lower amount, or with each measurement. Other
+	 * boards get the difference only then. If the call does not come within `followSeconds`, the outputs go off.
 	 *
-	 * For `followSeconds` after a raise or a rest, a low reading proves little, because the load may still be rising. So
-	 * the board waits for later readings. It accepts the early one only just before the outputs would go off, and only if
-	 * the program has not been blocked for a second meanwhile.
+	 * For `followSeconds` after a raise or the end of an output's minimum off time, a low reading proves little, because
+	 * the load may still be rising. So the board waits for later readings. It accepts the early reading only just before
+	 * the outputs would go off, and only if the program has not been blocked for a second meanwhile.
 	 */
 	confirm(used: number): void;
 	/** Changes the most that this board asks for, as when a car is nearly full. */
@@ -107,8 +110,8 @@ export interface FairShare extends Pick<Job, "output"> {
  * `tolerance`, a load that does not obey loses the share's outputs.
  *
  * There are no priorities, and a remainder stays unused. A board that is cut off lowers its amount after `seconds` − 1
- * seconds. The others wait for its lease and for `followSeconds`, also if it has died or restarted. A lower total holds
- * after that time too. A total in the store that is no number counts as 0.
+ * seconds. The others wait for its lease and for `followSeconds`, also if it has died or restarted. A lowered total
+ * takes effect within that time too. A total in the store that is no number counts as 0.
  *
  * After a late confirmation or an exception in `onAmount`, the board asks again after a backoff, in which it has no
  * safe amount either. Repeated failures are the problem `JOB_FAILS`.

@@ -1,6 +1,7 @@
 /**
- * A safe amount belongs to an id, so it passes to the board that replaces a member. That board starts as soon as the cluster
- * has it as a learner, and the old board must stop then. Being removed or cut off proves nothing of that kind.
+ * A safe amount belongs to a member id, so it passes to the board that replaces a member. The new board starts to use
+ * the amount as soon as it is a learner, and the old board must stop then. Being removed or cut off does not prove to a
+ * board that it was replaced.
  */
 import { NOBODY } from "../../../configuration";
 import type { Host } from "../../host";
@@ -16,7 +17,7 @@ export function wasReplaced({ memos }: Host): boolean {
 }
 
 /**
- * @param before the last result, or at first that of `wasReplaced`
+ * @param before the previous result of this function; for the first call, the result of `wasReplaced`
  * @returns true if a later incarnation of this board's member is in a committed configuration
  */
 export function isReplaced({ memos, node }: Host, before: boolean): boolean {
@@ -25,7 +26,8 @@ export function isReplaced({ memos, node }: Host, before: boolean): boolean {
 	const { configuration } = raft;
 	const slot = configuration.slotOf(journal.id);
 	const hasSuccessor = slot !== NOBODY && configuration.incarnations[slot] > journal.incarnation;
-	// If the successor is a voter, an earlier configuration has added it as a learner, and that one must be committed.
+	// If the successor is a voter, an earlier configuration has added it as a learner, and that configuration must be
+	// committed.
 	const isProven = hasSuccessor && (before || configuration.isVoter(slot) || raft.commitIndex >= configuration.index);
 	if (isProven !== before) memos?.write(SETTING, isProven ? "1" : "");
 	return isProven;

@@ -8,7 +8,7 @@ import type { View } from "../../view";
 import { type Ages, agesOf } from "../age";
 import { type Limit, sumOf } from "./division";
 
-/** The state of one key. */
+/** What was read from one key that lowers a total. */
 interface Stated {
 	/** NaN if the value is no number. */
 	readonly total: number;
@@ -30,15 +30,15 @@ function read(view: View, key: Uint8Array): Stated {
 }
 
 export class Totals {
-	/** The limits of the budget, and those of this board's load. */
+	/** All limits of the budget, and the limits that this board's load draws from. */
 	private readonly terms: { readonly limits: readonly Limit[]; readonly uses: readonly Limit[] };
 	private readonly runtime: Runtime;
 	private readonly name: Uint8Array;
-	/** The key of each limit at the last look. The last one is NAME/total. */
+	/** What `look` has last read from the key of each limit. The last element is for NAME/total. */
 	private seen: readonly Stated[] = [];
-	/** What is wrong with a value; "" if nothing is. */
+	/** The message for a stored total that is no number or is below the sum of the safe amounts; "" if all are valid. */
 	private trouble = "";
-	/** Only a load whose totals can be too old pays for the field. */
+	/** Tracks the age of the stored totals. To save RAM, the field exists only for a load with `maxAgeMs`. */
 	declare private readonly ages?: Ages;
 
 	constructor(runtime: Runtime, name: Uint8Array, terms: Totals["terms"]) {
@@ -48,14 +48,15 @@ export class Totals {
 		if (terms.uses.some(({ maxAgeMs }) => maxAgeMs < Infinity)) this.ages = agesOf(runtime);
 	}
 
-	/** The total of each limit at the last look. */
+	/** The total of each limit, as of the last call of `look`. */
 	get present(): number[] {
 		return this.totalsOf(this.seen);
 	}
 
 	/**
-	 * Reads the keys again.
-	 * @returns the totals after each revision that has changed a key since the last look; undefined if some are unknown
+	 * Reads the keys of the totals again.
+	 * @returns the totals after each revision that has changed a key since the last call; undefined if the board has
+	 * missed a version of a key
 	 */
 	look(view: View): number[][] | undefined {
 		const { limits } = this.terms;
@@ -70,7 +71,7 @@ export class Totals {
 		return changed.map(({ modRevision }) => this.totalsOf(keysAt(modRevision)));
 	}
 
-	/** Until when all totals of this board's load are fresh, as of the last look. */
+	/** Until when all totals of this board's load are younger than `maxAgeMs`, as of the last call of `look`. */
 	get freshUntilMs(): number {
 		const { limits, uses } = this.terms;
 		return Math.min(...uses.map((limit) => this.expiryOf(limit, this.seen[limits.indexOf(limit)].modRevision)));
@@ -83,7 +84,8 @@ export class Totals {
 	}
 
 	/**
-	 * Finds a total that is too old. It reads the store, because the cached totals are not updated outside the queue.
+	 * Finds a total that is too old. It reads the store, because the cached totals are not updated while this board is
+	 * outside the budget's queue.
 	 * @param sinceMs when the board began to track ages. The meter gets `maxAgeMs` from then for its first write
 	 */
 	private staleness(sinceMs: number): Finding | undefined {
