@@ -45,8 +45,9 @@ import { RecordWriter } from "./writer";
 /** While an output is on, its running time is written to the record this often. */
 const SAVE_MS = 60_000;
 /**
- * The rate limit for writes of the record that are not urgent. Urgent writes need no limit, because each follows an
- * "off" or a change of the job's queue.
+ * Writes of the output's record that are not urgent are limited to a burst of this many, and then one per PAUSE_MS.
+ * Urgent writes cannot pile up, because each needs an earlier write that recorded the output as off, or a change of the
+ * job's queue.
  */
 const BURST = 6;
 const PAUSE_MS = 20_000;

@@ -38,7 +38,7 @@ export class RecordWriter extends BackgroundRequest {
 	unsavedMs = 0;
 	unsavedStarts = 0;
 	readonly watch: RecordWatch;
-	/** The revisions of the record that this board's last write, and its last write of "off", were conditional on. */
+	/** The revisions of the record that this board's last write, and its last write of the state "off", expected. */
 	private triedRevision = 0;
 	private offRevision = 0;
 	/** The store's revision in the answer to this board's last write of the record. */

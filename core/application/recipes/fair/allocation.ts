@@ -15,7 +15,7 @@ export class Allocation {
 	fair = 0;
 	/** The board's claim if the claims of all boards fit into each limit that its load uses, and otherwise 0. */
 	granted = 0;
-	/** Until when the stored totals are younger than `maxAgeMs`. */
+	/** Until when the stored capacities of the shared budget are younger than `maxAgeMs`. */
 	freshUntilMs = 0;
 	/** The store's revision and `View.changes` at the last call of `review`. */
 	revision = 0;

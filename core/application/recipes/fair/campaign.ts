@@ -81,7 +81,7 @@ export interface FairTerms {
 	readonly least: number;
 	readonly most: number;
 	readonly limits: readonly Limit[];
-	/** The limits that this board's load draws from. */
+	/** The limits of the shared budget, such as the phases of a fuse, from which this board's electrical load draws. */
 	readonly uses: readonly Limit[];
 	readonly tolerance: number | undefined;
 	readonly seconds: number;

@@ -7,21 +7,21 @@ export type SafeAmounts = Readonly<Record<number, number>>;
 export interface Limit {
 	/** "" for the only limit of a budget without the option `limits`. */
 	readonly name: string;
-	/** The configured total. Keys in the store can lower it, but not raise it. */
+	/** The configured capacity that all boards share, such as a fuse's amperes. Keys in the store can only lower it. */
 	readonly total: number;
 	readonly safe: SafeAmounts;
-	/** The age at which the stored total becomes stale; Infinity if its key may be old or missing. */
+	/** The age at which the stored capacity, such as a meter's value, is stale; Infinity if it may be old or missing. */
 	readonly maxAgeMs: number;
 }
 
 export interface Waiter {
 	readonly position: number;
-	/** The amount that the waiter's board has reserved. Its load uses no more than this. */
+	/** The part of the shared budget that this board has reserved. Its electrical load uses no more than this. */
 	readonly claim: number;
 	readonly least: number;
 	readonly most: number;
 	readonly board: number;
-	/** The limits that this waiter's load draws from. */
+	/** The limits of the shared budget, such as the phases of a fuse, from which this board's electrical load draws. */
 	readonly uses: readonly Limit[];
 }
 
@@ -58,7 +58,7 @@ export class Division {
 	private readonly limits: readonly Limit[];
 	private readonly totals: readonly number[];
 
-	/** @param totals the present total of each limit */
+	/** @param totals the present capacity of each limit of the shared budget, such as the amperes of each phase */
 	constructor(claims: Claims, limits: readonly Limit[], totals: readonly number[]) {
 		this.claims = claims;
 		this.limits = limits;
@@ -95,7 +95,7 @@ export class Division {
 		const stopped: (number | undefined)[] = admitted.map(() => undefined);
 		const fits = (limit: Limit, level: number) =>
 			this.left(limit, admitted, (waiter, at) => stopped[at] ?? within(waiter, level)) >= 0;
-		// Each round fills at least one limit.
+		// Each round uses up at least one limit of the budget, so the loop ends.
 		for (let open = this.limits, level = 0; ; ) {
 			level = highest(level, own.most, (tried) => open.every((limit) => fits(limit, tried)));
 			open = open.filter((limit) => fits(limit, level + 1));

@@ -1,4 +1,7 @@
-/** Follows the keys that lower a budget: NAME/total for all its limits, and NAME/total/LIMIT for one. */
+/**
+ * Follows the keys that lower the capacity (the total) of a shared budget, such as the amperes of a fuse. NAME/total
+ * applies to all limits of the budget, such as its phases, and NAME/total/LIMIT to one.
+ */
 import { keyOf } from "../../../client/recipes/names";
 import type { Finding } from "../../../wire/problems";
 import { textOf } from "../../data";
@@ -8,7 +11,7 @@ import type { View } from "../../view";
 import { type Ages, agesOf } from "../age";
 import { type Limit, sumOf } from "./division";
 
-/** What was read from one key that lowers a total. */
+/** What was read from one key that lowers the capacity of a shared budget. */
 interface Stated {
 	/** NaN if the value is no number. */
 	readonly total: number;
@@ -30,7 +33,7 @@ function read(view: View, key: Uint8Array): Stated {
 }
 
 export class Totals {
-	/** All limits of the budget, and the limits that this board's load draws from. */
+	/** All limits of the shared budget, such as three phases, and those from which this board's electrical load draws. */
 	private readonly terms: { readonly limits: readonly Limit[]; readonly uses: readonly Limit[] };
 	private readonly runtime: Runtime;
 	private readonly name: Uint8Array;
@@ -48,14 +51,14 @@ export class Totals {
 		if (terms.uses.some(({ maxAgeMs }) => maxAgeMs < Infinity)) this.ages = agesOf(runtime);
 	}
 
-	/** The total of each limit, as of the last call of `look`. */
+	/** The capacity of each limit of the shared budget, as of the last call of `look`. */
 	get present(): number[] {
 		return this.totalsOf(this.seen);
 	}
 
 	/**
-	 * Reads the keys of the totals again.
-	 * @returns the totals after each revision that has changed a key since the last call; undefined if the board has
+	 * Reads the capacity of each limit of the shared budget, such as the amperes of each phase, from the store again.
+	 * @returns the capacities after each revision that has changed one since the last call; undefined if the board has
 	 * missed a version of a key
 	 */
 	look(view: View): number[][] | undefined {
@@ -71,13 +74,13 @@ export class Totals {
 		return changed.map(({ modRevision }) => this.totalsOf(keysAt(modRevision)));
 	}
 
-	/** Until when all totals of this board's load are younger than `maxAgeMs`, as of the last call of `look`. */
+	/** Until when the stored capacities that limit this board are younger than `maxAgeMs`, as of the last `look`. */
 	get freshUntilMs(): number {
 		const { limits, uses } = this.terms;
 		return Math.min(...uses.map((limit) => this.expiryOf(limit, this.seen[limits.indexOf(limit)].modRevision)));
 	}
 
-	/** @param freshUntilMs until when the totals are known to be fresh, so that the store need not be read before then */
+	/** @param freshUntilMs until when the stored capacities are known to be fresh, so that no read is needed before */
 	problem(freshUntilMs: number): Finding | undefined {
 		const stale = this.ages && this.runtime.nowMs >= freshUntilMs ? this.staleness(this.ages.sinceMs) : undefined;
 		return this.trouble === "" ? stale : { code: "SHARE_TOTAL", name: textOf(this.name), text: this.trouble };
