@@ -65,11 +65,11 @@ const pumpWithAlarms: Feature = (kit, world, id) => {
 		const judgesRooms = drive().token > 0 || !alarms?.areOfHolder;
 		for (const sensor of sensors) {
 			const text = sensor.isBad ? "look at it" : undefined;
-			const { isOfSite } = sensor;
+			const { isSiteWide } = sensor;
 			const knows = sensor.board || (judgesRooms && (!sensor.isBad || world.nowMs >= warmMs));
-			if (isOfSite) kit.alarm(kit.cluster, sensor.name, knows ? text : null, { site: true });
+			if (isSiteWide) kit.alarm(kit.cluster, sensor.name, knows ? text : null, { site: true });
 			else kit.alarm(kit.cluster, sensor.name, knows ? text : undefined);
-			if (isOfSite && alarms?.areOfHolder && judgesRooms) sensor.holder = id;
+			if (isSiteWide && alarms?.areOfHolder && judgesRooms) sensor.holder = id;
 			if (knows) sensor.read(id, world);
 		}
 	};

@@ -58,10 +58,10 @@ const WITHIN_TOTAL: SitePromise = {
 
 /** @param code of the problem for this kind of work @returns false if the owner must believe that it is being done */
 function isOwnerWarned({ browser, phone, plan }: World, boards: Boards, code: string): boolean {
-	const isOfWork = (subject: string) => subject.startsWith(code) || /^(WRITE|PROGRAM|NO)_/.test(subject);
-	if (plan.hasAlerts && [...phone.words.keys()].some((subject) => isOfWork(subject) && phone.says(subject)))
+	const concernsWork = (subject: string) => subject.startsWith(code) || /^(WRITE|PROGRAM|NO)_/.test(subject);
+	if (plan.hasAlerts && [...phone.words.keys()].some((subject) => concernsWork(subject) && phone.says(subject)))
 		return true;
-	if (plan.hasPage) return browser.problems?.some(isOfWork) ?? false;
+	if (plan.hasPage) return browser.problems?.some(concernsWork) ?? false;
 	if (plan.hasContact) return plan.level < PROBLEMS_LEVEL || boards.high(PINS.contact).length === 0;
 	return !plan.hasAlerts || !phone.answers;
 }
@@ -159,11 +159,11 @@ const BOUNDS: SitePromise = {
 		).length;
 		const alarms = plan.alarms?.site ? Math.min(plan.alarms.rooms, 16) : 0;
 		const records = plan.hasRecords ? (plan.sump ? 2 : 1) : 0;
-		// A sheet of the ledger has room for at least five lines.
-		const sheets = Math.min(5, Math.floor(phone.messages.length / 5));
+		// A shard of the ledger has room for at least five lines.
+		const shards = Math.min(5, Math.floor(phone.messages.length / 5));
 		const controls = Number(plan.hasButton) + Number(Boolean(plan.night));
 		const totals = plan.chargers?.meter ? Math.max(0, plan.chargers.phases.length - 1) : 0;
-		const singles = alarms + records + controls + totals + sheets;
+		const singles = alarms + records + controls + totals + shards;
 		if (keys > plan.boards * (jobs + 2) + 3 * undone + singles + (plan.events ? 4 : 0) + 6)
 			judge.fail(`the store has ${keys} keys`);
 		const repeats = plan.queue?.countOutages ? 0 : health.dropouts;

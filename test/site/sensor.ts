@@ -55,7 +55,7 @@ export class Sensor {
 	readonly name: string;
 	/** The only board that reads it; undefined if all do. */
 	readonly board: number | undefined;
-	readonly isOfSite: boolean;
+	readonly isSiteWide: boolean;
 	readonly occurrences: Occurrence[] = [];
 	readonly begins: Begin[] = [];
 	/** By id of each board whose program raises it now. */
@@ -76,10 +76,10 @@ export class Sensor {
 	#unraisedMs = 0;
 	#unclearedMs = 0;
 
-	constructor(name: string, isOfSite: boolean, board?: number) {
+	constructor(name: string, isSiteWide: boolean, board?: number) {
 		[this.subject] = name.split(" ");
 		this.name = name;
-		this.isOfSite = isOfSite;
+		this.isSiteWide = isSiteWide;
 		this.board = board;
 	}
 
@@ -91,7 +91,7 @@ export class Sensor {
 		}
 		if (!this.#begin) this.begins.push((this.#begin = { atMs: nowMs, boards: new Set() }));
 		if (!this.current) this.occurrences.push((this.current = new Occurrence(this.#begin)));
-		this.#begin.boards.add(this.isOfSite ? 0 : id);
+		this.#begin.boards.add(this.isSiteWide ? 0 : id);
 		this.raisers.set(id, { firstMs: this.raisers.get(id)?.firstMs ?? nowMs, lastMs: nowMs });
 	}
 

@@ -7,11 +7,11 @@ import type { World } from "./world";
 export function truthOf({ health, plan, sensors }: World, { network }: Boards): Map<string, boolean> {
 	const truth = new Map<string, boolean>();
 	const hasRoom = plan.freeKeys === undefined;
-	for (const { holder, isBad, isOfSite, isRaised, isShared, subject } of sensors) {
+	for (const { holder, isBad, isSiteWide, isRaised, isShared, subject } of sensors) {
 		// A removed board may keep the job, and is silent. No member then says that the cause is gone.
 		const isHeard = holder === undefined || network.members.some(({ id }) => id === holder);
 		// Once it is stored, an alarm of the site stands until its cause is gone.
-		if (isRaised || (isShared && isOfSite && hasRoom && sensors.length <= 16)) truth.set(subject, true);
+		if (isRaised || (isShared && isSiteWide && hasRoom && sensors.length <= 16)) truth.set(subject, true);
 		else if (!isBad && isHeard && health.isWhole && (hasRoom || !plan.alarms?.areOfHolder)) truth.set(subject, false);
 	}
 	if (plan.dividesBySetting)
@@ -32,7 +32,9 @@ export function isListed(world: World, stands: boolean): boolean {
 	const { sensors } = world;
 	if (stands) return sensors.filter(({ isBad }) => isBad).length <= listedAlarmsMax(world);
 	// A site ends 16 of its alarms at once, and then one in ten minutes.
-	return sensors.reduce((sum, { begins, isBad, isOfSite }) => sum + (isOfSite ? begins.length - +isBad : 0), 0) <= 16;
+	return (
+		sensors.reduce((sum, { begins, isBad, isSiteWide }) => sum + (isSiteWide ? begins.length - +isBad : 0), 0) <= 16
+	);
 }
 
 /** True if nothing at the site needs a person. A failure of the program is listed for an hour. */
