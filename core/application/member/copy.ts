@@ -186,7 +186,7 @@ function hasPrefix({ keys }: Store, slot: number, prefix: Uint8Array): boolean {
 	return compare(keys.bytes, keys.keyOffset(slot), length, prefix, 0, prefix.length) === 0;
 }
 
-/** @returns true if the store's history shows that no key with a prefix has changed after a revision */
+/** @returns true if the store's history shows that no key with this prefix has changed after the revision `since` */
 export function isUnchangedIn(store: Store, prefix: Uint8Array, since: number): boolean {
 	const { history } = store;
 	if (since < history.compacted || since > store.revision) return false;

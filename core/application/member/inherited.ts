@@ -4,8 +4,9 @@ import type { Host } from "../host";
 
 /**
  * Detects a write from before a restore or a recovery. Both make the store's revision jump, while a log entry raises it
- * by at most 1. So a write is inherited if its age is at least the number of this cluster's log entries. That number is
- * known while the node has its first snapshot, of term 0. Later the age is compared with the usual size of the jump.
+ * by at most 1. So a write is inherited if `age` is at least the number of log entries applied since the jump. That
+ * number is known only while the node has its first snapshot, of term 0. Later `age` is compared with the jump's usual
+ * size.
  * @param age the store's revision minus that of the write
  */
 export function isInherited(host: Host, age: number): boolean {

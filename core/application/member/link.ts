@@ -76,7 +76,7 @@ export class Link implements Network {
 		const keys = node?.status.sealed?.keys;
 		if (keys !== undefined) {
 			this.key = { id: 0, user: 0, bytes: keys.clients[CURRENT] };
-			// The seal needs no buffer for retransmissions, because `take` makes the client itself send its requests again.
+			// The seal needs no retransmission buffer: when a node asks for a datagram again, the client resends its calls.
 			this.seal = new ClientSeal(keys.cipher, entropy, this.key, 0);
 		}
 		// The client knows one member, the leader, and `receive` looks up its address.

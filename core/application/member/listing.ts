@@ -14,12 +14,10 @@ export class Listing {
 	private readonly rest: Range;
 	private readonly bookmark: Bookmark;
 	private readonly isInRam: boolean;
-	/**
-	 * The remaining keys as a range of indices in `Keys.sorted`, and the store's revision and size for which that range
-	 * is valid.
-	 */
+	/** The remaining keys are those in `Keys.sorted` from this index up to `end`. */
 	private index = 0;
 	private end = 0;
+	/** The store's revision when `index` and `end` were computed. They are valid while it and `size` stay the same. */
 	private revision = -1;
 	private size = 0;
 

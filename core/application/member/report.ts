@@ -24,12 +24,11 @@ export interface Report {
 	readonly sentMs: number;
 	/** How many keys the store can hold, or the requester's own limit if it does not know the cluster's limits. */
 	readonly keys: number;
-	/**
-	 * How many more keys and bytes the store can hold, and the maximum length of a key. Each is Infinity if the cluster
-	 * has custom limits that the requester does not know.
-	 */
+	/** How many more keys the store can hold; Infinity if the requester does not know the cluster's limits. */
 	readonly freeKeys: number;
+	/** How many more bytes the store can hold; Infinity if the limits are unknown. */
 	readonly freeBytes: number;
+	/** The maximum length of a key; Infinity if the limits are unknown. */
 	readonly keyBytes: number;
 }
 

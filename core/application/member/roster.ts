@@ -1,4 +1,7 @@
-/** What a member's program can learn about its cluster apart from the store, such as the members and the level. */
+/**
+ * What a member's program can learn about its cluster apart from the store, such as the members and the cluster level
+ * (which features are enabled).
+ */
 import { NOBODY } from "../../configuration";
 import { PAGE_BYTES } from "../../replica/calls/responder";
 import type { Keys } from "../../secure/keys";

@@ -74,7 +74,8 @@ export class MemberSide extends Copy implements Side {
 	}
 
 	/**
-	 * A lease's id is the log index of its grant, so a lease has ended if that index is applied and the lease is gone.
+	 * A lease's id is the index of the log entry that granted it. So a lease that is missing from the store has ended,
+	 * provided that this entry has been applied.
 	 */
 	hasEnded(lease: number): boolean {
 		return this.store !== null && this.store.appliedIndex >= lease && !this.hasLease(lease);

@@ -56,8 +56,8 @@ export class Changes implements Activity {
 	}
 
 	/**
-	 * The store's revision that the failed program saw in its last run. That may be below the revision at this boot,
-	 * because the log may have a change that came after the crash.
+	 * The store's revision that the failed program saw in its last run. It is below the revision at this boot if the
+	 * store changed between the crash and the boot.
 	 */
 	private get triedRevision(): number {
 		return Math.min(this.runtime.side.bootRevision, this.program.crashRevision);

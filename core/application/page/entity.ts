@@ -6,7 +6,7 @@ export type Entity = {
 	readonly name: string;
 	/** The value that the program assumes while the key does not exist. */
 	readonly default?: string;
-	/** The job that acts on the key, and that some board should always hold. */
+	/** The name of the `lead` job that acts on the key. Some board should always run that job. */
 	readonly job?: string;
 	readonly unit?: string;
 	readonly icon?: string;

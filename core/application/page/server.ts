@@ -8,22 +8,22 @@ import { type HttpRequest, headOf, LINE_BYTES, parseRequest, Refusal } from "./h
 
 /** The most open connections, as in platform/moddable/page/page-port.c. Further clients wait until TCP tries again. */
 export const CONNECTIONS = 4;
-/** What `Port.read` returns for a slot without a connection, and for one whose client has gone. */
+/** What `Port.read` returns for a slot without a connection. */
 export const FREE = -1;
+/** What `Port.read` returns for a slot whose client has gone. */
 export const ENDED = -2;
 /** What `Port.write` returns when it has accepted the last byte of the text for sending. */
 export const TAKEN = -1;
 
 const STEP_MS = 10;
-/**
- * The shortest and longest interval at which an idle server polls for clients. It polls when Raft's heartbeats wake the
- * board anyway, and wakes the board itself only after the longest interval.
- */
+/** An idle server polls for clients at most this often, when Raft's heartbeats wake the board anyway. */
 const IDLE_MS_MIN = 50;
+/** An idle server wakes the board itself if it has not polled for this long. */
 const IDLE_MS_MAX = 200;
 const NO_SLOT = -1;
-/** The timeouts for receiving the HTTP request line, and for the whole connection. */
+/** The timeout for receiving the HTTP request line. */
 const LINE_MS = 2000;
+/** The timeout for the whole connection. */
 const CONNECTION_MS = 10_000;
 
 /**
@@ -67,8 +67,9 @@ export interface Site {
 interface Connection {
 	readonly startMs: number;
 	reply: Reply | undefined;
-	/** The chunk of the reply that is being sent, and the offset of its first unsent byte. */
+	/** The chunk of the reply that is being sent. */
 	piece: string | null;
+	/** The offset of the first unsent byte in `piece`, or TAKEN. */
 	offset: number;
 }
 

@@ -38,8 +38,9 @@ export class Alarms implements ProblemSource {
 	readonly name = "";
 	readonly untilMs = Infinity;
 	private readonly runtime: Runtime;
-	/** Each alarm name that the program has passed to `alarm`, and its short form. */
+	/** The alarm names that the program has passed to `alarm`. */
 	private readonly names: string[] = [];
+	/** The result of `shortName` for each of `names`. */
 	private readonly shortNames: string[] = [];
 	private readonly further: TimedProblem[] = [];
 	private listed = 0;
@@ -113,7 +114,7 @@ export class Alarms implements ProblemSource {
 		if (this.listed === SOURCES_MAX || this.further.length === 0) return;
 		sourcesOf(this.runtime).push(this.further.shift() as TimedProblem);
 		this.listed++;
-		// Start the reporter, which wakes the board each second even while the cluster is idle.
+		// Start the reporter, so that the board checks for problems each second even while the cluster is idle.
 		Reporter.of(this.runtime);
 	}
 }

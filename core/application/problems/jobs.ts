@@ -34,11 +34,13 @@ class FailedJob implements ProblemSource {
 	readonly campaign: Campaign;
 	private readonly runtime: Runtime;
 	private forgiven = 0;
-	/** The queue position of the job's holder, and since when the board has seen it there. */
+	/** The queue position of the job's holder. */
 	private holder = 0;
+	/** Since when this board has seen the same holder. */
 	private heldSinceMs = 0;
-	/** When the job was last seen to start on this board, and how long it ran before its last failure. */
+	/** When the job started on this board, as of the last check; 0 if it did not run. */
 	private startedMs = 0;
+	/** How long the job ran before its last failure. */
 	private failedAfterMs = 0;
 
 	constructor(runtime: Runtime, campaign: Campaign) {
@@ -63,7 +65,7 @@ class FailedJob implements ProblemSource {
 		return { code: this.code, name: this.name, text: errorText(failure.error) };
 	}
 
-	/** True if another problem says more exactly why this `share` job fails. */
+	/** True if this `share` job fails because its equipment draws too much, which LOAD_EXCEEDS already reports. */
 	private get isCausedByLoad(): boolean {
 		return levelOf(this.runtime.host) >= SITE_LEVEL && indexOfSource(this.runtime, "LOAD_EXCEEDS", this.name) >= 0;
 	}
@@ -78,8 +80,8 @@ class FailedJob implements ProblemSource {
 	}
 
 	/**
-	 * @returns the queue position of the job's holder, or 0. Holders of a share do not count, because each has its own
-	 * load
+	 * @returns the queue position of the job's holder, or 0. Boards in a `share` job do not count as holders, because
+	 * each runs its own equipment
 	 */
 	private firstWaiter(): number {
 		const { campaign, runtime } = this;

@@ -44,8 +44,8 @@ export function noteLasting(runtime: Runtime, code: ProblemCode, name: string, t
 }
 
 /**
- * @returns the name under which a pending fault is sent to other boards. It is sent in a SITE_CLEARED entry, which
- * release 0.6.0 ignores
+ * @returns the name that tells other boards of a fault that is still being debounced. It is sent in a SITE_CLEARED
+ * entry, which release 0.6.0 ignores
  */
 export function pendingName(code: string): string {
 	return `\t${code}`;

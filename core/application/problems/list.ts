@@ -119,8 +119,8 @@ export class ProblemList implements Reader {
 	declare private site?: SiteAlarms;
 	declare private silences?: Silences | undefined;
 	/**
-	 * When a leader first answered after a boot or an outage. It is set only while the leader may not yet have detected a
-	 * dead member.
+	 * When a leader first answered after a boot or an outage. The field is deleted once that leader has had time to
+	 * detect any dead member.
 	 */
 	declare private doubtMs?: number;
 	private followers = 0;
@@ -136,8 +136,9 @@ export class ProblemList implements Reader {
 	private hasMajority: boolean | undefined = undefined;
 	private isDisowned = false;
 	private wasRemoved = false;
-	/** The cluster level, and whether alerts had a URL, when the list was last built. A change of either rebuilds it. */
+	/** The cluster level when the list was last built. A change rebuilds the list. */
 	private level = 0;
+	/** Whether alerts had a URL when the list was last built. A change rebuilds the list. */
 	private hasUrl: boolean | undefined = undefined;
 
 	private constructor(runtime: Runtime, reporter: Reporter) {
@@ -199,7 +200,7 @@ export class ProblemList implements Reader {
 	}
 
 	/**
-	 * @returns true for a problem with a meter if the reporting board no longer takes part in the fair share, and so no
+	 * @returns true for a problem in METER_CODES if its board has left the `fairShare` that the problem names, and so no
 	 * longer monitors the meter
 	 */
 	isUnwatched({ board, code, name }: Omit<Problem, "text">): boolean {
@@ -314,8 +315,8 @@ export class ProblemList implements Reader {
 		const silent = this.parts.filter(({ problems }) => problems.some(({ code }) => code === "NO_ANSWER"));
 		this.hasMajority = false;
 		this.take(new Uint8Array(0));
-		// Remember the silent boards. A new leader needs 20 s to report them, and the fault contacts must not close
-		// meanwhile.
+		// Remember the silent boards. A new leader needs 20 s to report them, and meanwhile no `faultContact` pin may
+		// signal that all is well.
 		if (this.level >= OPERATIONS_LEVEL) this.parts = silent;
 	}
 
@@ -364,8 +365,8 @@ export class ProblemList implements Reader {
 		const list = (this.site?.problems() ?? [])
 			.concat(alarms, others, full, offline, brokenPaths(misses))
 			.map((one) => this.ranked(one));
-		// A list without faults says that all is well, which only a leader and the store can confirm. A joining board
-		// does not know the level yet, and so has ignored the site's alarms.
+		// A list without faults says that all is well, which only a leader and the store can confirm. While the cluster
+		// level is unknown (0), as on a joining board, the list also lacks the site-wide alarms.
 		const isComplete = this.hasMajority && this.level > 0 && site?.isKnown !== false;
 		if (!isComplete && !list.some(isFault)) this.problems = undefined;
 		else if (!this.problems || !isSame(list, this.problems)) this.problems = Object.freeze(list);

@@ -21,7 +21,7 @@ import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { isPendingMarker } from "./lasting";
 import { NONE, ownProblems, type ProgramFailure, withPending } from "./own";
 
-/** What list.ts adds on a board whose program follows the list. Other programs do not have its code. */
+/** The reporter's hooks for the site's list of problems (list.ts). Only programs that use the list include its code. */
 export interface Reader {
 	/** @returns the report for the leader */
 	encode(own: readonly Finding[]): Uint8Array;
@@ -77,8 +77,9 @@ export class Reporter extends RelayRequest implements Activity {
 	private own: readonly Finding[] = NONE;
 	private hasLooked = false;
 	private report = new Uint8Array(0);
-	/** The report in the latest request that was begun, and in the latest that was answered. */
+	/** The report in the latest request that was begun. */
 	private sent = this.report;
+	/** The report in the latest request that was answered. */
 	private delivered = this.report;
 	/** When to ask the leader; Infinity while a request is under way. */
 	private dueMs = 0;
@@ -103,7 +104,8 @@ export class Reporter extends RelayRequest implements Activity {
 	}
 
 	problemReport(): Uint8Array {
-		// A computer shows each SITE_CLEARED as an alarm that is about to end.
+		// Omit the markers of pending faults. They are SITE_CLEARED entries, which a computer that reads this report would
+		// show as alarms that are about to end.
 		const shown = this.own.filter((one) => !isPendingMarker(one));
 		return encodeReport(shown, RECORD_BYTES_MAX);
 	}

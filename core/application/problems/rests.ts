@@ -12,8 +12,8 @@ import type { Runtime } from "../runtime";
 import { NO_STATE } from "../view";
 
 /**
- * One failover can keep an output off for twice its minimum off time. An output that has waited for that time plus this
- * margin is reported as a problem.
+ * A failover restarts an output's minimum off time, so waiting twice that time is normal. An output that has waited
+ * longer by this margin is reported as a problem.
  */
 const GRACE_MS = 60_000;
 /**
@@ -42,8 +42,8 @@ class RestWatch {
 		this.prefix = waiterPrefix(name, EXCLUDING);
 		const saved = (host.memos?.read(`rest${pin}`) || "0 0 0").split(" ");
 		this.savedSteps = +saved[0];
-		// Also restore which board holds the job and since when, because a restart of a standby board does not interrupt
-		// the holder's off time.
+		// Also restore which board holds the job and since when. Otherwise a restart of this standby board would look like
+		// a change of holder, which restarts the minimum off time.
 		this.front = +saved[1];
 		this.changedMs = nowMs - +saved[2];
 		this.freeMs = nowMs - this.savedSteps * STEP_MS;

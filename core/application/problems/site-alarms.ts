@@ -35,8 +35,9 @@ const END_PAUSE_MS = 600_000;
 class SiteAlarm {
 	readonly name: string;
 	text = "";
-	/** Whether this board's program has last raised or cleared the alarm, and when. */
+	/** Whether this board's program has last raised or cleared the alarm. */
 	word: "SITE_RAISED" | "SITE_CLEARED" | undefined = undefined;
+	/** When the program last called `alarm` with this name. */
 	wordMs = 0;
 	/** What the other boards report about the alarm. Raised takes precedence over cleared, and cleared over held. */
 	heard: string | undefined = undefined;
@@ -165,9 +166,9 @@ export class SiteAlarms {
 	private lookAtEach(own: readonly Finding[], isSure: boolean): Finding[] {
 		const { arePlain } = this;
 		if (!arePlain) this.advance(isSure, this.runtime.nowMs);
-		// A long report is truncated, so the entries that can raise or end an alarm come first. A cleared alarm that is
-		// stored comes last, because this board deletes its key without help. The rate limit can delay that for hours, and
-		// meanwhile the entry must not displace the board's own problems.
+		// A long report is truncated, so the entries that can raise or end an alarm come first. A cleared alarm that has a
+		// key comes last, because this board can end it alone by deleting the key. The rate limit can delay the deletion
+		// for hours, and meanwhile the entry must not displace the board's own problems.
 		const raised: Finding[] = [];
 		const cleared: Finding[] = [];
 		const rest: Finding[] = [];

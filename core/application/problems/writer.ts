@@ -7,8 +7,8 @@ import { BackgroundRequest } from "../background-request";
 import { Draft } from "../transaction";
 
 /**
- * The extra pause after a refused write. Each refusal wears the flash, and in a busy store the retry would come at
- * once.
+ * The extra pause after a refused write. Even a refused write is a log entry that wears the flash, and any change to
+ * the store would otherwise trigger a retry.
  */
 const REFUSED_MS = 10_000;
 
