@@ -7,8 +7,8 @@ import { BUSY, DONE, NO_LEADER, SESSION_LIMIT } from "../reasons";
 import type { Route } from "./host";
 
 /**
- * The pause before another attempt to open a session. It can be short, because each refused attempt is a log entry,
- * which brings idle sessions closer to eviction (core/store/sessions.ts).
+ * The pause before another attempt to open a session while the cluster's session table is full. It can be short,
+ * because each refusal is a log entry, and idle sessions become evictable as the log grows (core/store/sessions.ts).
  */
 const SESSION_PAUSE_MS = 50;
 
@@ -35,7 +35,7 @@ export interface Caller {
 }
 
 export abstract class Request {
-	/** The next request in the queue. Only `Calls` changes this field and the two below. */
+	/** The next request in the queue. Only `Calls` changes `next`, `number` and `deadlineMs`. */
 	next: Request | null = null;
 	/** The number that identifies this request's call in the `Client`; 0 until the request has begun. */
 	number = 0;
@@ -113,7 +113,7 @@ export class Calls {
 		while (before !== null && before.next !== request) before = before.next;
 		if (before === null) this.first = request.next;
 		else before.next = request.next;
-		// A request that lives on, such as a lease, would otherwise keep all later requests in memory.
+		// Unlink the request, or a long-lived one, such as a lease, would keep all later requests in memory.
 		request.next = null;
 		if (!request.isUrgent) this.count--;
 		request.end(reason, call);

@@ -295,7 +295,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		this.setToken(token);
 		if (this.outputs) {
 			// The pins are driven only from the next turn on, so that `onStart` and the program's watch callbacks can first
-			// correct the pins' levels.
+			// replace stale levels.
 			this.outputs.begin(this.untilMs, token > 0);
 			this.runtime.host.wake();
 		}

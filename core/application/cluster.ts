@@ -77,7 +77,7 @@ export class Cluster {
 	#isClosed = false;
 	#hasWarnedBlank = false;
 
-	/** @param hasStore false if the node has a state machine of the application */
+	/** @param hasStore false if the program's own state machine replaces the key-value store */
 	constructor(runtime: Runtime, hasStore: boolean) {
 		this.#runtime = runtime;
 		this.#hasStore = hasStore;

@@ -15,10 +15,9 @@ const EVENT_PAUSE_MS = 60_000;
 
 /** A reason for a failed call, like those of core/reasons.ts: the program has closed its `Cluster`. */
 export const CLOSED = -1;
-/**
- * TIMEOUT and CANCELLED never come from the cluster: the call has timed out, or its option `signal` has cancelled it.
- */
+/** A reason for a failed call that never comes from the cluster: the call has timed out on this board. */
 export const TIMEOUT = -2;
+/** A reason for a failed call that never comes from the cluster: the call's option `signal` has cancelled it. */
 export const CANCELLED = -3;
 const OWN_CODES: readonly string[] = Object.freeze(["CLOSED", "TIMEOUT", "CANCELLED"]);
 
@@ -62,7 +61,7 @@ export class ClusterError extends Error {
 
 	/**
 	 * @param subject describes the call, for the message
-	 * @param goesOn true if the board keeps trying
+	 * @param goesOn true if the board keeps retrying the call in the background
 	 * @internal
 	 */
 	constructor(reason: number, subject: string, goesOn = false) {

@@ -27,13 +27,14 @@ export const TTL_SECONDS_MAX = 31_536_000;
 /** The speeds of two clocks that each drift by up to 1 % differ by less than this factor. */
 export const DRIFT = 1.021;
 
-/** The values of the key through which writers find the shared lease: it is being requested, or it has been granted. */
+/** The value of the key through which writers find the shared lease, while that lease is being requested. */
 const GRANTING = "?";
+/** The value of the key through which writers find the shared lease, once that lease has been granted. */
 const GRANTED = "~";
 /** How long a writer waits for another writer that has announced its request for the shared lease. */
 const PATIENCE_MS = 3000;
 /**
- * A client waits for a random part of this time before it asks for a lease, because each attempt takes one of the
+ * The maximum random delay before a client asks for a lease. It spreads the requests, because each takes one of the
  * cluster's few client sessions.
  */
 const SPREAD_MS = 1000;
@@ -44,7 +45,7 @@ const POLL_MS = 500;
  */
 const STEP_MS = 10_000;
 
-/** An activity that delays a sleep or a planned restart from the request for a lease until its id is stored. */
+/** Delays a sleep or a planned restart from the request for a lease until the lease's id is stored. */
 class Granting implements Activity {
 	isOver = false;
 
@@ -128,8 +129,8 @@ export class Expiry extends Wait {
 		const { runtime } = this;
 		const { calls, nowMs: askedMs, side } = runtime;
 		if (await this.replace(key, found, bytesOf(GRANTING))) {
-			// A script with `connect()` may exit as soon as its put fails. So unless it has time for two more round trips, it
-			// asks for no lease, and lets the put time out.
+			// A client process may exit as soon as its put fails, which would leave a granted lease unrecorded. So without
+			// time for two more round trips, it asks for no lease, and lets the put time out.
 			const roundTripMs = Math.min(readMs, runtime.nowMs - askedMs);
 			if (!side.isMember && side.hasViews && runtime.nowMs + 2 * roundTripMs > this.endMs) await this.pause(Infinity);
 			return true;
@@ -142,7 +143,7 @@ export class Expiry extends Wait {
 	}
 
 	private leftMs(lease: number): Promise<number | undefined> {
-		// The answer would also list the lease's keys from a given key on. Start at byte 255 to get none.
+		// The answer also lists the lease's keys from a start key on. The start key 0xff keeps that list empty.
 		return this.call(
 			(client, call) => timeToLive(client, call, lease, Uint8Array.of(255), 0, 1),
 			(call) => call.leaseRemainingMs,

@@ -1,6 +1,6 @@
 /**
- * Closes the session of a client board before the board sleeps. The store takes a session that has written more than
- * once for a long-lived one, so leaving it open could get the members' idle sessions evicted (core/store/sessions.ts).
+ * Closes the session of a client board before the board sleeps. A session that has written more than once is as hard to
+ * evict as a member's, so if it stayed open, a member's idle session could be evicted instead (core/store/sessions.ts).
  */
 import { isGranting } from "./expiry";
 import { promise } from "./promised";

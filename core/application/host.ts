@@ -19,7 +19,7 @@ export interface Route {
 	readonly hasLeader: boolean;
 	/** Only on a member: since when its node has known no leader, by the host's clock; Infinity while it knows one. */
 	readonly leaderlessSinceMs?: number;
-	/** Is called before each tick of the client. */
+	/** Points the client at the current leader. It is called before each tick of the client. */
 	follow?(): void;
 }
 
@@ -28,7 +28,7 @@ export interface Remote {
 	readonly link: Route;
 	/** The board's client key gives access only to keys that begin with this prefix. */
 	readonly prefix: string;
-	/** The default label of the client's jobs. */
+	/** The name under which this client appears as a job's holder, unless the job has the option `label`. */
 	readonly label?: string;
 	/** Opens a view of a range of keys, like `Side.view`. Only a client process has this method, not a client board. */
 	view?(from: Uint8Array, to?: Uint8Array): View;

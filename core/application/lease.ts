@@ -1,6 +1,6 @@
 /**
  * A lease that a board keeps for as long as it needs one. The board renews the lease, and gets a new one if it has
- * ended. All campaigns and ephemeral keys with the same `seconds` share one lease, because a cluster has only a few.
+ * ended. All jobs and ephemeral keys with the same `seconds` share one lease, because a cluster has only a few.
  *
  *   the board    sends ──▶ │ relies on the lease ─────────────────▶ │ MARGIN_MS │
  *   the leader        takes the request │ counts `seconds`, and the drift ──────────▶ │ deletes its keys
@@ -46,7 +46,7 @@ export class Lease extends BackgroundRequest implements Activity {
 	revision = 0;
 	/** The store's revision when the lease was granted. */
 	grantRevision = 0;
-	/** How many campaigns, queues and sets of ephemeral keys use this lease. */
+	/** How many job candidates, queue workers and sets of ephemeral keys on this board use this lease. */
 	private holders = 0;
 	/**
 	 * How many jobs run under this lease, each until the end of its `onStop`. The lease is not revoked while a job runs.
@@ -64,8 +64,8 @@ export class Lease extends BackgroundRequest implements Activity {
 	/** True if the cluster's minimum lease time of 4.8 s does not apply. To save RAM, other leases lack the field. */
 	declare private isExact?: true;
 	/**
-	 * Extra seconds for which the cluster keeps the lease, so that a load can ramp down. To save RAM, the field is
-	 * missing if it would be 0.
+	 * Extra seconds for which the cluster keeps the lease, so that the equipment that a job drives can ramp down. To save
+	 * RAM, the field is missing if it would be 0.
 	 */
 	declare private followSeconds?: number;
 
@@ -111,7 +111,7 @@ export class Lease extends BackgroundRequest implements Activity {
 		this.runtime.host.wake();
 	}
 
-	/** Renews the lease at once, because the clock may have stood still. */
+	/** Renews the lease at once, for example after a suspend in which the computer's clock stood still. */
 	hurry(): void {
 		this.dueMs = 0;
 	}
@@ -122,9 +122,9 @@ export class Lease extends BackgroundRequest implements Activity {
 	}
 
 	/**
-	 * True if the Raft leadership should move away from this board, so that the death of a job's holder does not also
-	 * cost an election. A follower's short lease may lapse during an election, so a lease shorter than the default asks
-	 * for the move only with the option `exact`.
+	 * True if a job runs under this lease and the Raft leadership should therefore move away, so that this board's death
+	 * does not also cost an election. A follower's short lease may lapse during an election, so a lease shorter than the
+	 * default asks for the move only with the option `exact`.
 	 */
 	get holdsJob(): boolean {
 		return this.jobs > 0 && (this.isExact || this.seconds >= LEASE_SECONDS);
@@ -186,7 +186,7 @@ export class Lease extends BackgroundRequest implements Activity {
 		this.isEnding = true;
 		this.untilMs = 0;
 		this.dueMs = 0;
-		// Campaigns that have already had their turn need another turn to notice that the lease is given up.
+		// Jobs that have already had their turn need another turn to notice that the lease is given up.
 		this.runtime.host.wake();
 	}
 
@@ -232,8 +232,8 @@ export class Lease extends BackgroundRequest implements Activity {
 		// Renew an exact lease at once, because the cluster's minimum lease time applies until the first renewal.
 		if (this.isExact) this.hurry();
 		const { activities, side } = this.runtime;
-		// Save the ids of the leases, so that the next boot can revoke them. Leave out leases that must stay while a load
-		// ramps down.
+		// Save the ids of the leases, so that the next boot can revoke them. Leave out leases that must outlive a reboot,
+		// so that a job's equipment has time to ramp down.
 		side.noteLeases(activities.map((one) => (one instanceof Lease && !one.followSeconds ? one.id : 0)));
 	}
 }

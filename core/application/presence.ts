@@ -103,7 +103,7 @@ export class Presence extends BackgroundRequest implements Activity {
 		if (!found) return pair.lease !== id || (pair.restore && this.runtime.nowMs >= pair.dueMs);
 		const known = Math.max(pair.known, this.runtime.side.bootRevision);
 		if (pair.lease === 0 && (found.modRevision <= known || found.lease === id)) return true;
-		// There is no need to look again until the store has changed.
+		// Skip this key until the store has changed.
 		pair.revision = view.revision + 1;
 		return false;
 	}

@@ -1,6 +1,6 @@
 /**
- * A call whose result the program gets as a promise. Calls pile up in an outage, and a board has few XS slots. So each
- * of the frequent calls is a class, which saves slots in these ways:
+ * A call whose result the program gets as a promise. Calls pile up in an outage, and a board has few of the XS engine's
+ * memory slots. So each of the frequent calls is a class, which saves slots in these ways:
  *
  *   - It has no closures, and a field that is declared takes no slot until it is set.
  *   - It holds no `Uint8Array` (see `kept` in data.ts).
@@ -75,7 +75,7 @@ export abstract class Promised<Result> extends Request implements Activity {
 	protected abstract result(call: Call): Result;
 	/**
 	 * Is called if the call fails.
-	 * @returns true if the board keeps trying
+	 * @returns true if the board keeps retrying the call in the background
 	 */
 	protected failed?(reason: number): boolean;
 

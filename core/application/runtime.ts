@@ -14,7 +14,7 @@ import type { View } from "./view";
 const IDLE_MS_MAX = 60_000;
 /** The longest time for which a board's restart or a process's exit waits for the promise of an `onStop`. */
 const STOP_MS_MAX = 10_000;
-/** A member looks for problems in its first turn after each multiple of this time. */
+/** The interval at which a member checks for problems to report, in the first turn after each multiple of it. */
 export const LOOK_MS = 1000;
 
 /** Anything that gets a turn until it ends, such as a watch or the competition for a job. */
@@ -23,7 +23,7 @@ export interface Activity {
 	readonly isOver: boolean;
 	/** True while a planned restart should wait for the activity, for example for the promise of an `onStop`. */
 	readonly isStopping?: boolean;
-	/** True if the activity never calls the program's code, and so cannot keep a failed program going. */
+	/** True if the activity never calls the program's code, so that it is no sign that the program is still working. */
 	readonly isPassive?: boolean;
 	/**
 	 * True if the activity reports problems to people, as alerts do, and so keeps running after the program has failed.
@@ -61,9 +61,9 @@ export class Runtime {
 	exceptionEventMs = 0;
 	/** How often `closeAll` has run. A `Wait` ends when this count rises above the count at its start. */
 	closings = 0;
-	/** The state of recipes/receipts.ts. To save RAM, the field is created when a recipe first needs it. */
+	/** Makes this board's exactly-once writes (recipes/receipts.ts). To save RAM, the field is created on first use. */
 	declare receipts?: { readonly key: Uint8Array };
-	/** The list of problems/sources.ts. To save RAM, the field is created when it is first needed. */
+	/** Alarms and other sources of problems (problems/sources.ts). To save RAM, the field is created on first use. */
 	declare problemSources?: object[];
 	/**
 	 * True once a planned restart has closed the activities. The program is not told of that, and may go on making calls.
@@ -94,8 +94,8 @@ export class Runtime {
 
 	get holdsJob(): boolean {
 		const { activities } = this;
-		// Search from the end, because a lease is usually added after the status page and the alerts, and XS is slow to
-		// find that those activities lack `holdsJob`.
+		// Search from the end, where the leases usually are, because the XS engine is slow to find that the other
+		// activities lack `holdsJob`.
 		for (let at = activities.length - 1; at >= 0; at--) if (activities[at].holdsJob) return true;
 		return false;
 	}

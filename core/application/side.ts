@@ -8,7 +8,7 @@ import type { Entry, View } from "./view";
 /** A member's view of its whole store. */
 export interface LocalView extends View {
 	scan(prefix: Uint8Array): Iterable<Entry | undefined>;
-	/** Serves `Cluster.get`. */
+	/** @returns the key's value for `Cluster.get`, or undefined if the key does not exist */
 	value(key: Uint8Array, asBytes: boolean): string | Uint8Array | undefined;
 }
 
@@ -20,7 +20,7 @@ export interface Side extends Caller {
 	readonly hasViews: boolean;
 	/** The prefix of the keys that Balsa stores for this board's own bookkeeping. */
 	readonly prefix: string;
-	/** The default label of this board's jobs. */
+	/** The name under which this board appears as a job's holder, unless the job has the option `label`. */
 	readonly label: string;
 	/** A counter that rises with each change of the store's keys or leases. On a client it is always NO_STATE. */
 	readonly changes: number;
@@ -34,7 +34,7 @@ export interface Side extends Caller {
 	/** The node's Raft term; 0 on a client. */
 	readonly term: number;
 
-	/** Is called before the activities get their turns. */
+	/** Is called at the start of `Runtime.turn`, before watches, jobs and other activities run. */
 	beginTurn(calls: Calls, nowMs: number): void;
 
 	/**

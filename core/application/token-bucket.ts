@@ -13,7 +13,10 @@ export class TokenBucket {
 		return this.paidMs - (burst - 1) * this.pauseMs;
 	}
 
-	/** Takes tokens, even from an empty bucket. @param debtMax the most tokens that may be missing from a full bucket */
+	/**
+	 * Takes tokens, even from an empty bucket.
+	 * @param debtMax the most tokens that may be missing from a full bucket
+	 */
 	spend(nowMs: number, count = 1, debtMax = Infinity): void {
 		this.paidMs = Math.min(Math.max(this.paidMs, nowMs) + count * this.pauseMs, nowMs + debtMax * this.pauseMs);
 	}

@@ -23,7 +23,7 @@ export interface Transaction {
 	readonly delete?: readonly Data[];
 }
 
-/** No key has this create revision. */
+/** A create revision that no key has, so that a condition on it always fails. */
 const NO_REVISION = 0xffffffffffff;
 
 function check(reason: number): void {

@@ -6,7 +6,7 @@
 import type { Pair } from "../client/keys";
 import { copyOf } from "../client/recipes/names";
 
-/** Used instead of a revision while a view has no state to show. */
+/** Used instead of a revision while a view cannot be read, for example before it has caught up. */
 export const NO_STATE = -1;
 
 export interface Revisions {
@@ -61,7 +61,7 @@ export interface View {
 	 * @returns false if the view does not remember all of those changes. Then it reports none
 	 */
 	replay(prefix: Uint8Array, revision: number, listener: Listener): boolean;
-	/** @param id of a lease, as it is written in the name of one of the view's keys (core/client/keys.ts) */
+	/** @returns true if the lease exists. `id` must come from the name of one of the view's keys (core/client/keys.ts) */
 	hasLease(id: number): boolean;
 	/**
 	 * Lets a view over the network read only its first few keys, until `covers` asks for more. Call it before `reach`.

@@ -2,8 +2,8 @@
  * A call of the program that takes several steps, such as `add` or `take`. All its steps go through one `Wait`, so they
  * end together at the call's deadline, and the call's error says whether a write may have happened.
  *
- * On XS, each suspended async function and each `catch` of a promise holds dozens of a board's few free slots, so keep
- * the chains of calls short. test/platform/qemu/call-memory.test.ts has the bounds.
+ * In the XS engine, each suspended async function and each `catch` of a promise holds dozens of a board's few memory
+ * slots, so keep the chains of calls short. test/platform/qemu/call-memory.test.ts has the bounds.
  */
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
@@ -233,7 +233,10 @@ export abstract class Step<Result> extends Promised<Result> {
 		return this.dueMs >= 0;
 	}
 
-	/** Makes one attempt. @throws ClusterError BUSY if too many calls wait */
+	/**
+	 * Makes one attempt.
+	 * @throws ClusterError BUSY if too many calls wait
+	 */
 	once(): Promise<Result> {
 		this.isOnce = true;
 		return this.start(this.timeoutMs);
@@ -272,7 +275,7 @@ export abstract class Step<Result> extends Promised<Result> {
 		if (this.isPaused) void Promise.resolve().then(() => this.runtime.host.wake());
 	}
 
-	/** Runs after the turn, as the next step of an async function would. */
+	/** Makes the next attempt. It runs in a microtask after the runtime's turn, as code after an `await` would. */
 	private resume(): void {
 		this.attempt();
 		this.runtime.host.wake();

@@ -36,7 +36,7 @@ export interface OutputRecord {
 	readonly starts: number | undefined;
 }
 
-/** A record that creates its own output object, so that firmware without records does not contain that class. */
+/** An `OutputRecord` that creates the output which updates it, so that firmware without records omits that code. */
 export interface OutputMaker extends OutputRecord {
 	makeOutput(outputs: Outputs, pin: number, offLevel: number, restMs: number): RestingOutput;
 }

@@ -43,8 +43,9 @@ const FIRST = 2;
 
 interface PlaceOptions {
 	readonly label?: string;
-	/** `exact` and `followSeconds` are passed on to `Lease.hold`. */
+	/** True if the cluster's minimum lease time of 4.8 s does not apply. */
 	readonly exact?: boolean;
+	/** Extra seconds for which the cluster keeps the lease, so that the job's equipment can ramp down. */
 	readonly followSeconds?: number;
 }
 
@@ -76,7 +77,7 @@ export class Place extends BackgroundRequest {
 		this.key = name;
 		this.options = options;
 		this.view = runtime.view(name);
-		// Two places with one name and one lease would have the same key.
+		// Two entries in the same job's queue must not share a lease, because they would have the same key.
 		const isRival = ({ place }: Activity & { place?: Place }, lease: Lease) =>
 			place?.lease === lease && compare(place.name, 0, place.name.length, name, 0, name.length) === 0;
 		const isTaken = (lease: Lease) => runtime.activities.some((one) => isRival(one, lease));
@@ -150,7 +151,7 @@ export class Place extends BackgroundRequest {
 		return this.dueMs;
 	}
 
-	/** Keeps the key in the queue until `release`. */
+	/** Keeps this board's key in the job's queue until `release`. */
 	hold(): void {
 		this.state = HELD;
 	}
@@ -165,14 +166,14 @@ export class Place extends BackgroundRequest {
 		this.state = this.state === HELD || this.state === RESIGNED ? RESIGNED : LEAVING;
 	}
 
-	/** Releases the lease and the view. Once the board has left the queue, it does not join again. */
+	/** Releases the lease, and closes the view of the job's queue. A board that then leaves the queue stays out. */
 	close(): void {
 		if (!this.isClosed) this.lease.release();
 		this.isClosed = true;
 		this.view.close?.();
 	}
 
-	/** Updates this place from the current lease and the job's queue. Call it at the start of each turn. */
+	/** Updates this board's rank from its lease and the job's queue. Call it at the start of each turn. */
 	look(): void {
 		if (this.keyLease !== this.lease.id) this.forget();
 		this.moveUp();
@@ -193,7 +194,7 @@ export class Place extends BackgroundRequest {
 	/**
 	 * Deletes this board's key from the queue, unless the end of the lease will delete it. Unless the place is closed,
 	 * the board then joins the queue again after `pauseMs`.
-	 * @param needsNoMajority true if the pause must begin even if the key cannot be deleted
+	 * @param needsNoMajority true if the pause must begin even if the key cannot be deleted for lack of a majority
 	 * @returns the latest time for the next turn, or Infinity
 	 */
 	withdraw(nowMs: number, pauseMs: number, needsNoMajority: boolean): number {
