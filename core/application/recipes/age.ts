@@ -23,7 +23,7 @@ export class Ages extends BackgroundRequest implements Activity {
 	readonly times = new RevisionTimes();
 	/** When the board began to track the ages of values. */
 	readonly sinceMs = this.runtime.nowMs;
-	/** A linearizable read of any key returns the leader's revision. */
+	/** An arbitrary key. A linearizable read of it returns the leader's revision. */
 	private readonly probe = Uint8Array.of(1);
 
 	get isPassive(): boolean {
@@ -86,6 +86,6 @@ export function ageOf(cluster: Cluster, key: Data): number {
 	const bytes = keyFrom(key, runtime.host.limits);
 	const { times } = agesOf(runtime);
 	const afterMs = times.writtenAfterMs(runtime.side.local()?.find(bytes)?.modRevision ?? 0);
-	// The board's clock may run slow, and it rounds to milliseconds.
+	// Overestimate the age, because the board's clock may run slow, and it rounds to milliseconds.
 	return Math.ceil(((runtime.nowMs + 1 - afterMs) * 1000) / (1000 - DRIFT_PER_MILLE));
 }

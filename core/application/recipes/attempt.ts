@@ -1,6 +1,6 @@
 /**
- * One try of an item, from its claim to its end. The claim has already counted the try as failed. If an outage ends the
- * try, the board takes that failure back as soon as the cluster answers again, even while the program still works.
+ * One try of a queue item, from the write that claims it to its end. That write counts the try as failed in advance. If
+ * an outage ends the try, the board undoes that count once the cluster answers again, even if the program still works.
  *
  * A work function that blocks the board also makes it lose the lease, and that does count as a failure. The board can
  * tell blocking from an outage, because its event loop keeps running during an outage.
@@ -42,7 +42,7 @@ export class Attempt implements Activity {
 		return this.lease.seconds * 500;
 	}
 
-	/** Does nothing, because the try ends with the lease at the latest. */
+	/** Does nothing, because the try ends by itself when its lease ends. */
 	close(): void {}
 
 	turn(nowMs: number): number {
@@ -52,7 +52,7 @@ export class Attempt implements Activity {
 	}
 
 	/**
-	 * Ends the try. If the board has lost its lease or its claim without blocking, the try does not count as failed.
+	 * Ends the try. If the board lost its lease or the item while its event loop ran, the try does not count as failed.
 	 * @param hasLostClaim true if the cluster has shown that the claim is gone
 	 */
 	end(hasLostClaim = false): void {
@@ -78,8 +78,8 @@ export class Attempt implements Activity {
 	}
 
 	/**
-	 * Takes this board's failure out of the item's note. Another board may have claimed the item and changed the note
-	 * meanwhile.
+	 * Subtracts this board's failure from the item's stored failure count. It retries, because another board may change
+	 * the count meanwhile.
 	 */
 	private async forgive(wait: Wait): Promise<void> {
 		const letter = letterOf(wait.runtime.host.id);

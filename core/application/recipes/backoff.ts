@@ -10,22 +10,23 @@
  */
 import type { Note } from "../../client/keys";
 
-/**
- * An item's backoff doubles with each failure. The maximum is longer than the time after which a board resets its count
- * of crashes.
- */
+/** A queue item's first backoff, which doubles with each further failure. */
 const BACKOFF_MS_MIN = 1000;
+/**
+ * The longest backoff. It exceeds the 5 minutes of uptime that reset a board's crash count, so an item that crashes a
+ * board cannot keep it in safe mode.
+ */
 const BACKOFF_MS_MAX = 320_000;
-/** For its backoff, a board that has not failed a queue item counts at most this many failures of other boards. */
+/** On a board where a queue item has not failed, the item's backoff stops growing after this many failures. */
 const FOREIGN_FAILURES_MAX = 3;
 /**
- * An item's note names at most this many boards that have failed the item. Once the list is full, unnamed boards back
- * off too, because a process on a computer has a new id after each crash.
+ * The most boards that are recorded as having failed one queue item. Once that list is full, unlisted boards back off
+ * too, because a process on a computer has a new id after each crash.
  */
 const BOARDS_MAX = 7;
 /** Of two boards that have failed the item, the one that failed earlier may claim it this much sooner. */
 const HEAD_START_MS = 500;
-/** The longest time for which a failed item is kept for a board that is busy with another item, and may hang. */
+/** How long a failed item stays reserved for a board that is busy with another item. That board may hang. */
 const BUSY_MS_MAX = 3_600_000;
 /**
  * How long the board that made an item's last try has to report that an outage ended the try. After that, another board
@@ -43,22 +44,22 @@ export interface Patience {
 	readonly countsOutages?: true;
 }
 
-/** @returns true if an item must never have more deliveries than tries */
+/** @returns true if an item may be delivered at most `tries` times, even if outages interrupt the tries */
 export function boundsDeliveries({ countsOutages, tries }: Patience): boolean {
 	return countsOutages === true && tries < Infinity;
 }
 
 /**
- * @returns the character that names a board in an item's note. Two clients may get the same character, and then each
- * merely backs off after the other's failures too
+ * @returns the character that names a board in an item's list of failed boards. Two clients may get the same character,
+ * and then each merely backs off after the other's failures too
  */
 export function letterOf(id: number): string {
 	return (id % 36).toString(36);
 }
 
 /**
- * @returns the item's note as a board writes it with its claim. The note counts the try as failed in advance, because
- * the board may crash
+ * @returns the item's note (its record of tries) to write when claiming the item. It counts the new try as failed in
+ * advance, because the board may crash
  */
 export function afterFailure(note: Note, letter: string): Note {
 	const boards = note.boards.replace(letter, "").slice(1 - BOARDS_MAX) + letter;
@@ -69,7 +70,7 @@ function backoffMs(failures: number, { backoffFrom }: Patience): number {
 	return failures < backoffFrom ? 0 : Math.min(BACKOFF_MS_MIN << Math.min(failures - backoffFrom, 16), BACKOFF_MS_MAX);
 }
 
-/** @returns how long a board that may claim an item at once must hold the claim before its program gets the item */
+/** @returns the backoff that a board waits out after it has claimed an item, before its program gets the item */
 export function holdMs({ failures }: Note, patience: Patience): number {
 	return backoffMs(Math.min(failures, FOREIGN_FAILURES_MAX), patience);
 }
@@ -87,7 +88,8 @@ export function isFreeFor({ boards, failures }: Note, letter: string, { backoffF
  */
 export function delayOf({ boards, failures }: Note, letter: string, patience: Patience, busy: readonly string[]) {
 	if (failures >= patience.tries) return { delayMs: GRACE_MS, keepsOrder: false, awaits: -1 };
-	// A broken board fails fast, so it could use up an item's tries while healthy boards are busy. It may use half.
+	// A broken board fails fast and could use up an item's tries. So after half of them, wait for a busy board on which
+	// the item has not failed.
 	const awaits = 2 * failures < patience.tries ? -1 : busy.findIndex((other) => !boards.includes(other));
 	if (awaits >= 0) return { delayMs: BUSY_MS_MAX, keepsOrder: false, awaits };
 	const place = boards.includes(letter) ? boards.indexOf(letter) : boards.length;

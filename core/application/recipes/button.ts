@@ -29,8 +29,9 @@ class Button extends BackgroundRequest implements Activity {
 	private readonly key: Uint8Array;
 	private readonly act: () => unknown;
 	private readonly ages = agesOf(this.runtime);
-	/** The revisions of the store and of the button's key at the last check. */
+	/** The store's revision at the last check. */
 	private lookedAt = NO_STATE;
+	/** The modification revision of the button's key at the last check. */
 	private revision = 0;
 	/** Until when the latest press is recent enough to act on. */
 	private freshMs = 0;

@@ -73,7 +73,7 @@ export interface Terms extends Patience {
 	 * are forgotten.
 	 */
 	readonly usedMs: number;
-	/** Is passed to each `Wait` of the claim, and decides whether closing the `Cluster` cancels that wait. */
+	/** A claim's waits are cancelled once the `Cluster` has been closed more often than this. */
 	readonly closings: number;
 }
 
@@ -93,9 +93,9 @@ export class Claim<Value> implements Item<Value> {
 	readonly #terms: Terms;
 	/** The id of the lease to which the claim is attached; 0 once the item is given up. */
 	#leaseId: number;
-	/** The value of the claim. It distinguishes this claim from a later claim of the same item. */
+	/** The value of the key that claims the item. It distinguishes this claim from a later claim of the same item. */
 	readonly #mark: Uint8Array;
-	/** The item's note with this try counted. It is kept here only if the store had no room for the note. */
+	/** The item's record of tries, including this try. It is kept here only if the store had no room for it. */
 	#unstored: Note | undefined;
 	#attempt: Attempt | undefined;
 
@@ -120,7 +120,7 @@ export class Claim<Value> implements Item<Value> {
 
 	get isHeld(): boolean {
 		if (!this.isOver && this.#terms.lease.isAlive) return true;
-		// The program will now drop the item, so give it back even if the lease survives the outage.
+		// The program will stop its work on seeing false, so give the item back even if the lease survives the outage.
 		this.abandon();
 		return false;
 	}
@@ -205,8 +205,8 @@ export class Claim<Value> implements Item<Value> {
 			await receipts.enter(wait);
 			isFinished = await receipts.write(wait, write);
 		} catch (error) {
-			// If the program's changes fill the request, leave the item's note behind. The next board that takes an item
-			// deletes the note.
+			// If the program's changes fill the request, leave the key that counts the item's tries behind. The next board
+			// that takes an item deletes that key.
 			ignoring("REQUEST_TOO_LARGE")(error);
 			removesNote = false;
 			isFinished = await receipts.write(wait, write);
@@ -238,7 +238,7 @@ export class Claim<Value> implements Item<Value> {
 
 	/**
 	 * Gives the item back as soon as the cluster answers.
-	 * @param note replaces the item's stored note, in which this try is counted as failed
+	 * @param note replaces the item's stored record of tries, in which this try is counted as failed
 	 */
 	abandon(note = this.#unstored): void {
 		this.#attempt?.end();
@@ -270,7 +270,7 @@ export class Claim<Value> implements Item<Value> {
 		return claim?.value.join() === this.#mark.join();
 	}
 
-	/** Adds the write of the note to a draft. An item needs no note if it has no deliveries and never expires. */
+	/** Adds the write of the item's note (its tries and expiry) to a draft, or its deletion if it has neither. */
 	#noting(draft: Draft, note: Note): Draft {
 		if (note.takes === 0 && note.clock === "") return draft.remove(this.#key(NOTE));
 		return draft.set(this.#key(NOTE), bytesOf(noteText(note)));

@@ -1,5 +1,5 @@
 /**
- * The age of items. Boards have no common clock, so a queue item's note says when the item expires, by the clock of the
+ * The expiry of queue items. Boards have no common clock, so an item's expiry time is stored by the clock of the
  * member that was the Raft leader at the push. A board that has read that clock can tell later, by its own clock,
  * whether the item may have expired. Any other board cannot know the age, and treats the item as expired.
  */
@@ -61,7 +61,7 @@ class Question extends KeyRequest<Reading | undefined> {
 
 export class Clocks {
 	private reports: Report[] = [];
-	/** The name of the last clock that `meet` has tried to read, so that it tries only once. */
+	/** The id of the leader's clock that `meet` last tried to read, so that it tries each clock only once. */
 	private met = "";
 
 	/**
@@ -93,7 +93,7 @@ export class Clocks {
 	}
 }
 
-/** @returns the note of an item that expires `leftMs` from now at the latest */
+/** @returns the note (tries and expiry) of a new item that expires `leftMs` from now at the latest */
 export function expiringNote({ clock, uptimeMs }: Report, leftMs: number): Note {
 	return { takes: 0, failures: 0, boards: "", clock, endMs: uptimeMs + Math.floor(Math.max(0, leftMs) / DRIFT) };
 }

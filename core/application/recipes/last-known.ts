@@ -16,8 +16,9 @@ import type { Activity, Runtime } from "../runtime";
 const SECONDS = 10;
 /** How many times within the option `seconds` the board asks the leader for the store's revision. */
 const PROBES = 4;
-/** The timeout for the final snapshot after `close`, and how often the board checks whether that snapshot is saved. */
+/** The timeout for the final snapshot after `close`. */
 const CLOSING_MS = 10_000;
+/** How often the board checks whether the final snapshot is saved. */
 const CLOSING_POLL_MS = 50;
 
 /** The options of `lastKnown`. */
@@ -57,11 +58,11 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 	private readonly probe: Uint8Array;
 	private readonly options: LastKnownOptions;
 	private readonly currentMs: number;
-	/** The send time of the latest probe read whose answer has a revision that this board's copy has reached. */
+	/** When this board's copy was last known to be current: the send time of the read that confirmed its revision. */
 	private confirmedMs = -Infinity;
-	/** The send time of the latest probe read that the leader has answered. */
+	/** The send time of the latest answered request for the leader's revision. */
 	private askedMs = -Infinity;
-	/** The leader's revision in the answer to the latest probe read. */
+	/** The revision that the leader has last reported. */
 	private askedRevision = 0;
 	private wasCurrent = false;
 	/** The value of `Runtime.closings` when this object was made. A change means that the whole `Cluster` was closed. */
@@ -112,7 +113,7 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 
 	close(): void {
 		const { runtime } = this;
-		// A program may open and close `lastKnown` often, and that alone must not cost a snapshot each time.
+		// Skip the final snapshot if no setting has changed, because a program may open and close `lastKnown` often.
 		if (runtime.closings === this.closings && !this.saved.hasChanged) this.isOver = true;
 		this.endMs = Math.min(this.endMs, runtime.nowMs + CLOSING_MS);
 		runtime.host.wake();

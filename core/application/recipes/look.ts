@@ -18,9 +18,9 @@ const DELAYED_MAX = 8;
 export class Look {
 	/** The view's revision when this scan of the queue began. */
 	readonly revision: number;
-	/** The oldest item that this board may claim at once, or a note whose item somebody has deleted. */
+	/** The oldest item that this board may claim at once, or the leftover try counter of a deleted item. */
 	found: Offer | Entry | undefined = undefined;
-	/** Of the older items that this board may not claim yet, the one with the fewest failures. */
+	/** Of the items that the scan has passed because they are in backoff, the one with the fewest failures. */
 	delayed: Offer | undefined = undefined;
 	/** The values of the claims that the scan has passed. Each names the board that holds the item. */
 	readonly marks: string[] = [];
@@ -70,7 +70,7 @@ export class Look {
 		const claim = this.view.get(keyOf(item.key, CLAIM));
 		if (claim) return void this.marks.push(spellingOf(claim.value));
 		const stored = this.view.get(keyOf(item.key, NOTE));
-		// Ignore a note that is older than the item, because it is left over from an earlier item with the same key.
+		// Ignore a try counter that is older than the item, because an earlier item with the same key has left it.
 		let note = noteOf(stored && stored.modRevision >= item.createRevision ? stored.value : undefined);
 		// Count every delivery as a failure here, because boards without `countOutages` may not have done so.
 		if (boundsDeliveries(this.patience)) note = { ...note, failures: note.takes };
@@ -80,7 +80,7 @@ export class Look {
 	}
 }
 
-/** @returns the key of a note's item */
+/** @returns the key of an item, given the key that counts its tries */
 export function itemOf({ key }: Pick<Entry, "key">): Uint8Array {
 	return key.slice(0, -NOTE.length);
 }

@@ -40,8 +40,9 @@ class Gatherer implements Activity, PulseCounter {
 	private pauseMs: number;
 	/** When the next write begins; Infinity while a write is under way. */
 	private dueMs: number;
-	/** How many writes have ended, and the error of the last write if it has failed. */
+	/** How many writes have ended. */
 	private writes = 0;
+	/** The error of the last write, if it has failed. */
 	private failure: unknown;
 	/** A `flush` waits until `writes` has reached this number. */
 	private wantedWrites = 0;

@@ -38,15 +38,16 @@ import { Queued, Receipts } from "./receipts";
 import { EXPIRED, Taker } from "./taker";
 import { Worker } from "./worker";
 
-/** The number of bytes that follow the queue's name in the key of a claim. */
+/** How many bytes the longest key of a queue item adds to the queue's name. */
 const OWN_BYTES = 1 + SORTABLE_BYTES + CLAIM.length;
 const CAPACITY = 32;
-/** An upper bound for the bytes of a claim, a note, a receipt or an item's key, not counting the queue's name. */
+/**
+ * An upper bound for the bytes of each key that a push needs room for, without the queue's name and the item's value.
+ */
 const KEY_BYTES = 48;
 /**
- * If the store has room for fewer items than this, boards that push at the same moment could together use up the room
- * for a claim. A push then gets a guard: the condition that no other item was pushed since this push checked the free
- * room.
+ * If the store has room for fewer items than this, simultaneous pushes could leave no room for the key that claims an
+ * item. A push then gets a guard: the condition that no other item was pushed since it checked the free room.
  */
 const TIGHT_ITEMS = 16;
 /**
@@ -55,11 +56,11 @@ const TIGHT_ITEMS = 16;
  */
 const GUARD_REVISIONS = 40;
 /**
- * The most bytes for keys, value and note that fit into a push that has the guard condition, in profile A with
+ * The most bytes of keys and values that fit into a push that is conditional on no concurrent push, in profile A with
  * revisions of 48 bits.
  */
 const GUARDED_BYTES_MAX = 397;
-/** The most bytes that a new item's note adds to the request of a push, besides the item's key. */
+/** The most bytes that an item's expiry time adds to the request of a push, besides a copy of the item's key. */
 const NOTE_BYTES = 56;
 /** `take` delays an item by a backoff once the item has failed this many times in a row. */
 const TAKE_BACKOFF_FROM = 4;
@@ -171,7 +172,8 @@ class Push extends Queued<void> {
 		const { clocks, runtime } = receipts;
 		const { expiresMs = Infinity } = this;
 		const expires = expiresMs < Infinity;
-		// The keys that need room: the item and its claim, and perhaps its note and this board's receipt.
+		// Count the keys that need room: the item, its later claim, and perhaps its expiry time and this board's receipt
+		// (idempotency record).
 		const keys = 2 + (expires ? 1 : 0) + (hasReceipt ? 0 : 1);
 		const { length } = bytesOfKept(this.value);
 		const size = length + keys * (prefix.length + KEY_BYTES);
@@ -209,16 +211,15 @@ class Push extends Queued<void> {
 	private async hasRoom(revision: number, fits: boolean): Promise<boolean> {
 		const { prefix, receipts } = this.taker;
 		const { clocks } = receipts;
-		// The number of keys includes claims and notes. The listing subtracts each one that it finds, and stops as soon as
-		// the remainder is below the capacity.
+		// The key count includes bookkeeping keys. The listing subtracts each one that it finds, and stops as soon as the
+		// remainder is below the capacity.
 		let itemsMax = fits && !this.runtime.side.isMember ? await this.count(prefix) : Infinity;
 		const isBelow = () => itemsMax < this.capacity;
 		let items = 0;
 		let followsItem = false;
 		let expired = undefined as Entry | undefined;
 		const visit = (entry: Entry) => {
-			// A claim's key sorts between an item and its note, so a note that directly follows its item means that the item
-			// is unclaimed.
+			// The keys sort as item, claim, note (tries and expiry). So an item that its note follows directly is unclaimed.
 			if (followsItem && isNote(entry) && clocks.hasExpired(noteOf(entry.value), this.runtime.nowMs)) expired ??= entry;
 			followsItem = isItem(entry.key, prefix);
 			if (followsItem || isAside(entry.key, prefix)) items++;

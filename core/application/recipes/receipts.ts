@@ -29,8 +29,8 @@ import { Clocks } from "./clocks";
 import { TICKET, Tickets, ticketFor } from "./tickets";
 
 /**
- * The first character of a receipt that other writers may delete (sweep), because its owner notices the loss. Release
- * 0.3.0 writes its receipts without this character, so they are never swept.
+ * The first character of a receipt (idempotency record) that other writers may delete, because its owner detects the
+ * deletion. Release 0.3.0 writes its receipts without this character, so other writers leave them alone.
  */
 const SWEEPABLE = "~";
 /** The upper bound of the random backoff after repeated conflicts. */
@@ -47,8 +47,8 @@ const KINDS = Object.freeze([
 	Object.freeze({ pattern: "/c\\d{6,}$", part: 1 / 4 }),
 ]);
 /**
- * How many receipts each kind of writer may always keep. This is also the maximum while the store has at most this many
- * free keys.
+ * How many receipts (idempotency records) each kind of writer may always keep. This is also the maximum while the store
+ * has at most this many free keys.
  */
 const RECEIPTS_MIN = 8;
 /** No kind of writer keeps more receipts than this, however large the store is. */
@@ -58,8 +58,8 @@ export interface Write<Result> {
 	/** The keys for which other writers may compete. */
 	readonly contested: readonly Uint8Array[];
 	/**
-	 * True if the conditions that `plan` adds can hold only once. The write then needs no condition on the receipt, which
-	 * saves one of the transaction's few operations.
+	 * True if the conditions that `plan` adds can hold only once. The write then needs no extra condition against being
+	 * applied twice, which saves one of the transaction's few operations.
 	 */
 	readonly holdsOnce?: boolean;
 	/**
@@ -111,7 +111,7 @@ export class Receipts {
 		return runtime.receipts as Receipts;
 	}
 
-	/** The key of this board's receipt. */
+	/** The key of this board's receipt (its idempotency record). */
 	get key(): Uint8Array {
 		const { host, prefix, side } = this.runtime;
 		return bytesOf(`${prefix}${RECEIPTS}${side.isMember ? "" : "c"}${host.id}`);
@@ -160,7 +160,7 @@ export class Receipts {
 	}
 
 	/**
-	 * Applies a transaction exactly once. Call it only while `wait` is first in this board's line of writes.
+	 * Applies a transaction exactly once. Call it only while `wait` is first among this board's waiting writes.
 	 * @returns what the plan has returned for the attempt that was applied; undefined if the plan has given up
 	 */
 	async write<Result>(wait: Wait, write: Write<Result>): Promise<Result | undefined> {
@@ -185,9 +185,8 @@ export class Receipts {
 				await this.sweep(wait);
 				receipt = (await this.mark(wait, receipt, SWEEPABLE)) ?? (await wait.read(key));
 			}
-			// In a full store the receipt may still be missing, and the write itself may free the room for the receipt. The
-			// write's condition is then that the receipt is missing. A sweep would make that true again, so such a receipt is
-			// not swept.
+			// In a full store, the receipt may not exist until this write frees room for it. The write is then conditional on
+			// a missing receipt. Deleting the receipt would let a duplicate succeed, so do not mark it as deletable.
 			const text = receipt || holdsOnce ? SWEEPABLE + stamp : stamp;
 			if (!holdsOnce) draft.expect(key, TARGET_MOD_REVISION, receipt?.modRevision ?? 0);
 			draft.set(key, bytesOf(text));
@@ -267,14 +266,16 @@ export class Receipts {
 	}
 
 	/**
-	 * @returns a receipt that may be deleted to make room, preferably this board's own. Call it only while `wait` is
-	 * first in this board's line of writes
+	 * @returns a receipt (idempotency record) that may be deleted to make room, preferably this board's own. Call it only
+	 * while `wait` is first among this board's waiting writes
 	 */
 	async spare(wait: Wait): Promise<Entry | undefined> {
 		return (await wait.read(this.key)) ?? (await this.survey(wait, () => true)).oldest;
 	}
 
-	/** Counts the receipts under this board's prefix that may be swept, and finds the least recently used one. */
+	/**
+	 * Counts the receipts under this board's prefix that any writer may delete, and finds the least recently used one.
+	 */
 	private async survey(wait: Wait, fits: (key: Uint8Array) => boolean) {
 		const found = { count: 0, oldest: undefined as Entry | undefined };
 		await wait.list(bytesOf(this.runtime.prefix + RECEIPTS), (entry) => {
@@ -298,7 +299,7 @@ export class Receipts {
  * heap in the ways that promised.ts lists.
  */
 export abstract class Queued<Result> extends Wait implements Activity {
-	/** True once the call has stopped waiting in line. */
+	/** True once the call has stopped waiting for this board's earlier writes. */
 	declare isOver: boolean;
 	resolve!: (outcome: Result | Promise<Result>) => void;
 	declare protected result: Result;
@@ -337,7 +338,7 @@ export abstract class Queued<Result> extends Wait implements Activity {
 		return Infinity;
 	}
 
-	/** @param reason DONE if the call has got its turn, and otherwise why it has stopped waiting */
+	/** @param reason DONE if this board's earlier writes have ended, and otherwise why the call has stopped waiting */
 	protected async run(reason: number): Promise<void> {
 		try {
 			if (reason !== DONE) throw this.error(reason);

@@ -1,22 +1,23 @@
 /**
- * A table of marks. A mark is a revision and a time, and says that the store had no higher revision at that time. Old
- * marks are thinned out, so that a fixed table spans decades with the same relative error (an exponential histogram).
+ * A table of samples. Each is a revision and a time, and says that the store had no higher revision at that time. Old
+ * samples are thinned out, so that a fixed table spans decades with the same relative error (an exponential histogram).
  */
 
 /**
- * The gap between two marks may grow to this fraction of their age. With a clock drift of 2 % on top, the error of an
- * age stays below 10 %.
+ * The gap between two samples of the revision may grow to this fraction of their age. With a clock drift of 2 % on top,
+ * the error of an age stays below 10 %.
  */
 const GAP_SHARE = 0.075;
-/** How many marks the table holds. After ten years, thinning leaves at most 480: two for each gap of GAP_SHARE. */
+/** How many samples the table holds. After ten years, thinning leaves at most 480: two for each gap of GAP_SHARE. */
 const MARKS = 512;
 /** The unit of the stored times. A 32-bit count of this unit overflows after 34 years. */
 const UNIT_MS = 250;
 const UINT32_MAX = 0xffffffff;
 
 export class RevisionTimes {
-	/** The revision and the time of each mark, the oldest first. The revisions are relative to `base`. */
+	/** The revision of each sample, relative to `base`, the oldest first. */
 	private readonly revisions = new Uint32Array(MARKS);
+	/** The time of each sample, in units of UNIT_MS. */
 	private readonly times = new Uint32Array(MARKS);
 	private count = 0;
 	private base = 0;
@@ -37,7 +38,7 @@ export class RevisionTimes {
 		times[this.count - 1] = time;
 	}
 
-	/** @returns a time after which this revision was written; -Infinity if no mark has a lower revision */
+	/** @returns a time after which this revision was written; -Infinity if no sample has a lower revision */
 	writtenAfterMs(revision: number): number {
 		let at = this.count - 1;
 		while (at >= 0 && this.base + this.revisions[at] >= revision) at--;
@@ -45,7 +46,8 @@ export class RevisionTimes {
 	}
 
 	/**
-	 * Drops each mark whose two neighbours are within GAP_SHARE of their age. If none qualifies, drops the oldest mark.
+	 * Drops each sample whose removal leaves a gap of at most GAP_SHARE of the gap's age. If none qualifies, drops the
+	 * oldest sample.
 	 */
 	private thin(now: number): void {
 		const { revisions, times } = this;

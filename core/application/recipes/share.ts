@@ -30,8 +30,8 @@ export interface ShareOptions extends Omit<LeadOptions, "label" | "allowManyHold
 /** This board's part in a budget. `share` returns it. */
 export interface Share extends Job {
 	/**
-	 * Lowers this board's amount, without losing its share or its queue position. Reduce the load first, because another
-	 * board may get the difference at once.
+	 * Lowers this board's amount, without losing its share or its queue position. Reduce the actual consumption first,
+	 * because another board may get the difference at once.
 	 * @throws `RangeError` for a larger amount. To get more, close the share and ask again
 	 */
 	lower(amount: number): void;

@@ -18,7 +18,9 @@ import type { Receipts } from "./receipts";
 
 /** The pause after the claim of an item has failed because the board's lease was gone. */
 const PAUSE_MS = 500;
-/** The pause after the store had no room for a claim. It is longer, because each such refusal wears the flash. */
+/**
+ * The pause after the store had no room to claim an item. It is long, because even a refused write is logged to flash.
+ */
 const FULL_PAUSE_MS = 10_000;
 /** A refused write stays listed as a problem for this long after its retry is due. */
 const ATTEMPT_MS = 5000;
@@ -84,7 +86,7 @@ export class Taker {
 		}
 	}
 
-	/** Waits until there is an item to claim, or a leftover note of a deleted item to remove. */
+	/** Waits until there is an item to claim, or a deleted item's leftover try counter to remove. */
 	private async next(wait: Wait, view: View, terms: Terms): Promise<Offer | Entry> {
 		for (;;) {
 			const look = await this.look(wait, view, terms);
@@ -125,7 +127,7 @@ export class Taker {
 		const { item, note } = delayed;
 		const busy = marks.map((mark) => letterOf(boardOf(mark)));
 		const { awaits, delayMs, keepsOrder } = delayOf(note, letterOf(runtime.host.id), terms, busy);
-		// The delay restarts when the busy board has finished its own item, so that it can claim the delayed item first.
+		// If the item is reserved for a busy board, restart the delay when that board becomes free, so it can claim first.
 		const subject = `${item.createRevision} ${note.takes} ${marks[awaits]}`;
 		if (this.waiting?.subject !== subject) this.waiting = { subject, sinceMs: runtime.nowMs };
 		const dueMs = this.waiting.sinceMs + delayMs;

@@ -14,9 +14,9 @@ import { bytesOf, keyOf } from "../../client/recipes/names";
 import type { Entry } from "../view";
 import { ignoring, type Wait } from "../waiting";
 
-/** The first character of a receipt that holds a ticket. A mask follows, with one bit for the hash of each key. */
+/** The first character of a receipt that holds a ticket (a request to write next). A bit mask of key hashes follows. */
 export const TICKET = "?";
-/** The timeout for one of the writers with a ticket to make its write. A ticket's owner may have died. */
+/** How long a board waits for a writer that has asked to go first. That writer may have died. */
 const PATIENCE_MS = 2000;
 const POLL_MS = 50;
 /** How long a write or a conflict counts as recent. */
@@ -46,7 +46,7 @@ export class Tickets {
 	lostMs = -Infinity;
 	private gaveWayMs = -Infinity;
 	private wroteMs = -Infinity;
-	/** This board ignores tickets up to this revision, because their owners did not write in time. */
+	/** Tickets (requests to write next) up to this revision are ignored, because their owners did not write in time. */
 	private staleRevision = 0;
 
 	hasLost(nowMs: number): boolean {
@@ -64,8 +64,9 @@ export class Tickets {
 	}
 
 	/**
-	 * Waits for the writers that have a ticket for these keys now, unless this board's own ticket is older. A board that
-	 * has not written recently does not look for tickets, because it cannot be starving another writer.
+	 * Waits for the writers that now have a ticket (a request to write next) for these keys, unless this board's own
+	 * ticket is older. A board that has not written recently skips the check, because it cannot be starving another
+	 * writer.
 	 */
 	async giveWay(wait: Wait, keys: readonly Uint8Array[], receipt: Entry | undefined): Promise<void> {
 		const { runtime } = wait;

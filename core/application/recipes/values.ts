@@ -173,7 +173,7 @@ class Additions extends Change<number> {
 		this.amount = amount;
 	}
 
-	/** A call with a timeout is never batched with others, because all calls of one write end together. */
+	/** A call with a timeout is never batched, because it could not time out without the other calls of its batch. */
 	mayJoin({ endMs, key }: Additions): boolean {
 		return this.reason === DONE && this.endMs === Infinity && endMs === Infinity && key.join() === this.key.join();
 	}

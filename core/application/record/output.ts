@@ -47,7 +47,7 @@ export class RecordedOutput extends RestingOutput {
 		return this.outputs.runtime.nowMs < this.onUntilMs;
 	}
 
-	/** The state that the record should have. It is already "on" while the pin only waits for the record to say so. */
+	/** The state to store in the record. It turns "on" before the pin does, because the pin waits for the stored "on". */
 	get aim(): OutputState {
 		if (this.isOn || (this.isWanted && this.endMs === 0 && this.outputs.untilMs !== 0)) return "on";
 		return this.restMs > 0 && this.outputs.runtime.nowMs < this.restedMs ? "resting" : "off";

@@ -46,8 +46,7 @@ import { RecordWriter } from "./writer";
 const SAVE_MS = 60_000;
 /**
  * Writes of the output's record that are not urgent are limited to a burst of this many, and then one per PAUSE_MS.
- * Urgent writes cannot pile up, because each needs an earlier write that recorded the output as off, or a change of the
- * job's queue.
+ * Urgent writes need no limit: each follows a change of the job's queue, or an earlier write of "off".
  */
 const BURST = 6;
 const PAUSE_MS = 20_000;

@@ -10,7 +10,7 @@ export class RecordWatch implements Listener {
 	readonly key: Uint8Array;
 	/** The name of the job and a slash. */
 	readonly prefix: Uint8Array;
-	/** Undefined if the key is missing, or has a value that is no record. */
+	/** The parsed record of the output; undefined if its key is missing, or has a value that is no record. */
 	value: RecordValue | undefined = undefined;
 	/** The modification revision of the record's key; 0 if the key is missing. */
 	modRevision = 0;
@@ -44,8 +44,8 @@ export class RecordWatch implements Listener {
 		const { changes, revision } = view;
 		if (revision === NO_STATE) return false;
 		this.leaseIdMax = view.leaseIdMax;
-		// Read the queue again when leases change. A waiter whose key was overwritten leaves the queue when its lease ends,
-		// and no deletion of its key reports that.
+		// Read the queue again when leases change. Overwriting a waiter's key can detach it from its lease, and the waiter
+		// then leaves the queue at the lease's end without a delete event.
 		this.isOutdated = changes - revision !== this.leaseChanges;
 		if (revision !== this.revision && !view.replay(this.prefix, this.revision, this)) {
 			this.offSinceMs = Infinity;

@@ -34,12 +34,14 @@ interface Addition {
 }
 
 export class RecordWriter extends BackgroundRequest {
-	/** The running time and the starts that are counted, but not yet in the stored record. */
+	/** The running time that is counted, but not yet in the stored record. */
 	unsavedMs = 0;
+	/** The starts that are counted, but not yet in the stored record. */
 	unsavedStarts = 0;
 	readonly watch: RecordWatch;
-	/** The revisions of the record that this board's last write, and its last write of the state "off", expected. */
+	/** The record's revision on which this board's last write was conditional. */
 	private triedRevision = 0;
+	/** The record's revision on which this board's last write of "off" was conditional. */
 	private offRevision = 0;
 	/** The store's revision in the answer to this board's last write of the record. */
 	private answered = 0;
@@ -65,7 +67,8 @@ export class RecordWriter extends BackgroundRequest {
 	settle(): boolean {
 		const { addition, watch } = this;
 		if (this.isUnderWay || watch.revision < this.answered) return false;
-		// Forget a refusal once the record has changed, because another board may have found room to create the record.
+		// End the pause after a refused write once the record has changed. If the store was full, another board may have
+		// created the record since.
 		if (this.refusal !== DONE && watch.modRevision !== this.triedRevision) {
 			this.refusal = DONE;
 			this.dueMs = 0;
