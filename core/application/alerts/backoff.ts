@@ -2,8 +2,8 @@
  * Paces a board's posts while they fail. Each post gets its first try at once, because the server may be back, or may only
  * dislike another post. Of the posts that have failed, one is retried after each pause.
  *
- * Boards that reach a failing server take turns, because it may deliver each try. They need no message for that: all of them
- * count the pauses from the moment at which their group has last changed.
+ * Boards that reach a failing server take turns, because it may notify the owner of each try despite the error. They
+ * need no message for that: all of them count the pauses from the moment at which their group has last changed.
  */
 import { doubled } from "../background-request";
 
@@ -18,9 +18,11 @@ export class Backoff {
 	private pauseMs = 0;
 	private retryMs = 0;
 	private firstTries = 0;
-	/** How many boards take turns at retrying, this board's index among them, and the number of pauses so far. */
+	/** How many boards take turns at retrying. */
 	private boards = 1;
+	/** This board's index among the boards that take turns. */
 	private index = 0;
+	/** The number of backoff pauses so far, which decides whose turn it is to retry. */
 	private turn = 0;
 
 	get isFailing(): boolean {

@@ -22,7 +22,7 @@ const RESERVE = 24;
 const RESERVE_PAUSE_MS = 7_200_000;
 const QUOTA = 12;
 const QUOTA_PAUSE_MS = 2_400_000;
-/** A quota that is so many times slower still gains twelve tokens a day, which is enough for ten alarms. */
+/** The most by which a quota's refill rate is divided. It then gains twelve tokens a day, enough for ten alarms. */
 const SLOWDOWN_MAX = 3;
 /** How many problems a cut-off board must be able to post: its 16 alarms, and its lack of a majority. */
 const OWN_PROBLEMS = 17;
@@ -118,13 +118,14 @@ export class Budget {
 		const { common, cost, reserve } = this;
 		if (hasQuota) return Math.min(this.freeMs(rank), this.quotaMs(rank));
 		const commonMs = common.freeMs(rank > BEGIN ? BURST_OF_REPEATS : BURST - (cost - 1));
-		// Enlarge the reserve if posts cost more, so that a board that is cut off can still post all its own problems.
+		// Enlarge the reserve bucket if a post costs several tokens, so that a cut-off board can post all its problems.
 		return rank > NEWS ? commonMs : Math.min(commonMs, reserve.freeMs(Math.max(RESERVE, OWN_PROBLEMS * cost - BURST)));
 	}
 
 	/**
-	 * @returns the earliest time at which a returning alarm can be posted again. It may use the tokens kept for new
-	 * problems only within its quota, or without a quota at its first return
+	 * @param hasQuota true if the alarm has a quota (a bucket for the program's alarms). It may then use the tokens kept
+	 * for new problems while the quota lasts, and otherwise only at its first return
+	 * @returns the earliest time at which an alarm that has ended and returned can be posted again
 	 */
 	recurrenceMs(hasQuota: boolean, isFirstReturn: boolean): number {
 		if (hasQuota) return Math.min(this.freeMs(END), this.quotaMs(BEGIN));
@@ -143,7 +144,7 @@ export class Budget {
 		this.reserveUsers = [...this.reserveUsers.slice(1 - RESERVE), checksumOf(subject)];
 	}
 
-	/** @returns when a quota has the tokens for one post */
+	/** @returns when the quota (the alarms' token bucket) for this priority allows one post */
 	private quotaMs(rank: number): number {
 		return this.quotaOf(rank).freeMs((QUOTA - 1) * this.quotaCost + 1);
 	}

@@ -48,8 +48,9 @@ export class Entry {
 	status: Status = "unknown";
 	statusMs = 0;
 	state: State = UNSENT;
-	/** The state that is recorded in the store, and the index of the key (shard) that records it. */
+	/** The state that is recorded in the store. */
 	recorded: State = UNSENT;
+	/** The index of the key (shard) that records this entry in the store. */
 	declare shard?: number;
 	/** When the last post about this problem was delivered. */
 	declare sentMs?: number;
@@ -126,8 +127,9 @@ export class Entry {
 	}
 
 	/**
-	 * Forgets a reminder that the store has not recorded. After an outage, the stored state may belong to a later
-	 * occurrence of the problem, which needs its own reminder. Call it when other lines of the entry's shard have changed.
+	 * Forgets a sent reminder that the store has not recorded. After an outage, the stored state may belong to a later
+	 * occurrence of the problem, which needs its own reminder. Call it when the key that records this entry has changed
+	 * only for other problems.
 	 */
 	dropOutdatedReminder(nowMs: number): void {
 		const { recorded, sentMs = 0, state } = this;

@@ -1,7 +1,7 @@
 /**
  * Tells the other boards of posts that the store cannot record, so that they do not each send a copy. The leader passes
- * the news on as it does the problems, from cluster level 7 on. It has the lines of a shard (shards.ts), newest first,
- * and "-" marks a delivered end:
+ * the news on as it does the problems, from cluster level 7 on. Each post is one line of text in the format of
+ * shards.ts, newest first, and "-" says that a problem's end has been posted:
  *
  *   -2 ALARM cellar
  *   +3 NO_ANSWER
@@ -23,11 +23,11 @@ import type { Ledger } from "./ledger";
 
 const ENDED = "-";
 /**
- * How long a board repeats a line. The leader may keep it 12 s longer. Together that is less than END_MS, so a line is
- * never applied to the problem's next occurrence.
+ * How long a board repeats the news of a post. The leader may keep it 12 s longer. Together that is less than END_MS,
+ * so the news is never applied to the problem's next occurrence.
  */
 const LINE_MS = 10_000;
-/** The most lines that a board keeps, which is more than fit into its request to the leader. */
+/** The most posts that a board keeps to report, which is more than fit into its request to the leader. */
 const LINES_MAX = 30;
 
 interface Line {
@@ -39,8 +39,9 @@ interface Line {
 export class Gossip extends RelayRequest {
 	private readonly ledger: Ledger;
 	private own: readonly Line[] = [];
-	/** The other boards' lines in the leader's last answer, and those of them that the ledger has yet to get. */
+	/** The other boards' reports of their posts, one line each, from the leader's last answer. */
 	private heard: readonly string[] = [];
+	/** The lines of `heard` that have not been passed to the ledger yet. */
 	private unread: string[] = [];
 	private isUnderWay = false;
 
@@ -49,13 +50,13 @@ export class Gossip extends RelayRequest {
 		this.ledger = ledger;
 	}
 
-	/** Call it when this board has delivered a post about the entry, or has taken the owner's "Seen". */
+	/** Queues the entry's state for the other boards. Call it after a delivered post, or the owner's tap on "Seen". */
 	tell({ id, state }: Entry): void {
 		const line = { id, text: `${state || ENDED}${id}\n`, untilMs: this.runtime.nowMs + LINE_MS };
 		this.own = [line, ...this.own.filter((one) => one.id !== id)].slice(0, LINES_MAX);
 	}
 
-	/** Asks the leader, unless the store has all entries and this board has nothing to tell. */
+	/** Swaps news of posts with the leader, unless the store records every problem and this board has no news. */
 	exchange(): void {
 		const { calls, nowMs } = this.runtime;
 		if (this.own.length > 0) this.own = this.own.filter(({ untilMs }) => nowMs < untilMs);
@@ -65,12 +66,15 @@ export class Gossip extends RelayRequest {
 		calls.add(this, nowMs + LOOK_MS);
 	}
 
-	/** True if this board has lines to send. A cost of 1 means that the store records the posts, so none is needed. */
+	/** True if this board has posts to report. At a `cost` of 1 the store records them, so no report is needed. */
 	private get hasNews(): boolean {
 		return this.own.length > 0 && this.ledger.budget.cost > 1;
 	}
 
-	/** Passes one line to the ledger, and only one, to keep the turn short. @returns false if there is none */
+	/**
+	 * Applies one of the other boards' reports of a post, and only one, so as not to block the main loop.
+	 * @returns false if there is none
+	 */
 	read(nowMs: number): boolean {
 		const line = this.unread.pop();
 		if (line) this.ledger.hear(line.slice(1, -1), line[0] === ENDED ? UNSENT : (line[0] as State), nowMs);
@@ -89,7 +93,7 @@ export class Gossip extends RelayRequest {
 		const lines: string[] = [];
 		for (let at = answerOffset; at < answerOffset + answerLength; at += MEMBER_HEAD_BYTES + reportBytesAt(answer, at)) {
 			const length = answer[at] === this.runtime.host.id ? 0 : reportBytesAt(answer, at);
-			// A line that was cut off lacks its newline.
+			// Require the final newline, to skip a line that was truncated.
 			if (length > 0)
 				lines.push(...(textFrom(answer, at + MEMBER_HEAD_BYTES, length).match(/^[-+*#=]\d+ \w+ .*\n/gm) ?? []));
 		}

@@ -6,7 +6,7 @@
  * 1. An occurrence has a begin, an end, and perhaps an acknowledgement, whether or not its posts are delivered (entry.ts).
  *    Only a problem that flaps faster than the budget allows, and that nobody has seen, stays one occurrence.
  * 2. Only delivered posts take tokens (budget.ts). Failed ones are paced by the backoff, which one success ends (backoff.ts).
- * 3. Repeats never take the last tokens from begins, and nothing takes the reserve from news.
+ * 3. The last tokens are kept for a problem's first post, and the reserve bucket for problems that no board has posted.
  * 4. From level 7 on, the program's alarms have quotas that Balsa's own problems cannot use.
  */
 import { type Problem, THE_SITE } from "../../wire/problems";
@@ -21,7 +21,7 @@ const ENTRIES_MAX = 32;
 const ADDED_MAX = 16;
 /**
  * After another board has delivered a post, this board delays its retries by this time, to let that board send the
- * rest.
+ * other waiting posts.
  */
 const HANDOVER_MS = 15_000;
 /** The priority of a retried post, which is below that of every first try. */
@@ -36,8 +36,8 @@ export class Ledger {
 	/** The entry whose HTTP post is under way. */
 	current: Entry | undefined = undefined;
 	/**
-	 * The last post that got no answer. It is charged to the rate limit after a restart, because a restart resets the
-	 * backoff.
+	 * The last post that got no answer, and so may have arrived. It is charged to the rate limit after a restart, because
+	 * the backoff is then lost and would not slow a board that keeps restarting.
 	 */
 	unanswered: Unanswered | undefined = undefined;
 	/** The delay from a problem's first post to its first reminder. */
@@ -95,7 +95,7 @@ export class Ledger {
 		}
 	}
 
-	/** Takes a state that another board has reached, and that the store has not recorded (gossip.ts). */
+	/** Adopts the state of a problem's posts that another board has reported, and the store lacks (gossip.ts). */
 	hear(id: string, state: State, nowMs: number): void {
 		this.adopt(this.entryOf(id), state, false, nowMs);
 	}
@@ -179,7 +179,10 @@ export class Ledger {
 		return this.entries.find((one) => one.subject === subject && one.id !== id && one.status === "active")?.problem;
 	}
 
-	/** The rate limit does not delay retries while posts fail, because only a delivered post ends the alarm about that. */
+	/**
+	 * @returns when the rate limit allows the entry's post. Retries are exempt while the board reports that it cannot
+	 * post, because only a delivered post clears that alarm
+	 */
 	private freeMs(entry: Entry, rank: number): number {
 		return entry.failed && this.backoff.isFailing ? 0 : this.budget.freeMs(rank, this.hasQuota(entry));
 	}
@@ -255,7 +258,7 @@ export class Ledger {
 		this.current = undefined;
 		if (!mayHaveArrived(outcome)) this.unanswered = undefined;
 		// If no URL is set, a problem's first post waits for one. Reminders and ends count as delivered, and are still
-		// rate-limited, because each causes a write to the store.
+		// rate-limited, because each changes the entry's state, which is written to the store.
 		if (!isDelivered(outcome) && (outcome !== NO_URL || kind === "begin"))
 			return this.fail(entry, kind, outcome, nowMs);
 		const needsLine = isDelivered(outcome) && entry.recorded === UNSENT;

@@ -2,9 +2,9 @@
 import type { ListedCode } from "../../wire/problems";
 
 /**
- * @param phrase follows the problem's name. If it ends with a colon, a post adds the problem's text
- * @param state stands beside a board on the page
- * @param title for a problem of whole boards: the page's headline, which their names follow
+ * @param phrase the words after the problem's name. If they end with a colon, a post adds the problem's text
+ * @param state the label beside an affected board on the web page
+ * @param title the page's headline, to which the names of the affected boards are appended; "" for none
  */
 function words(phrase: string, state: string, title = "") {
 	return Object.freeze({ phrase, state, title });

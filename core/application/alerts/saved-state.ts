@@ -40,7 +40,7 @@ export class SavedAlertState {
 			for (const [id, sentMs] of entries) if (sentMs === 0) ledger.entryOf(id).close();
 			this.times = entries.filter(([, sentMs]) => sentMs > 0);
 		} catch {
-			// Without the saved state, the board only posts a little more.
+			// Ignore a saved state that cannot be parsed. At worst, the board sends a few extra posts.
 		}
 	}
 

@@ -63,7 +63,9 @@ class Sender implements Activity, Reminders {
 	/** Created with the first problem at cluster level 7, so that other sites spend no RAM on it. */
 	declare private gossip?: Gossip;
 	private readonly savedState: SavedAlertState;
-	/** A board that boots without a majority needs the URLs most, so it reads them from its snapshot. */
+	/**
+	 * The keys of the URLs. They are also read from the snapshot, so that a board that boots without a majority can post.
+	 */
 	private readonly saved: SavedKeys;
 	private readonly problemsUrl = new Url("problems");
 	private readonly aliveUrl = new Url("alive");
@@ -207,7 +209,7 @@ class Sender implements Activity, Reminders {
 
 	/**
 	 * Charges each post once per member while posts cannot be recorded in the store. The cost returns to 1 only when all
-	 * are recorded, because the lack of a refusal proves nothing just after a restart.
+	 * are recorded, because a board that has just restarted does not know whether the store still refuses writes.
 	 */
 	private followCost(nowMs: number): void {
 		const { budget, entries } = this.ledger;
@@ -338,7 +340,7 @@ class Sender implements Activity, Reminders {
 	private postTrial(trial: Trial): void {
 		const board = this.runtime.host.id;
 		this.post(trial.url, this.wording.sign("A trial message", "trial", board), (outcome) => {
-			// An emulated board reports success for a post without a URL.
+			// Check for an unreadable URL here, because an emulated board reports success even without a URL.
 			trial.answer = bytesOf(`${board} ${trial.url.isUnreadable ? NO_URL : outcome}`);
 		});
 	}

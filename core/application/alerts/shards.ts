@@ -1,11 +1,11 @@
 /**
- * The keys through which the boards share their ledgers. Each has a line for a problem, with its state (entry.ts) and its id:
+ * The keys (shards) that record what the boards have posted. Each line has a problem's state (entry.ts) and its id:
  *
  *   +2 ALARM cellar
  *   ?3 NO_ANSWER
  *
- * The first key stays, and the others exist only during many problems. What the store does not take stays in RAM.
- * The boards then gossip about it, and below level 7 each of them posts it.
+ * The first key is never deleted, and the others exist only during many problems. A line that the store refuses stays
+ * in RAM. The boards then share it through the leader (gossip.ts), but below level 7 each of them posts the problem.
  */
 import { bytesOf } from "../../client/recipes/names";
 import { textOf } from "../data";
@@ -19,7 +19,7 @@ import { POSTED } from "./records";
 
 const SHARDS = 6;
 
-/** The revision and the size of a shard's key, as the board last read it. */
+/** The revision and size of one of the keys that record posts, as the board last read it. */
 interface Shard {
 	readonly revision: number;
 	readonly bytes: number;
@@ -33,7 +33,7 @@ function linesOf(entries: readonly Entry[]): Uint8Array {
 }
 
 export class Shards {
-	/** True if no shard has room for the line of a further problem. */
+	/** True if none of the keys that record posts has room for another problem. */
 	areFull = false;
 	private readonly ledger: Ledger;
 	private readonly shards = new Array<Shard>(SHARDS).fill(UNREAD);
@@ -52,7 +52,10 @@ export class Shards {
 		return at === 0 ? this.first : this.later;
 	}
 
-	/** Passes one changed shard to the ledger, and only one, to keep the turn short. @returns false if none has changed */
+	/**
+	 * Updates the ledger from one changed key (shard), and only one, so as not to block the main loop.
+	 * @returns false if none has changed
+	 */
 	read(view: View, host: Host, nowMs: number): boolean {
 		for (let at = 0; at < SHARDS && view.revision !== this.revision; at++) {
 			const revision = view.find(this.keyOf(at))?.modRevision ?? 0;
@@ -73,8 +76,8 @@ export class Shards {
 	}
 
 	/**
-	 * Writes the next change of the ledger to the store. New lines come last and singly, because a full store refuses
-	 * them.
+	 * Writes the next change of the ledger to the store. New problems are added last and singly, so that a full store,
+	 * which refuses them, does not refuse the other changes too.
 	 */
 	write(writer: Writer, bytesMax: number, nowMs: number): void {
 		const { entries } = this.ledger;

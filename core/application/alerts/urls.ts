@@ -1,4 +1,4 @@
-/** A URL that a board follows in the store. */
+/** A URL for posts, which a board reads from the store and decrypts whenever it changes. */
 import { keyOf } from "../../client/recipes/names";
 import type { Entropy } from "../../ports";
 import { CURRENT, type Keys, NO_KEY } from "../../secure/keys";

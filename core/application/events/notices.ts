@@ -97,7 +97,7 @@ export class Notices {
 	 */
 	hasPriorities = false;
 	private readonly id: number;
-	/** The highest serial number that the board has read in the `end` stamp of a site-wide alarm. */
+	/** The serial number of the latest end of a site-wide alarm that the board has read in the stored list of events. */
 	private endSerial = Infinity;
 
 	constructor(id: number) {

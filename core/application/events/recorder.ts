@@ -72,20 +72,23 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	/** The token bucket that the write under way is charged to. */
 	private payer = this.writes;
 	private readonly prefix = bytesOf(EVENTS);
-	/** The store's revision and the list of problems that were processed last. */
+	/** The store's revision at the last check of the stored events. */
 	private revision = NO_STATE;
+	/** The list of problems that was processed last. */
 	private problems: readonly Problem[] | undefined = undefined;
 	private lacksMajority = false;
-	/** Since when the board has had the leader of this term. */
+	/** Since when the board has been in touch with the current Raft leader; Infinity if it is not. */
 	private steadyMs = Infinity;
 	private term = 0;
 	/** How long this board delays a write, so that boards with lower ids go first and the writes do not conflict. */
 	private waitMs = 0;
-	/** The index of a shard whose key is not in the store (-1 for none), and the earliest time to create that key. */
+	/** The index of a key of the list of events that is missing from the store; -1 for none. */
 	private missing = -1;
+	/** The earliest time to create a missing key of the list of events. */
 	private createMs = 0;
-	/** The encoded transaction under way, and the store's revision in the answer to the last transaction. */
+	/** The encoded transaction under way. */
 	private program: Uint8Array | undefined = undefined;
+	/** The store's revision in the answer to the last transaction. */
 	private answered = 0;
 	/** The event whose line the transaction under way adds to the stored list. */
 	private adding: Notice | undefined = undefined;
@@ -280,8 +283,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		if (this.adding && reason === DONE && call?.holds) this.notices.noteStored(this.adding);
 		this.adding = undefined;
 		if (this.refusal === DONE) return;
-		// Do not report a refused write as a problem, because the machine still works. Meanwhile, use the shards that
-		// exist.
+		// Do not report a refused write as a problem, because the program works without the list of events. Use the list's
+		// existing keys, and create missing ones later.
 		this.refusal = DONE;
 		this.createMs = nowMs + 2 * PAUSE_MS;
 		this.dueMs = nowMs + NO_ROOM_MS;

@@ -6,7 +6,7 @@
  *   2. other past events, and last of them the alarms that SPARE_ALARMS keeps
  *   3. Balsa's own active problems
  *   4. an active or recent alarm that another board's line also records
- *   5. the last four lines, so that many active problems still leave room for new events
+ *   5. the newest four lines, so that many active problems still leave room for new events
  *   6. the other active or recent alarms
  *   7. the newest four alarms
  *
@@ -29,8 +29,9 @@ import {
 export const REPEATS = 3;
 const RECENT_ALARMS = 4;
 /**
- * How many older alarms are evicted only after the other past events, in case the newest four are all one incident. An
- * incident gets several lines that look unrelated if boards raise its alarm late, or record it after an outage.
+ * How many alarms beyond the newest four are kept longer than other past events, in case those four are all one
+ * incident. An incident gets several lines that look unrelated if boards raise its alarm late, or record it after an
+ * outage.
  */
 const SPARE_ALARMS = RECENT_ALARMS - 1;
 const LAST_LINES = 4;
@@ -40,7 +41,7 @@ const LAST_LINES = 4;
  */
 const STANDING_BYTES_MAX = (SHARDS * SHARD_BYTES) / 2;
 
-/** The lines of each shard; undefined for a shard whose key is not in the store. */
+/** The events in each key (shard) of the stored list; undefined for a key that is not in the store. */
 export type Shards = readonly (readonly Line[] | undefined)[];
 
 /** The new content of one shard. */
@@ -108,8 +109,8 @@ function victimsAmong(lines: readonly Line[]): Line[] {
 }
 
 /**
- * Adds a line to a shard, and evicts other lines from that shard if necessary. @returns undefined if no room can be
- * made
+ * Adds an event's line to one key (shard) of the list, and evicts other lines from that key if necessary.
+ * @returns undefined if no room can be made
  */
 export function withLine(shards: Shards, added: Line, mayDropActive = false): Edit | undefined {
 	const all = linesOf(shards);

@@ -12,8 +12,9 @@ import type { Notices } from "./notices";
 const MOMENT_MS = 2000;
 
 export class Takeovers {
-	/** The jobs that this board waits for, and since when. */
+	/** The jobs that this board waits for. */
 	private readonly jobs: Campaign[] = [];
+	/** When the wait for each of `jobs` began. */
 	private readonly sinceMs: number[] = [];
 
 	look(activities: readonly Activity[], notices: Notices, nowMs: number): void {

@@ -1,6 +1,6 @@
 /**
- * The `Side` of a client board, and of a process that has called `connect()`. Neither has a Raft node or a copy of the
- * store.
+ * Access to the cluster (a `Side`) for a client board, or a process that has called `connect()`. Neither has a Raft
+ * node or a copy of the store.
  */
 import { assert } from "../../assert";
 import type { Remote, Route } from "../host";

@@ -13,17 +13,19 @@ const CLEAR_AMOUNT = 2;
 
 export class Allocation {
 	fair = 0;
-	/** The board's claim if the claims of all boards fit into each limit that its load uses, and otherwise 0. */
+	/** The amount that this board has reserved (its claim), or 0 if all claims together exceed a limit that it uses. */
 	granted = 0;
 	/** Until when the stored capacities of the shared budget are younger than `maxAgeMs`. */
 	freshUntilMs = 0;
-	/** The store's revision and `View.changes` at the last call of `review`. */
+	/** The store's revision at the last call of `review`. */
 	revision = 0;
+	/** The counter `View.changes` at the last call of `review`. */
 	changes = 0;
-	/** A load clearly overloads a limit if it is above `overload`, and more than `margin` above its own amount. */
+	/** The consumption above which this board's load clearly overloads a limit, such as a fuse. */
 	private overload = Infinity;
+	/** By how much the load must also exceed its allowed amount to count as an overload. */
 	private margin = 0;
-	/** A fingerprint of the waiters and their demands at the last call of `review`, to detect a change. */
+	/** A fingerprint of the queued boards and their demands at the last call of `review`, to detect a change. */
 	private demand = "";
 
 	/** Resets the allocation, as when the board has lost its place in the queue and so knows nothing of the other loads. */
@@ -39,7 +41,8 @@ export class Allocation {
 
 	/**
 	 * Divides the budget among the boards again, after the store has changed.
-	 * @returns an amount to which the board must lower first, because a total may have been lower since the last review
+	 * @returns an amount to which the board must first reduce its load, because the budget's capacity may have dipped
+	 * since the last call
 	 */
 	review(view: View, { name, position }: ClaimPlace, limits: readonly Limit[], totals: Totals): number {
 		const claims = readClaims(view, name, position, limits);

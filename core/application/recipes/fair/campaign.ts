@@ -1,5 +1,6 @@
 /**
- * One board's part in `fairShare`. Each board has a key in the queue of `share`, which states its range and its claim:
+ * One board's part in `fairShare`. A board may always use its safe amount, and must reserve (claim) anything more. Each
+ * board has a key in the queue of `share`, which states its range and its claim:
  *
  *   fuse/r00000000002a = 16 of 6-16, board 1     has been told 10, but has not confirmed it yet
  *   fuse/r000000000031 = 10 of 6-16, board 2
@@ -96,14 +97,14 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	private readonly allocation = new Allocation();
 	/** Tracks how long the load has drawn too much. To save RAM, the field is created at the first excess. */
 	declare private excess?: Excess;
-	/** An earlier share of this board with the same name, whose load may still use the safe amount. */
+	/** This board's previous share of the same budget, while its electrical load may still be ramping down. */
 	private earlier: FairCampaign | undefined;
 	most: number;
 	private isLeaving = false;
 	private isReplaced: boolean;
-	/** Until when the board may use more than its safe amount. */
+	/** Until when the board may use more than its safe amount, which is what it may use without a majority. */
 	private trustedUntilMs = 0;
-	/** True while this share keeps the lease from being revoked. */
+	/** True while this share keeps the board's lease from being revoked, because its load relies on a reserved amount. */
 	private needsLease = false;
 
 	constructor(runtime: Runtime, name: Uint8Array, terms: FairTerms, earlier: FairCampaign | undefined) {
@@ -144,8 +145,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	override problem(): Finding | undefined {
 		if (this.terms.tolerance !== undefined && this.isOpen) this.watchMeter();
 		const found = this.totals.problem(this.allocation.freshUntilMs);
-		// A refused write takes precedence over STALE_TOTAL, because a cluster at a level below SITE_LEVEL does not list
-		// STALE_TOTAL at all.
+		// Report a refused write rather than STALE_TOTAL. A cluster below SITE_LEVEL does not list STALE_TOTAL, so it would
+		// show neither problem.
 		return found?.code === "SHARE_TOTAL" ? found : (super.problem() ?? found);
 	}
 
@@ -223,7 +224,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		return Math.min(load.confirmByMs, followedMs, this.excess?.overflowsMs ?? Infinity);
 	}
 
-	/** Recomputes the board's fair amount from the store, and `trustedUntilMs` from the lease and the totals' age. */
+	/** Recomputes the board's fair amount from the store, and `trustedUntilMs` from the lease and the capacities' age. */
 	private follow(nowMs: number): void {
 		const { allocation, place } = this;
 		const { lease } = place;
@@ -241,7 +242,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		if (hasNews) this.lowerTo(bound, nowMs);
 	}
 
-	/** @returns `timeMs`, but at most `trustedUntilMs` if the load has more than its safe amount */
+	/** @returns `timeMs`, but at most `trustedUntilMs` if the load has more than it may use without a majority */
 	private reliedUntilMs(timeMs: number): number {
 		return this.amount > this.safeAmount ? Math.min(timeMs, this.trustedUntilMs) : timeMs;
 	}

@@ -1,5 +1,6 @@
 /**
- * The keys of fair shares in their queue. Each states a board's claim and range, and is written again when they change:
+ * The keys of fair shares in their queue. Each states the amount that a board has reserved (its claim) and the range
+ * that it asks for, and is written again when they change:
  *
  *   10 of 6-16, board 2               on all limits
  *   10 of 6-16, board 2, on L1 L2
@@ -18,12 +19,13 @@ import type { Entry, View } from "../../view";
 import type { Claims, Limit, Waiter } from "./division";
 
 /**
- * A board may write its claim this many times in a row, and then once in WRITE_MS. A late write only delays a raise.
+ * A board may write its reserved amount this many times in a row, and then once in WRITE_MS. A late write is safe,
+ * because it only makes a load wait longer for more.
  */
 const WRITES_AT_ONCE = 10;
 const WRITE_MS = 20_000;
 
-/** A claim that names no limits, or names a limit that this board does not know, may draw from any limit. */
+/** @returns the limits that a board's key names; all limits if it names none, or one that this board does not know */
 function limitsNamed(text: string | undefined, limits: readonly Limit[]): readonly Limit[] {
 	const names = text?.split(" ");
 	const named = limits.filter(({ name }) => names?.includes(name));
@@ -57,7 +59,7 @@ interface Claimant {
 export class ClaimPlace extends Place {
 	/** The fair share that owns this key in the queue. The share sets this field in its constructor. */
 	declare claimant: Claimant;
-	/** The revision of the last write of this board's claim; Infinity until that write has succeeded. */
+	/** The revision of the last write of this board's reserved amount; Infinity until that write has succeeded. */
 	writtenRevision = Infinity;
 	/** After leaving the queue, the board does not enter it again before this time. */
 	barredUntilMs = 0;
@@ -74,7 +76,7 @@ export class ClaimPlace extends Place {
 		return SHARING;
 	}
 
-	/** Only a waiter of `lead` or of a lock keeps this board from being first. `Division` accounts for all others. */
+	/** @returns Infinity for a queued `lead` or lock, which blocks this board; 0 for a share, which `Division` counts */
 	protected override amountOf({ key }: Entry): number {
 		return isSharing(key) ? 0 : Infinity;
 	}

@@ -1,6 +1,6 @@
 /** The arithmetic of `fairShare`. It is pure, so every board computes the same division from the same keys. */
 
-/** By member id: the amount that the board may always use. */
+/** By member id: the part of the shared budget that the board may always use, even without a majority. */
 export type SafeAmounts = Readonly<Record<number, number>>;
 
 /** One thing that can be overloaded, such as a phase. */
@@ -29,7 +29,7 @@ export interface Waiter {
 export interface Claims {
 	/** The waiters of `fairShare`, the oldest first. */
 	readonly waiters: readonly Waiter[];
-	/** How much of each limit the older waiters of `share` may use. Infinity if a waiter's value cannot be parsed. */
+	/** How much of each limit is reserved by earlier calls of `share`; Infinity if a queued value cannot be parsed. */
 	readonly foreign: number;
 }
 
@@ -71,8 +71,8 @@ export class Division {
 	}
 
 	/**
-	 * @returns what the other boards' claims leave of a limit. Safe amounts and waiters whose values cannot be parsed are
-	 * not subtracted
+	 * @returns a limit's capacity minus what the other boards have reserved in the queue. The amounts in the option
+	 * `safe`, and values that cannot be parsed, are not subtracted
 	 */
 	roomOf(own: Waiter, limit: Limit): number {
 		const { foreign, waiters } = this.claims;
@@ -107,8 +107,8 @@ export class Division {
 	}
 
 	/**
-	 * The waiters that get an amount: those with a safe amount, and then the others, the oldest first. If a waiter's
-	 * minimum does not fit into a limit, it also blocks the younger waiters on that limit.
+	 * The queued boards that get an amount: those in the option `safe`, and then the others, the oldest first. If a
+	 * board's minimum does not fit into a limit, it also blocks the later boards on that limit.
 	 */
 	private get admitted(): Waiter[] {
 		const { waiters } = this.claims;
@@ -123,7 +123,9 @@ export class Division {
 		return admitted;
 	}
 
-	/** @returns what is left of a limit. Each safe amount is subtracted, even if its board is not in the queue */
+	/**
+	 * @returns a limit's free capacity. Each amount in the option `safe` is subtracted, even if its board is not queued
+	 */
 	private left(limit: Limit, waiters: readonly Waiter[], amountOf: (waiter: Waiter, at: number) => number): number {
 		const { safe } = limit;
 		const present: number[] = [];

@@ -18,7 +18,7 @@ export class Excess implements ProblemSource, Finding {
 	readonly code = "LOAD_EXCEEDS";
 	readonly name: string;
 	text = "";
-	/** When the problem of the last overflow clears, and the length of the lockout is reset. */
+	/** When the problem LOAD_EXCEEDS clears, and the length of the load's lockout is reset. */
 	untilMs = 0;
 	/** When the leaky bucket will overflow; Infinity while the load stays within its amount. */
 	overflowsMs = Infinity;

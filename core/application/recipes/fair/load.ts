@@ -20,8 +20,9 @@ export class Load {
 	/** The consumption that the program has last passed to `confirm`. */
 	reading = 0;
 	private readonly tolerance: number;
-	/** The consumption last passed to `confirm` since the amount changed (Infinity if none), and the time of the call. */
+	/** The consumption last passed to `confirm` since the amount changed; Infinity if none. */
 	measured = Infinity;
+	/** When `confirm` was last called. */
 	measuredMs = 0;
 	private settledMs = 0;
 	/** The reductions of the amount that the program has not confirmed yet, the oldest first. */

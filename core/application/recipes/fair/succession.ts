@@ -1,14 +1,14 @@
 /**
- * A safe amount belongs to a member id, so it passes to the board that replaces a member. The new board starts to use
- * the amount as soon as it is a learner, and the old board must stop then. Being removed or cut off does not prove to a
- * board that it was replaced.
+ * A safe amount (what a board may use without a majority) belongs to a member id, so it passes to the board that
+ * replaces a member. The new board starts to use the amount as soon as it is a learner, and the old board must stop
+ * then. Being removed or cut off does not prove to a board that it was replaced.
  */
 import { NOBODY } from "../../../configuration";
 import type { Host } from "../../host";
 
 /**
- * The setting in which a board remembers that it was replaced, because nobody tells a removed member again after a
- * restart.
+ * The setting in which a board remembers that it was replaced. After a restart it could not find out again, because
+ * nobody sends to a removed member.
  */
 const SETTING = "replaced";
 

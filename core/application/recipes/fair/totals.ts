@@ -39,9 +39,11 @@ export class Totals {
 	private readonly name: Uint8Array;
 	/** What `look` has last read from the key of each limit. The last element is for NAME/total. */
 	private seen: readonly Stated[] = [];
-	/** The message for a stored total that is no number or is below the sum of the safe amounts; "" if all are valid. */
+	/**
+	 * The error for a stored capacity that is no number or is below the sum of the option `safe`; "" if all are valid.
+	 */
 	private trouble = "";
-	/** Tracks the age of the stored totals. To save RAM, the field exists only for a load with `maxAgeMs`. */
+	/** Tracks the age of the stored capacities. To save RAM, the field exists only for a load with `maxAgeMs`. */
 	declare private readonly ages?: Ages;
 
 	constructor(runtime: Runtime, name: Uint8Array, terms: Totals["terms"]) {
@@ -87,8 +89,8 @@ export class Totals {
 	}
 
 	/**
-	 * Finds a total that is too old. It reads the store, because the cached totals are not updated while this board is
-	 * outside the budget's queue.
+	 * Finds a stored capacity that is too old. It reads the store, because the cached values are not updated while this
+	 * board is outside the budget's queue.
 	 * @param sinceMs when the board began to track ages. The meter gets `maxAgeMs` from then for its first write
 	 */
 	private staleness(sinceMs: number): Finding | undefined {
