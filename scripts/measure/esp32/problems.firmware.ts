@@ -2,6 +2,7 @@
 import { beginAlerts } from "../../../core/application/alerts/sender";
 import { Cluster } from "../../../core/application/cluster";
 import { alarm, problems } from "../../../core/application/problems/recipes";
+import { bytesOf } from "../../../core/client/recipes/names";
 import type { Relay } from "../../../core/replica/calls/problem-relay";
 import { encodeReport } from "../../../core/text/problem-report";
 import { RELAYED_BYTES_MAX } from "../../../core/wire/problems";
@@ -24,6 +25,17 @@ export function raise(cluster: Cluster, count: number, round: number): void {
 		raft.progress.contactMs[slot] = raft.nowMs + 2000;
 		if (relay && slot < BOARDS)
 			relay.reports[slot] = { identity: raft.configuration.identityOf(slot), bytes, atMs: raft.nowMs };
+	}
+}
+
+/** Lets each other member claim as many posts as its gossip holds. Each round changes all lines. */
+function gossip(cluster: Cluster, round: number): void {
+	const { raft, requests } = Cluster.runtimeOf(cluster, "").host.node!.member!;
+	const reports = (requests as { relay?: Relay }).relay?.gossip;
+	if (!reports) throw new Error("the board has not asked for gossip");
+	for (let slot = 1; slot < BOARDS; slot++) {
+		const lines = Array.from({ length: 16 }, (_, at) => `${"+*"[round % 2]}${slot + 1} ALARM room ${at}\n`);
+		reports[slot] = { identity: raft.configuration.identityOf(slot), bytes: bytesOf(lines.join("")), atMs: raft.nowMs };
 	}
 }
 
@@ -52,6 +64,7 @@ async function measure(cluster: Cluster): Promise<void> {
 		figures.instructions = 0;
 		for (let round = 0; round < ROUNDS; round++) {
 			raise(cluster, count, round);
+			if (count === 16 && round >= ROUNDS / 2) gossip(cluster, round);
 			for (let step = 0; step < 100; step++) {
 				stopWatchdog();
 				const before = microseconds();
