@@ -53,7 +53,7 @@ export class Gossip extends RelayRequest {
 	/** Queues the entry's state for the other boards. Call it after a delivered post, or the owner's tap on "Seen". */
 	tell({ id, state }: Entry): void {
 		const line = { id, text: `${state || ENDED}${id}\n`, untilMs: this.runtime.nowMs + LINE_MS };
-		this.own = [line, ...this.own.filter((one) => one.id !== id)].slice(0, LINES_MAX);
+		this.own = [line].concat(this.own.filter((one) => one.id !== id)).slice(0, LINES_MAX);
 	}
 
 	/** Swaps news of posts with the leader, unless the store records every problem and this board has no news. */
@@ -90,12 +90,12 @@ export class Gossip extends RelayRequest {
 		this.isUnderWay = false;
 		if (reason !== DONE || call === null) return;
 		const { answer, answerLength, answerOffset } = call;
-		const lines: string[] = [];
+		let lines: string[] = [];
 		for (let at = answerOffset; at < answerOffset + answerLength; at += MEMBER_HEAD_BYTES + reportBytesAt(answer, at)) {
 			const length = answer[at] === this.runtime.host.id ? 0 : reportBytesAt(answer, at);
 			// Require the final newline, to skip a line that was truncated.
 			if (length > 0)
-				lines.push(...(textFrom(answer, at + MEMBER_HEAD_BYTES, length).match(/^[-+*#=]\d+ \w+ .*\n/gm) ?? []));
+				lines = lines.concat(textFrom(answer, at + MEMBER_HEAD_BYTES, length).match(/^[-+*#=]\d+ \w+ .*\n/gm) ?? []);
 		}
 		this.unread = lines.filter((line) => !this.heard.includes(line) || this.unread.includes(line));
 		this.heard = lines;

@@ -257,8 +257,8 @@ export class Ledger {
 		const { budget } = this;
 		this.current = undefined;
 		if (!mayHaveArrived(outcome)) this.unanswered = undefined;
-		// If no URL is set, a problem's first post waits for one. Reminders and ends count as delivered, and are still
-		// rate-limited, because each changes the entry's state, which is written to the store.
+		// If no URL is set, a problem's first post waits for one, while reminders and ends count as delivered. They still
+		// take tokens, because every post that counts as delivered is recorded in the store, which wears the flash.
 		if (!isDelivered(outcome) && (outcome !== NO_URL || kind === "begin"))
 			return this.fail(entry, kind, outcome, nowMs);
 		const needsLine = isDelivered(outcome) && entry.recorded === UNSENT;

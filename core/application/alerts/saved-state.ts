@@ -32,13 +32,14 @@ export class SavedAlertState {
 		this.ledger = ledger;
 		this.bootMs = this.clockMs = Number(settings?.read(CLOCK)) || 0;
 		try {
-			const [budget, entries, unanswered, tokens = 1, rank]: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
+			const saved: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
+			const { 0: budget, 1: entries, 2: unanswered, 3: tokens = 1, 4: rank } = saved;
 			if (this.bootMs > 0) ledger.budget.saved = budget;
 			// Charge a post that the restart has interrupted. Sending may itself cause a brownout, and then repeat at each
 			// boot.
 			if (unanswered) ledger.budget.spend(unanswered, rank ?? NEWS, tokens, this.bootMs, rank !== undefined);
-			for (const [id, sentMs] of entries) if (sentMs === 0) ledger.entryOf(id).close();
-			this.times = entries.filter(([, sentMs]) => sentMs > 0);
+			for (const { 0: id, 1: sentMs } of entries) if (sentMs === 0) ledger.entryOf(id).close();
+			this.times = entries.filter(({ 1: sentMs }) => sentMs > 0);
 		} catch {
 			// Ignore a saved state that cannot be parsed. At worst, the board sends a few extra posts.
 		}
@@ -47,7 +48,7 @@ export class SavedAlertState {
 	/** Gives the saved times of the last posts to the ledger. Call it once the ledger has read the store. */
 	restoreTimes(): void {
 		while (this.times.length > 0) {
-			const [id, sentMs] = this.times.pop() as Saved[1][number];
+			const { 0: id, 1: sentMs } = this.times.pop() as Saved[1][number];
 			this.ledger.entryOf(id).sentMs = sentMs;
 		}
 	}

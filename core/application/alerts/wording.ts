@@ -49,7 +49,7 @@ export class Wording {
 		const { board, code } = problem;
 		const short = relayed(problem);
 		const name = flat(short.name);
-		const [subject, text] = this.describe(code, name, flat(short.text));
+		const { 0: subject, 1: text } = this.describe(code, name, flat(short.text));
 		const standing = (text === "" ? subject : `${subject}: ${text}`) + this.source(problem);
 		if (kind === "begin") return { message: this.message(standing), state: "begun", board, code, name };
 		if (kind === "reminder")

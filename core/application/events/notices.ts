@@ -34,7 +34,7 @@ function kindOf(code: string): string {
 /** @returns an event's name and text, shortened and without tabs or newlines, so that they fit into a stored line */
 function fitted(name: string, text: string) {
 	const report = encodeReport([{ code: "UNKNOWN", name, text }], WORDS_BYTES_MAX);
-	const [short] = decodeReport(report, 0, report.length);
+	const short = decodeReport(report, 0, report.length)[0];
 	return { name: short.name.replace(/[\t\n]/g, " "), text: short.text.replace(/[\t\n]/g, " ") };
 }
 

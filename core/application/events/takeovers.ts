@@ -14,7 +14,7 @@ const MOMENT_MS = 2000;
 export class Takeovers {
 	/** The jobs that this board waits for. */
 	private readonly jobs: Campaign[] = [];
-	/** When the wait for each of `jobs` began. */
+	/** When this board began to wait, as a standby, for each of `jobs`. */
 	private readonly sinceMs: number[] = [];
 
 	look(activities: readonly Activity[], notices: Notices, nowMs: number): void {

@@ -44,7 +44,10 @@ export function reportOf({ answer, answerLength, answerOffset, sentMs }: Call, o
 	for (let column = 0; column < status.length; column++) status[column] = next();
 	let fingerprint = 0;
 	while (at >= 0 && fingerprint === 0) {
-		const [metric, , value] = [next(), next(), next()];
+		const metric = next();
+		// Skip the metric's label.
+		next();
+		const value = next();
 		if (metric === METRIC_LIMITS) fingerprint = value;
 	}
 	const profiles = [own, PROFILE_A, PROFILE_M, PROFILE_F, PROFILE_L, PROFILE_S];

@@ -130,7 +130,7 @@ export class Gate {
 		if (keys === undefined) throw new Refusal(409, "The page needs a cluster with a key (docs/security.md).");
 		const salt = this.view.get(this.key)?.value;
 		const tokens = salt && tokensOf(keys.cipher, keys.clients[CURRENT], salt);
-		const [mayRead, mayWrite] = (tokens ?? []).map((each) => isSame(token, each));
+		const { 0: mayRead, 1: mayWrite } = (tokens ?? []).map((each) => isSame(token, each));
 		if (salt && (mayRead || mayWrite)) return { mayWrite, salt };
 		if (!calls.link.hasLeader || (salt && !tokens)) throw noMajority();
 		throw new Refusal(403, "The link is wrong, or it was revoked. `balsa page` prints the valid links.");

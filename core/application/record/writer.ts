@@ -36,7 +36,7 @@ interface Addition {
 export class RecordWriter extends BackgroundRequest {
 	/** The running time that is counted, but not yet in the stored record. */
 	unsavedMs = 0;
-	/** The starts that are counted, but not yet in the stored record. */
+	/** How often the output was switched on, apart from the times that the stored record has already. */
 	unsavedStarts = 0;
 	readonly watch: RecordWatch;
 	/** The record's revision on which this board's last write was conditional. */

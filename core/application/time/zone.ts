@@ -174,6 +174,7 @@ export function zoneNote(text: string): string {
 	const isAhead = sign !== "-";
 	const offset = Number(minutes) > 0 ? `${Number(hours)}:${minutes}` : `${Number(hours)}`;
 	const name = `<${isAhead ? "+" : "-"}${hours.padStart(2, "0")}${Number(minutes) > 0 ? minutes : ""}>`;
-	const [is, meant] = isAhead ? ["behind", "ahead of"] : ["ahead of", "behind"];
+	const is = isAhead ? "behind" : "ahead of";
+	const meant = isAhead ? "ahead of" : "behind";
 	return `the zone "${text}" is ${offset} h ${is} UTC, because POSIX counts westwards. For ${offset} h ${meant} UTC, write "${name}${isAhead ? "-" : ""}${offset}"`;
 }

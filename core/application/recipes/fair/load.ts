@@ -47,9 +47,9 @@ export class Load {
 	}
 
 	/**
-	 * Checks the last reading. Just after a reduction, the reading may exceed the amount by three tolerances: a meter
-	 * that reads low can confirm a load that is still two tolerances too high, and its next reading can be one more
-	 * tolerance too high.
+	 * Checks the measured consumption against the amount that the load may use, plus the tolerance. Just after that
+	 * amount was reduced, three tolerances are allowed: the reading that confirmed the reduction may have been one too
+	 * high, and the meter may have read one too low then, and one too high now.
 	 * @returns true if the reading is too high, or is no number
 	 */
 	readsTooHigh(nowMs: number): boolean {
