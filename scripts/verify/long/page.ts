@@ -20,7 +20,7 @@ function largeLine(name: string, run: LargeRun): string {
 function largeText(large: Results["large"]): string {
 	const lines = Object.entries(large).flatMap(([name, runs]) => runs.map((run) => largeLine(name, run)));
 	if (lines.length === 0) return "**No large run has been made yet.**";
-	return `Only the following checks have begun their large run:\n\n${lines.join("\n")}`;
+	return `These are the results of the large run so far:\n\n${lines.join("\n")}`;
 }
 
 /** @returns the page, with new text in the last two cells of each check's row, and between the marks of the large run */
