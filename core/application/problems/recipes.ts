@@ -109,8 +109,9 @@ class Contact extends Follower {
  * @param name a name of more than 32 bytes is shortened. A board lists 16 alarms, and counts further ones in one entry
  * @param text says what is wrong, in up to 120 bytes. `undefined` says that the cause is gone. For an alarm of the site,
  * `null` says that this board cannot judge: it no longer raises the alarm, and does not end it
- * @param options with `site`, all boards share one alarm of this name, which outlasts takeovers and power cuts. It ends
- * when for 15 s a board says that the cause is gone, and no board raises it. That needs cluster level 6
+ * @param options with `site`, all boards share one alarm of this name, which outlasts takeovers, and power cuts unless
+ * the store is full. It ends when for 15 s a board says that the cause is gone, and no board raises it. That needs
+ * cluster level 6
  * @example
  * import { alarm } from "balsa/recipes";
  *
