@@ -55,7 +55,7 @@ export interface ClusterOptions {
 
 /** @throws TypeError or RangeError that names the option */
 export function checkClientOptions(options: ClusterOptions): void {
-	for (const [name, value] of Object.entries(options)) {
+	for (const { 0: name, 1: value } of Object.entries(options)) {
 		if (name !== "awakeMs" && name !== "retryMs")
 			throw new TypeError("a board that is only a client takes no options but awakeMs and retryMs");
 		if (value !== undefined) checkRange(value, name, 1, WEEK_MS);
@@ -67,7 +67,7 @@ export function checkClusterOptions(options: ClusterOptions): void {
 	if ((options?.awakeMs ?? options?.retryMs) !== undefined)
 		throw new TypeError("a member must stay awake; build this program with manifest-client.json");
 	checkOptions(options, { commands: "object", radio: "object", machine: "object" });
-	for (const [name, command] of Object.entries(options.commands ?? {}))
+	for (const { 0: name, 1: command } of Object.entries(options.commands ?? {}))
 		if (typeof command !== "function" || !/^\S+$/.test(name))
 			throw new TypeError(`the command "${name}" must be a function, and its name one word`);
 	if (options.machine !== undefined && !(typeof options.machine.apply === "function" && options.machine.kind > 0))

@@ -137,7 +137,7 @@ function readResponse(reader: DnsReader, records: number, member: Member): void 
  */
 function knowsInstance(reader: DnsReader, records: number, member: Member): boolean {
 	for (let record = 0; record < Math.min(records, NAMES_MAX); record++) {
-		const [name, type] = [reader.name(), reader.short(), reader.short()];
+		const { 0: name, 1: type } = [reader.name(), reader.short(), reader.short()];
 		const seconds = reader.short() * 0x10000 + reader.short();
 		const end = reader.short() + reader.at;
 		const isFresh = name === SERVICE && type === TYPE_PTR && 2 * seconds >= CACHED_SECONDS;
@@ -194,13 +194,16 @@ export class Discovery {
 	}
 
 	private read(reader: DnsReader, member: Member, nowMs: number): void {
-		const [id, flags, questions, answers] = [reader.short(), reader.short(), reader.short(), reader.short()];
+		const id = reader.short();
+		const flags = reader.short();
+		const questions = reader.short();
+		const answers = reader.short();
 		reader.at = HEADER_BYTES;
 		if ((flags & FLAG_RESPONSE) !== 0) return readResponse(reader, questions === 0 ? answers : 0, member);
 		const port = multicastPort();
 		let asksForService = false;
 		for (let question = 0; question < Math.min(questions, NAMES_MAX); question++) {
-			const [name, type] = [reader.name(), reader.short(), reader.short()];
+			const { 0: name, 1: type } = [reader.name(), reader.short(), reader.short()];
 			// A witness has no values to show.
 			if (reader.isWhole && name === this.host.alias && !member.raft.isWitness)
 				return this.answerAlias(name, type, id, nowMs);

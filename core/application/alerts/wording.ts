@@ -24,7 +24,7 @@ export function checkAlertOptions(options: AlertOptions): void {
 	checkOptions(options, { site: "string", boards: "object", remindMinutes: "number" });
 	const { boards = {}, remindMinutes = 1 } = options;
 	if (!(remindMinutes >= 1 && remindMinutes <= 1440)) throw new RangeError("remindMinutes must be from 1 to 1440");
-	if (Object.entries(boards).some(([id, name]) => !(Number(id) > 0) || typeof name !== "string"))
+	if (Object.entries(boards).some(({ 0: id, 1: name }) => !(Number(id) > 0) || typeof name !== "string"))
 		throw new TypeError('the option boards needs a name for each id, such as { 1: "Left pump" }');
 }
 

@@ -43,10 +43,15 @@ export function memberIdsOf(host: Host): number[] {
 	return configuration ? Array.from(configuration.ids.subarray(0, configuration.count)).filter((id) => id !== 0) : [];
 }
 
+/** @returns the most bytes of each problem report that the leader relays while so many members have problems */
+export function relayedBytes(host: Host, troubled?: number): number {
+	const count = host.node?.member?.raft.configuration.count || 1;
+	return Math.floor((PAGE_BYTES - count * MEMBER_HEAD_BYTES) / (troubled ?? count));
+}
+
 /** @returns the size up to which a report of problems is certainly not truncated, if no name is longer than `nameBytes` */
 export function wholeReportBytes(host: Host, nameBytes: number): number {
-	const share = Math.floor(PAGE_BYTES / (host.node?.member?.raft.configuration.count || 1)) - MEMBER_HEAD_BYTES;
-	return Math.min(RELAYED_BYTES_MAX - nameBytes - 3, share - 1);
+	return Math.min(RELAYED_BYTES_MAX - nameBytes - 3, relayedBytes(host) - 1);
 }
 
 /** @returns the IPv4 address at which the node reaches a member; 0 if it has none */

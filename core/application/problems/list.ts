@@ -24,7 +24,7 @@ import {
 import { textOf } from "../data";
 import { waitersIn } from "../job/waiters";
 import { noteRadioFaults } from "../member/node-faults";
-import { isOutside, levelOf, wholeReportBytes } from "../member/roster";
+import { isOutside, levelOf, relayedBytes, wholeReportBytes } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { noteLasting, pendingName } from "./lasting";
 import { NONE } from "./own";
@@ -123,6 +123,8 @@ export class ProblemList implements Reader {
 	 * detect any dead member.
 	 */
 	declare private doubtMs?: number;
+	/** How many bytes of this board's report the leader relays. It is unset until that is less than RELAYED_BYTES_MAX. */
+	declare private roomBytes?: number;
 	private followers = 0;
 	/** This board's own problems when the list was last built; undefined if the list must be built again. */
 	private own: readonly Finding[] | undefined = undefined;
@@ -225,11 +227,14 @@ export class ProblemList implements Reader {
 	}
 
 	/**
-	 * Encodes this board's problem report. The other boards must learn of each raised site-wide alarm, so texts are
-	 * shortened to make room, and if need be a summary (summary.ts) is added.
+	 * Encodes this board's problem report. Texts are shortened so that the leader need not cut off the last problems. The
+	 * other boards must learn of each raised site-wide alarm, so if need be a summary (summary.ts) is added.
 	 */
 	encode(own: readonly Finding[]): Uint8Array {
-		if (own[0]?.code !== "SITE_RAISED") return encodeReport(own, RELAYED_BYTES_MAX);
+		if (own[0]?.code !== "SITE_RAISED") {
+			const whole = encodeReport(own, RELAYED_BYTES_MAX);
+			return whole.length > (this.roomBytes ?? Infinity) ? encodeReport(own, RELAYED_BYTES_MAX, this.roomBytes) : whole;
+		}
 		const report = encodeReport(own, RELAYED_BYTES_MAX, this.wholeBytes);
 		return report.length > this.wholeBytes ? encodeReport(withSummary(own), RELAYED_BYTES_MAX, 0) : report;
 	}
@@ -323,8 +328,10 @@ export class ProblemList implements Reader {
 	/** Stores a new answer from the leader, and decodes only those members' reports that have changed. */
 	private take(answer: typeof this.answer): void {
 		const parts: Part[] = [];
+		let troubled = 0;
 		for (let at = 0; at + MEMBER_HEAD_BYTES <= answer.length; ) {
 			const bytes = partAt(answer, at);
+			if (bytes.length > MEMBER_HEAD_BYTES) troubled++;
 			const known = this.parts.find(({ board }) => board === bytes[0]);
 			const before = known && partAt(this.answer, known.at);
 			if (bytes[0] === this.runtime.host.id) this.sharedNames = problemsIn(bytes).map(({ name }) => name);
@@ -337,6 +344,10 @@ export class ProblemList implements Reader {
 		this.answer = answer;
 		this.parts = parts.sort((one, other) => one.board - other.board);
 		this.own = undefined;
+		const roomBytes = Math.min(relayedBytes(this.runtime.host, troubled), RELAYED_BYTES_MAX);
+		if (roomBytes === (this.roomBytes ?? RELAYED_BYTES_MAX)) return;
+		this.roomBytes = roomBytes;
+		this.reporter.encode();
 	}
 
 	private make(own: readonly Finding[]): void {

@@ -141,7 +141,8 @@ export function alarm(
  * (docs/debugging.md). A board that cannot reach a leader lists its own problems and `NO_MAJORITY`.
  *
  * A change on another board arrives in about three seconds, from cluster level 5 on. Each board can pass on 320 bytes,
- * so with many problems the texts are shortened, and then the last problems are left out.
+ * or fewer if five or more boards have problems. So with many problems the texts are shortened, and then the last problems
+ * are left out.
  *
  * A member counts the items that are set aside in the 16 queues that it has opened last. If only clients work on a
  * queue, call `new Queue` in the members' program too. `JOB_FAILS` ignores jobs with `keepOnError`. It ends when this

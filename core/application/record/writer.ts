@@ -117,7 +117,7 @@ export class RecordWriter extends BackgroundRequest {
 	/** Adds a condition that makes the write fail if another board may hold the job when the write is applied. */
 	private fence(draft: Draft, place: Place): void {
 		const { front, leaseIdMax, name, revision } = this.watch;
-		const [from, to] = waiterRange(name, EXCLUDING, leaseIdBound(leaseIdMax));
+		const { 0: from, 1: to } = waiterRange(name, EXCLUDING, leaseIdBound(leaseIdMax));
 		if (front === 0) draft.expectNoNewKey(from, to, revision);
 		else draft.expect(place.key, TARGET_CREATE_REVISION, front);
 	}

@@ -85,6 +85,20 @@ describe("the list of problems and the fault contacts", () => {
 		await s.shows(/sensor 0 .*sensor 15 /, others);
 	});
 
+	it("have all alarms of seven boards by shortening their texts, which are whole again when there is room", async () => {
+		const { alarm, boards, site } = await start({ boards: 7 });
+		const rooms = Array.from({ length: 12 }, (_, at) => `room ${at}`);
+		const textsAtBoard7 = () =>
+			(site.lists.get(boards.all[0])?.at(-1) ?? []).filter(({ board }) => board === 7).map(({ text }) => text);
+		for (const { id } of boards.all) for (const room of rooms) alarm(id, room, "is far too warm");
+		await boards.advance(15_000);
+		assert.equal(textsAtBoard7().length, 12);
+		assert.ok(textsAtBoard7().every((text) => text.endsWith("…")));
+		for (const id of [1, 2, 3]) for (const room of rooms) alarm(id, room);
+		await boards.advance(15_000);
+		assert.deepEqual(textsAtBoard7(), Array(12).fill("is far too warm"));
+	});
+
 	it("have a silent member, which lists that it has no majority, and its own alarm and lone job", async () => {
 		const s = await ProblemSite.start({ seed }, (one) => {
 			one.main = ({ cluster }) => cluster.lead("sump", { allowManyHoldersAfterMs: 5000 });
