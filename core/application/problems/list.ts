@@ -347,7 +347,7 @@ export class ProblemList implements Reader {
 		const roomBytes = Math.min(relayedBytes(this.runtime.host, troubled), RELAYED_BYTES_MAX);
 		if (roomBytes === (this.roomBytes ?? RELAYED_BYTES_MAX)) return;
 		this.roomBytes = roomBytes;
-		this.reporter.encode();
+		this.reporter.refit(this);
 	}
 
 	private make(own: readonly Finding[]): void {

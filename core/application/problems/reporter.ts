@@ -116,15 +116,15 @@ export class Reporter extends RelayRequest implements Activity {
 		if (this.hasLooked && isSame(own, this.own)) return;
 		// Copy the problems, because the text of an alarm may change in place, which the next comparison would miss.
 		this.own = own.map(({ code, name, text }) => ({ code, name, text }));
+		this.report = (this.reader?.encode(own) ?? encodeReport(own, RELAYED_BYTES_MAX)) as typeof this.report;
 		this.hasLooked = true;
-		this.encode();
+		this.runtime.host.wake();
 	}
 
-	/** Makes the report again. Call it when the board's problems, or the room for them, have changed. */
-	encode(): void {
-		const { own } = this;
-		this.report = (this.reader?.encode(own) ?? encodeReport(own, RELAYED_BYTES_MAX)) as typeof this.report;
-		this.runtime.host.wake();
+	/** Fits the report to a changed room in the leader's answer. A report that keeps its length is not sent again. */
+	refit(reader: Reader): void {
+		const report = reader.encode(this.own);
+		if (report.length !== this.report.length) this.report = report as typeof this.report;
 	}
 
 	close(): void {
