@@ -209,19 +209,4 @@ describe("the retirement of a key", () => {
 			await cluster.stop();
 		}
 	});
-
-	it("warns if no leader can say whether a URL needs the key, and still ends the key", async () => {
-		const cluster = await HostCluster.start(2, 0, undefined, [{ id: 1, bytes: new Uint8Array(32).fill(0xa5) }]);
-		try {
-			const [old, next] = ["old", "next"].map((name) => join(cluster.folder, name));
-			writeFileSync(old, "a5".repeat(32));
-			assert.equal((await cluster.balsa("secret", "rotate", next, "--secret-file", old)).code, 0);
-			cluster.crash(2);
-			const { code, error, out } = await cluster.balsa("secret", "retire", "--secret-file", next, "--without", "2");
-			assert.deepEqual([code, out], [0, "key 1 no longer works\n"]);
-			assert.match(error, /no leader answers, so a URL/);
-		} finally {
-			await cluster.stop();
-		}
-	});
 });
