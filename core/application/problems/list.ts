@@ -233,7 +233,10 @@ export class ProblemList implements Reader {
 	encode(own: readonly Finding[]): Uint8Array {
 		if (own[0]?.code !== "SITE_RAISED") {
 			const whole = encodeReport(own, RELAYED_BYTES_MAX);
-			return whole.length > (this.roomBytes ?? Infinity) ? encodeReport(own, RELAYED_BYTES_MAX, this.roomBytes) : whole;
+			const { roomBytes = Infinity } = this;
+			const short = whole.length > roomBytes ? encodeReport(own, RELAYED_BYTES_MAX, roomBytes) : whole;
+			// Keep the texts if even the names alone do not fit.
+			return short.length > roomBytes ? whole : short;
 		}
 		const report = encodeReport(own, RELAYED_BYTES_MAX, this.wholeBytes);
 		return report.length > this.wholeBytes ? encodeReport(withSummary(own), RELAYED_BYTES_MAX, 0) : report;
