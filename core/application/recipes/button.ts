@@ -29,9 +29,9 @@ class Button extends BackgroundRequest implements Activity {
 	private readonly key: Uint8Array;
 	private readonly act: () => unknown;
 	private readonly ages = agesOf(this.runtime);
-	/** The store's revision at the last check. */
+	/** The store's revision when the board last checked for a button press. */
 	private lookedAt = NO_STATE;
-	/** The modification revision of the button's key at the last check. */
+	/** The modification revision of the button's key when the board last checked for a press. */
 	private revision = 0;
 	/** Until when the latest press is recent enough to act on. */
 	private freshMs = 0;

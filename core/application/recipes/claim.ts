@@ -64,7 +64,7 @@ export interface Offer {
 	readonly dueMs?: number;
 }
 
-/** How a call of `take` or a worker claims its items. */
+/** The settings with which `Queue.take` or `Queue.work` takes items from a queue. */
 export interface Terms extends Patience {
 	readonly lease: Lease;
 	readonly asBytes: boolean;
@@ -73,7 +73,7 @@ export interface Terms extends Patience {
 	 * are forgotten.
 	 */
 	readonly usedMs: number;
-	/** A claim's waits are cancelled once the `Cluster` has been closed more often than this. */
+	/** How often the `Cluster` may have been closed. One more `close` cancels the requests for a taken queue item. */
 	readonly closings: number;
 }
 
@@ -120,17 +120,18 @@ export class Claim<Value> implements Item<Value> {
 
 	get isHeld(): boolean {
 		if (!this.isOver && this.#terms.lease.isAlive) return true;
-		// The program will stop its work on seeing false, so give the item back even if the lease survives the outage.
+		// The program stops its work once `isHeld` is false, so return the item to the queue even if the lease survives.
 		this.abandon();
 		return false;
 	}
 
 	/**
-	 * Writes the claim. If the answer is lost, the claim's value shows whether the write has happened.
+	 * Writes the key that marks the queue item as taken by this board. If the answer is lost, that key's value shows
+	 * whether the write has happened.
 	 * @returns false if another board was faster
 	 */
 	async acquire(wait: Wait): Promise<boolean> {
-		// Without a lease the claim would stay forever.
+		// Without a lease, the key that marks the item as taken would never be deleted.
 		if (this.isOver) return false;
 		const { runtime } = this.#receipts;
 		const note = afterFailure(this.#offer.note, letterOf(runtime.host.id));
@@ -149,7 +150,7 @@ export class Claim<Value> implements Item<Value> {
 		wait.isInDoubt = false;
 		if (!isOwn) return false;
 		this.#attempt = new Attempt(this.#receipts, this.#terms.lease, this.#leaseId, this.#key(NOTE));
-		// If outages count as failures, end the `Attempt` now, so that it never takes a failure back.
+		// With `countOutages`, end the `Attempt` now, because it would undo the count of a try that an outage interrupts.
 		if (this.#terms.countsOutages) this.#attempt.isOver = true;
 		else runtime.begin(this.#attempt);
 		return true;
@@ -166,8 +167,8 @@ export class Claim<Value> implements Item<Value> {
 		} catch (error) {
 			if (!spare) throw error;
 			ignoring("REQUEST_TOO_LARGE")(error);
-			// The request is too large, so delete the receipt separately. Another writer may then take the room that this
-			// frees.
+			// The request is too large, so delete the receipt (idempotency record) in a request of its own. Another writer
+			// may then take the room that this frees.
 			return this.#receipts.tidy(wait, removing(this.#draft(), spare)).then(() => this.#send(wait, note));
 		}
 		return this.#receipts.send(wait, draft);
@@ -231,7 +232,7 @@ export class Claim<Value> implements Item<Value> {
 		}
 	}
 
-	/** Gives the item back as if the board had never claimed it. Call it only if the program has not got the item. */
+	/** Returns the item to the queue without counting a try. Call it only before the program has received the item. */
 	withdraw(): void {
 		this.abandon(this.#offer.note);
 	}

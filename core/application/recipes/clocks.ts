@@ -25,7 +25,7 @@ interface Reading {
 /** Finds the leader with a read, and then asks it for its clock. A failure restarts both steps. */
 class Question extends KeyRequest<Reading | undefined> {
 	private readonly clocks: Clocks;
-	/** The store's revision in the answer to the first read; -1 until that answer has come. */
+	/** The store's revision, from the read that finds the leader; -1 until that read is answered. */
 	private revision = -1;
 
 	constructor(wait: Wait, key: Uint8Array, clocks: Clocks) {
@@ -61,7 +61,7 @@ class Question extends KeyRequest<Reading | undefined> {
 
 export class Clocks {
 	private reports: Report[] = [];
-	/** The id of the leader's clock that `meet` last tried to read, so that it tries each clock only once. */
+	/** The id of the leader's clock that was last requested for an item's expiry, so that each is requested only once. */
 	private met = "";
 
 	/**

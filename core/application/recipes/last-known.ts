@@ -16,7 +16,7 @@ import type { Activity, Runtime } from "../runtime";
 const SECONDS = 10;
 /** How many times within the option `seconds` the board asks the leader for the store's revision. */
 const PROBES = 4;
-/** The timeout for the final snapshot after `close`. */
+/** How long `lastKnown` tries to save the settings in a snapshot after `close`. */
 const CLOSING_MS = 10_000;
 /** How often the board checks whether the final snapshot is saved. */
 const CLOSING_POLL_MS = 50;
@@ -119,7 +119,7 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 		runtime.host.wake();
 	}
 
-	/** Saves the last change after `close`. An `onStop` or a worker that is still running may change a key again. */
+	/** Saves the settings to flash after `close`, including changes by jobs and queue workers that are still stopping. */
 	private finish(nowMs: number): number {
 		if (this.isLooking) this.saved.look(nowMs);
 		this.isLooking &&= this.runtime.activities.some((one) => one.isStopping && !(one instanceof Keeper));

@@ -10,19 +10,19 @@ import type { Offer } from "./claim";
 import type { Receipts } from "./receipts";
 
 /**
- * A scan of the queue stops after this many items in backoff. That bounds the scan's work, and the number of items that
- * a broken board can fail.
+ * A scan of the queue stops after this many items that wait for a retry. That bounds the scan's work, and the number of
+ * items that a broken board can take and fail one after the other.
  */
 const DELAYED_MAX = 8;
 
 export class Look {
-	/** The view's revision when this scan of the queue began. */
+	/** The revision of this board's copy of the store when this scan of the queue began. */
 	readonly revision: number;
 	/** The oldest item that this board may claim at once, or the leftover try counter of a deleted item. */
 	found: Offer | Entry | undefined = undefined;
 	/** Of the items that the scan has passed because they are in backoff, the one with the fewest failures. */
 	delayed: Offer | undefined = undefined;
-	/** The values of the claims that the scan has passed. Each names the board that holds the item. */
+	/** The values of the keys that mark items as taken, as far as the queue is scanned. Each names the item's board. */
 	readonly marks: string[] = [];
 	/** The result of the scan depends on no key after this one. */
 	lastKey: Uint8Array | undefined = undefined;
@@ -72,7 +72,8 @@ export class Look {
 		const stored = this.view.get(keyOf(item.key, NOTE));
 		// Ignore a try counter that is older than the item, because an earlier item with the same key has left it.
 		let note = noteOf(stored && stored.modRevision >= item.createRevision ? stored.value : undefined);
-		// Count every delivery as a failure here, because boards without `countOutages` may not have done so.
+		// Count every delivery of the item as a failed try, because a board without the option `countOutages` does not
+		// count a try that an outage has interrupted.
 		if (boundsDeliveries(this.patience)) note = { ...note, failures: note.takes };
 		const offer = { item, note, noteRevision: stored?.modRevision ?? 0 };
 		if (isFreeFor(note, letterOf(this.receipts.runtime.host.id), this.patience)) this.found = offer;

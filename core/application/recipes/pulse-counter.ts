@@ -40,11 +40,11 @@ class Gatherer implements Activity, PulseCounter {
 	private pauseMs: number;
 	/** When the next write begins; Infinity while a write is under way. */
 	private dueMs: number;
-	/** How many writes have ended. */
+	/** How many writes of the pulse count to the store have succeeded or failed. */
 	private writes = 0;
 	/** The error of the last write, if it has failed. */
 	private failure: unknown;
-	/** A `flush` waits until `writes` has reached this number. */
+	/** `flush` waits until this many writes of the pulse count have ended. */
 	private wantedWrites = 0;
 
 	constructor(receipts: Receipts, key: Uint8Array, intervalMs: number) {

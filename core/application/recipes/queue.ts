@@ -42,7 +42,7 @@ import { Worker } from "./worker";
 const OWN_BYTES = 1 + SORTABLE_BYTES + CLAIM.length;
 const CAPACITY = 32;
 /**
- * An upper bound for the bytes of each key that a push needs room for, without the queue's name and the item's value.
+ * An upper bound for the store's bytes per key of a pushed item, not counting the queue's name and the item's value.
  */
 const KEY_BYTES = 48;
 /**
@@ -51,8 +51,9 @@ const KEY_BYTES = 48;
  */
 const TIGHT_ITEMS = 16;
 /**
- * The guard condition of a push covers the items whose keys are within this many revisions of the new item's key. With
- * three keys for each item, the range stays below the 256 keys that one command may compare in profile F.
+ * A push into a nearly full store requires that no concurrent push has created an item key within this many revisions
+ * of its own. With three keys for each item, that range stays below the 256 keys that one command may compare in
+ * profile F.
  */
 const GUARD_REVISIONS = 40;
 /**

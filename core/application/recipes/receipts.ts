@@ -51,7 +51,7 @@ const KINDS = Object.freeze([
  * has at most this many free keys.
  */
 const RECEIPTS_MIN = 8;
-/** No kind of writer keeps more receipts than this, however large the store is. */
+/** The most receipts (idempotency records) that client boards, or processes on computers, keep in any store. */
 const RECEIPTS_MAX = 256;
 
 export interface Write<Result> {
@@ -85,7 +85,7 @@ function hasStamp(receipt: Entry | undefined, stamp: string): boolean {
 function pauseAfter(wait: Wait, error: unknown): Promise<void> | undefined {
 	if (!(error instanceof ClusterError)) throw error;
 	wait.isInDoubt ||= error.mayHaveHappened;
-	// A refusal does not show whether an earlier attempt was applied.
+	// If the cluster refuses a retry for good, an earlier attempt whose answer was lost may still have been applied.
 	return wait.isInDoubt && !error.isPassing && error.code !== "CLOSED" ? undefined : wait.recover(error);
 }
 
@@ -126,7 +126,7 @@ export class Receipts {
 		this.count++;
 	}
 
-	/** Notes that `count` of the calls that `admit` has accepted have ended. */
+	/** Subtracts `count` ended calls from the number of waiting writes, which `admit` limits. */
 	dismiss(count: number): void {
 		this.count -= count;
 	}
@@ -185,12 +185,13 @@ export class Receipts {
 				await this.sweep(wait);
 				receipt = (await this.mark(wait, receipt, SWEEPABLE)) ?? (await wait.read(key));
 			}
-			// In a full store, the receipt may not exist until this write frees room for it. The write is then conditional on
-			// a missing receipt. Deleting the receipt would let a duplicate succeed, so do not mark it as deletable.
+			// In a full store, this board's receipt (idempotency record) may not exist until this write frees room. The write
+			// then requires that the receipt is missing. Deleting the receipt would let a duplicate succeed, so do not mark
+			// it as deletable.
 			const text = receipt || holdsOnce ? SWEEPABLE + stamp : stamp;
 			if (!holdsOnce) draft.expect(key, TARGET_MOD_REVISION, receipt?.modRevision ?? 0);
 			draft.set(key, bytesOf(text));
-			// `send` is inlined here, because an ESP32-C3 has no RAM for another async call while sixteen calls wait.
+			// `send` is inlined, because an ESP32-C3 has no RAM for another async call while an outage makes calls pile up.
 			for (let pause: Promise<void> | undefined; ; await pause) {
 				wait.check();
 				try {
@@ -244,14 +245,17 @@ export class Receipts {
 	}
 
 	/**
-	 * Creates the receipt or sets its value.
+	 * Creates this board's receipt (its idempotency record) or sets its value.
 	 * @returns undefined if the receipt has changed meanwhile, or the store is full
 	 */
 	private mark(wait: Wait, receipt: Entry | undefined, text: string): Promise<Entry | undefined> {
 		return wait.replace(this.key, receipt, bytesOf(text), NO_SPACE);
 	}
 
-	/** Deletes the least recently used receipts of this board's kind of writer, until a new receipt fits their quota. */
+	/**
+	 * Deletes the least recently used receipts (idempotency records) of writers like this one (members, client boards or
+	 * processes), until a new receipt fits their quota.
+	 */
 	private async sweep(wait: Wait): Promise<void> {
 		const kindOf = (key: Uint8Array) => KINDS.find(({ pattern }) => spellingOf(key).match(pattern));
 		const kind = kindOf(this.key);
@@ -274,7 +278,8 @@ export class Receipts {
 	}
 
 	/**
-	 * Counts the receipts under this board's prefix that any writer may delete, and finds the least recently used one.
+	 * Counts the receipts (idempotency records) under this board's key prefix that any writer may delete, and finds the
+	 * least recently used one.
 	 */
 	private async survey(wait: Wait, fits: (key: Uint8Array) => boolean) {
 		const found = { count: 0, oldest: undefined as Entry | undefined };
@@ -308,7 +313,9 @@ export abstract class Queued<Result> extends Wait implements Activity {
 		return this.runtime.receipts as Receipts;
 	}
 
-	/** Retries without the async function `Wait.insist`, for which a board has no RAM while sixteen calls wait. */
+	/**
+	 * Retries a request without the async function `Wait.insist`, for which a board with many waiting writes has no RAM.
+	 */
 	protected override request<Answer>(make: () => Step<Answer>): Promise<Answer> {
 		return make().insist();
 	}

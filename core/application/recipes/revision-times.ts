@@ -8,7 +8,10 @@
  * the error of an age stays below 10 %.
  */
 const GAP_SHARE = 0.075;
-/** How many samples the table holds. After ten years, thinning leaves at most 480: two for each gap of GAP_SHARE. */
+/**
+ * How many samples of the store's revision the table holds. Old samples are thinned out until every two span at least
+ * GAP_SHARE of their age, which leaves at most 480 after ten years.
+ */
 const MARKS = 512;
 /** The unit of the stored times. A 32-bit count of this unit overflows after 34 years. */
 const UNIT_MS = 250;
@@ -26,7 +29,7 @@ export class RevisionTimes {
 	note(revision: number, timeMs: number): void {
 		const { revisions, times } = this;
 		const last = this.count === 0 ? Infinity : this.base + revisions[this.count - 1];
-		// A revision falls only if the cluster was restored.
+		// The store's revision falls only if the cluster was restored from a backup.
 		if (revision < last || revision - this.base > UINT32_MAX) {
 			this.base = revision;
 			this.count = 0;
@@ -46,8 +49,8 @@ export class RevisionTimes {
 	}
 
 	/**
-	 * Drops each sample whose removal leaves a gap of at most GAP_SHARE of the gap's age. If none qualifies, drops the
-	 * oldest sample.
+	 * Drops each sample whose neighbours are at most GAP_SHARE times the newer neighbour's age apart. If none qualifies,
+	 * drops the oldest sample.
 	 */
 	private thin(now: number): void {
 		const { revisions, times } = this;

@@ -5,8 +5,8 @@ import { Division, type Limit, type Waiter } from "./division";
 import type { Totals } from "./totals";
 
 /**
- * Without the option `tolerance`, a load counts as drawing too much only if its excess is above both 10 % of the total
- * and 2 units, to rule out a meter's error.
+ * Without the option `tolerance`, a load counts as drawing too much only if its excess is above both 10 % of the shared
+ * capacity and 2 units (such as amperes), to rule out a meter's error.
  */
 const CLEAR_SHARE = 0.1;
 const CLEAR_AMOUNT = 2;
@@ -15,15 +15,15 @@ export class Allocation {
 	fair = 0;
 	/** The amount that this board has reserved (its claim), or 0 if all claims together exceed a limit that it uses. */
 	granted = 0;
-	/** Until when the stored capacities of the shared budget are younger than `maxAgeMs`. */
+	/** When the budget's capacity in the store, such as a meter's value, becomes older than `maxAgeMs`. */
 	freshUntilMs = 0;
-	/** The store's revision at the last call of `review`. */
+	/** The store's revision when the shared budget was last divided. */
 	revision = 0;
-	/** The counter `View.changes` at the last call of `review`. */
+	/** The store's change counter (`View.changes`) when the shared budget was last divided. */
 	changes = 0;
-	/** The consumption above which this board's load clearly overloads a limit, such as a fuse. */
+	/** The consumption above which this board's load overloads a limit, such as a fuse, by more than a meter's error. */
 	private overload = Infinity;
-	/** By how much the load must also exceed its allowed amount to count as an overload. */
+	/** A load counts as overloading a fuse only if it also draws this much more than it is allowed. */
 	private margin = 0;
 	/** A fingerprint of the queued boards and their demands at the last call of `review`, to detect a change. */
 	private demand = "";
@@ -34,7 +34,10 @@ export class Allocation {
 		this.overload = Infinity;
 	}
 
-	/** @param bound the consumption that the program has last confirmed; Infinity if it has confirmed none */
+	/**
+	 * @param bound the load's consumption as last passed to `confirm`; Infinity if there is none
+	 * @returns true if the load draws more than `amount` and overloads a limit, each by more than a meter's error
+	 */
 	isClearlyExceeded(bound: number, amount: number): boolean {
 		return bound < Infinity && bound > Math.max(this.overload, amount + this.margin);
 	}

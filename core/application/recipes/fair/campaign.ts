@@ -70,9 +70,9 @@ import { Load } from "./load";
 import { isReplaced, wasReplaced } from "./succession";
 import { Totals } from "./totals";
 
-/** How often the board extends the deadline at which the share's outputs switch off by themselves. */
+/** How often `fairShare` extends the deadline at which its output pins switch off by themselves. */
 const TURN_MS = 250;
-/** Once a share has run for this long without a failure, its backoff is reset to the shortest. */
+/** Once a `fairShare` has run this long without a failure, its delay for restarting after a failure is reset. */
 const PROVEN_MS = 600_000;
 /** A meter counts as silent after this long without a reading. After twice this time, that is reported as a problem. */
 const SILENT_MS = 15_000;
@@ -145,8 +145,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	override problem(): Finding | undefined {
 		if (this.terms.tolerance !== undefined && this.isOpen) this.watchMeter();
 		const found = this.totals.problem(this.allocation.freshUntilMs);
-		// Report a refused write rather than STALE_TOTAL. A cluster below SITE_LEVEL does not list STALE_TOTAL, so it would
-		// show neither problem.
+		// Report a refused write rather than a stale capacity (STALE_TOTAL). A cluster with members of an older release
+		// (below SITE_LEVEL) does not list STALE_TOTAL, so it would show neither problem.
 		return found?.code === "SHARE_TOTAL" ? found : (super.problem() ?? found);
 	}
 
@@ -205,13 +205,16 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		return Math.max(this.load.used, this.isLeaving ? 0 : Math.min(this.allocation.fair, this.most));
 	}
 
-	/** @returns until when the outputs may be on */
+	/**
+	 * Updates how much this board's electrical load may draw.
+	 * @returns until when the output pins that power the load may be on
+	 */
 	private decide(nowMs: number): number {
 		const { load, place } = this;
 		this.follow(nowMs);
 		if (this.outputs && this.startedMs > 0 && nowMs >= this.outputs.restedMs) load.rise(nowMs);
-		// Reset the backoff only after a confirmed lowering or a long run, because even a faulty load starts without an
-		// error.
+		// Reset the delay for restarts only after the load has obeyed a lower limit or has run for long, because even a
+		// faulty load starts without an error.
 		const isProven = load.settle(nowMs) || (this.startedMs > 0 && nowMs >= this.startedMs + PROVEN_MS);
 		if (isProven) this.succeed();
 		if (this.excess && nowMs >= this.excess.overflowsMs) this.bar(this.excess, nowMs);
@@ -224,11 +227,13 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		return Math.min(load.confirmByMs, followedMs, this.excess?.overflowsMs ?? Infinity);
 	}
 
-	/** Recomputes the board's fair amount from the store, and `trustedUntilMs` from the lease and the capacities' age. */
+	/**
+	 * Recomputes this board's part of the shared budget from the store, and until when the board may rely on that part.
+	 */
 	private follow(nowMs: number): void {
 		const { allocation, place } = this;
 		const { lease } = place;
-		// Never move `trustedUntilMs` back into the past, because the load's time to ramp down counts from it.
+		// Never move the end of the reservation into the past, because the load's time to ramp down counts from it.
 		const endedMs = Math.min(this.trustedUntilMs, nowMs);
 		if (nowMs >= place.firstUntilMs) {
 			this.trustedUntilMs = endedMs;
@@ -253,7 +258,9 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		this.needsLease = isNeeded;
 	}
 
-	/** Moves the load's amount towards its fair amount: down at once, and up only as far as is safe. */
+	/**
+	 * Moves the load's allowed draw towards its fair part of the budget: down at once, and up only as far as reserved.
+	 */
 	private adjust(nowMs: number): void {
 		if (this.isLeaving || !this.isWilling(nowMs)) return this.amount > 0 ? this.tell(0, nowMs) : undefined;
 		const fair = nowMs < this.trustedUntilMs ? Math.min(this.allocation.fair, this.most) : 0;
@@ -270,7 +277,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 
 	private tell(amount: number, nowMs: number): void {
 		this.load.change(amount, amount < this.amount ? this.reliedUntilMs(nowMs) : nowMs);
-		// If `onAmount` fails, the load may still have its old amount, so switch the load off.
+		// If the program's `onAmount` fails, the load may not have got its new limit, so switch the load off.
 		const onEnd = (hasSucceeded: boolean, error?: unknown) => {
 			if (!hasSucceeded && this.load.used > 0) this.stopAtOnce(error);
 		};

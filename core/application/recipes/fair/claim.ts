@@ -25,14 +25,17 @@ import type { Claims, Limit, Waiter } from "./division";
 const WRITES_AT_ONCE = 10;
 const WRITE_MS = 20_000;
 
-/** @returns the limits that a board's key names; all limits if it names none, or one that this board does not know */
+/** @returns the budget's limits, such as phases, that `text` lists; all if it lists none, or an unknown one */
 function limitsNamed(text: string | undefined, limits: readonly Limit[]): readonly Limit[] {
 	const names = text?.split(" ");
 	const named = limits.filter(({ name }) => names?.includes(name));
 	return named.length === names?.length ? named : limits;
 }
 
-/** @param position the queue position of this board's waiter */
+/**
+ * Reads what each board has reserved of a shared budget.
+ * @param position the position of this board's key in the budget's queue
+ */
 export function readClaims(view: View, name: Uint8Array, position: number, limits: readonly Limit[]): Claims {
 	const waiters: Waiter[] = [];
 	let foreign = 0;
@@ -48,7 +51,7 @@ export function readClaims(view: View, name: Uint8Array, position: number, limit
 	return { waiters: waiters.sort((one, other) => one.position - other.position), foreign };
 }
 
-/** The fair share that owns a key in the queue. */
+/** What a board's key in the budget's queue needs to know of the `fairShare` that owns it. */
 interface Claimant {
 	readonly claim: number;
 	readonly most: number;
@@ -57,11 +60,11 @@ interface Claimant {
 }
 
 export class ClaimPlace extends Place {
-	/** The fair share that owns this key in the queue. The share sets this field in its constructor. */
+	/** The `fairShare` whose reservation this queue key stores. Its constructor sets this field. */
 	declare claimant: Claimant;
 	/** The revision of the last write of this board's reserved amount; Infinity until that write has succeeded. */
 	writtenRevision = Infinity;
-	/** After leaving the queue, the board does not enter it again before this time. */
+	/** After leaving the shared budget's queue, as in a lockout, the board does not enter it again before this time. */
 	barredUntilMs = 0;
 	private writtenClaim = 0;
 	private writtenMost = 0;
@@ -76,7 +79,10 @@ export class ClaimPlace extends Place {
 		return SHARING;
 	}
 
-	/** @returns Infinity for a queued `lead` or lock, which blocks this board; 0 for a share, which `Division` counts */
+	/**
+	 * @returns how much of the budget a queued key blocks: Infinity for the key of a `lead` or a lock; 0 for the key of a
+	 * `share` or `fairShare`, because `Division` accounts for those
+	 */
 	protected override amountOf({ key }: Entry): number {
 		return isSharing(key) ? 0 : Infinity;
 	}

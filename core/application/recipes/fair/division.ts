@@ -5,7 +5,7 @@ export type SafeAmounts = Readonly<Record<number, number>>;
 
 /** One thing that can be overloaded, such as a phase. */
 export interface Limit {
-	/** "" for the only limit of a budget without the option `limits`. */
+	/** The limit's name in the option `limits`, such as "L1"; "" for a budget without that option. */
 	readonly name: string;
 	/** The configured capacity that all boards share, such as a fuse's amperes. Keys in the store can only lower it. */
 	readonly total: number;
@@ -25,11 +25,13 @@ export interface Waiter {
 	readonly uses: readonly Limit[];
 }
 
-/** The queue of a budget at one revision, as one of its waiters sees it. */
+/** What the boards have reserved of a shared budget at one revision, as one of them sees it. */
 export interface Claims {
-	/** The waiters of `fairShare`, the oldest first. */
+	/** The boards that ask for a part of the budget with `fairShare`, in the order in which they asked. */
 	readonly waiters: readonly Waiter[];
-	/** How much of each limit is reserved by earlier calls of `share`; Infinity if a queued value cannot be parsed. */
+	/**
+	 * How much of the budget older calls of `share` (not `fairShare`) hold; Infinity if a key's value cannot be parsed.
+	 */
 	readonly foreign: number;
 }
 
@@ -65,7 +67,7 @@ export class Division {
 		this.totals = totals;
 	}
 
-	/** @returns the unclaimed amount of the fullest of these limits. It is negative while the claims exceed that limit */
+	/** @returns the least unreserved capacity among these limits, such as phases; negative if one is overbooked */
 	unclaimed(uses: readonly Limit[]): number {
 		return Math.min(...uses.map((limit) => this.left(limit, this.claims.waiters, ({ claim }) => claim)));
 	}
@@ -95,7 +97,7 @@ export class Division {
 		const stopped: (number | undefined)[] = admitted.map(() => undefined);
 		const fits = (limit: Limit, level: number) =>
 			this.left(limit, admitted, (waiter, at) => stopped[at] ?? within(waiter, level)) >= 0;
-		// Each round uses up at least one limit of the budget, so the loop ends.
+		// Each round fills at least one of the budget's limits, such as a phase, so the loop ends.
 		for (let open = this.limits, level = 0; ; ) {
 			level = highest(level, own.most, (tried) => open.every((limit) => fits(limit, tried)));
 			open = open.filter((limit) => fits(limit, level + 1));
@@ -107,8 +109,9 @@ export class Division {
 	}
 
 	/**
-	 * The queued boards that get an amount: those in the option `safe`, and then the others, the oldest first. If a
-	 * board's minimum does not fit into a limit, it also blocks the later boards on that limit.
+	 * The queued boards that get a part of the budget: first those with a guaranteed amount (the option `safe`), and then
+	 * the others, the oldest first. If a board's minimum does not fit into a limit, such as a phase, it also blocks the
+	 * later boards on that limit.
 	 */
 	private get admitted(): Waiter[] {
 		const { waiters } = this.claims;
@@ -124,7 +127,8 @@ export class Division {
 	}
 
 	/**
-	 * @returns a limit's free capacity. Each amount in the option `safe` is subtracted, even if its board is not queued
+	 * @returns the free capacity of a limit, such as a phase. Each board's guaranteed amount (the option `safe`) is
+	 * subtracted, even if the board asks for nothing
 	 */
 	private left(limit: Limit, waiters: readonly Waiter[], amountOf: (waiter: Waiter, at: number) => number): number {
 		const { safe } = limit;

@@ -7,11 +7,14 @@ import type { Finding } from "../../../wire/problems";
 import { doubled } from "../../background-request";
 import type { ProblemSource } from "../../problems/sources";
 
-/** The bucket empties this many times more slowly than it fills. */
+/** One second in which a load draws too much is forgiven after this many seconds within its limit. */
 const LEAK = 10;
 const BAR_MS_MIN = 60_000;
 const BAR_MS_MAX = 960_000;
-/** This long after a load's lockout has ended, the problem clears and the next lockout is the shortest again. */
+/**
+ * This long after a load's lockout for drawing too much has ended, the problem LOAD_EXCEEDS clears and the next lockout
+ * is the shortest again.
+ */
 const PROBATION_MS = 600_000;
 
 export class Excess implements ProblemSource, Finding {
@@ -20,10 +23,10 @@ export class Excess implements ProblemSource, Finding {
 	text = "";
 	/** When the problem LOAD_EXCEEDS clears, and the length of the load's lockout is reset. */
 	untilMs = 0;
-	/** When the leaky bucket will overflow; Infinity while the load stays within its amount. */
+	/** When the load will have drawn too much for too long; Infinity while it stays within its limit. */
 	overflowsMs = Infinity;
 	private readonly capacityMs: number;
-	/** When the leaky bucket will be empty, if the load stays within its amount. */
+	/** When the leaky bucket that counts a load's time above its limit will be empty, if the load obeys from now on. */
 	private emptyMs = 0;
 	private barMs = 0;
 
@@ -32,7 +35,7 @@ export class Excess implements ProblemSource, Finding {
 		this.capacityMs = capacityMs;
 	}
 
-	/** Notes whether the load draws too much from now on. That cannot cancel an overflow whose time has come. */
+	/** Notes whether the load draws too much from now on. That cannot cancel a lockout that is already due. */
 	note(isTooHigh: boolean, nowMs: number): void {
 		const { capacityMs, emptyMs, overflowsMs } = this;
 		if (isTooHigh === overflowsMs < Infinity || nowMs >= overflowsMs) return;
@@ -41,9 +44,9 @@ export class Excess implements ProblemSource, Finding {
 	}
 
 	/**
-	 * Takes note of an overflow, and empties the bucket.
+	 * Records that a load has drawn too much for too long, and resets the leaky bucket that counts this time.
 	 * @param isOn false if the load draws although its outputs are off, so that there is nothing to lock out
-	 * @returns when the load's lockout ends
+	 * @returns when the load may be switched on again
 	 */
 	overflow(text: string, isOn: boolean, nowMs: number): number {
 		if (nowMs >= this.untilMs) this.barMs = 0;

@@ -2,7 +2,10 @@
 import { checkOptions, checkRange, WEEK_MS } from "../../data";
 import { type Limit, type SafeAmounts, sumOf } from "./division";
 
-/** With these bounds, a board's claim with the names of its limits fits into one value in every profile. */
+/**
+ * With at most this many limits (such as phases), a board's reservation, which names them, fits into one stored value
+ * in every memory profile.
+ */
 const LIMITS_MAX = 8;
 const NAME_LENGTH_MAX = 16;
 const MEMBER_ID_MAX = 255;
@@ -67,7 +70,7 @@ export function usedOf(limits: readonly Limit[], uses: readonly string[] | undef
 	return limits.filter(({ name }) => uses.includes(name));
 }
 
-/** Checks that a board's least amount can ever fit into a limit. */
+/** Checks that the minimum that a board asks for can ever fit into a limit of the budget, such as a phase. */
 export function checkLeast({ name, safe, total }: Limit, id: number, least: number): void {
 	const left = total - sumOf(safe);
 	checkRange(least, `least${where(name)}`, 1, total);

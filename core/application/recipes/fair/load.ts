@@ -5,7 +5,7 @@ const CONFIRMING_MS = 500;
 /** If two turns of the event loop are further apart than this, the program has hung and missed measurements. */
 const BLOCKED_MS = 1000;
 
-/** A reduction of the load's amount that the program has not confirmed yet. */
+/** A reduction of the load's allowed draw that the program has not confirmed yet. */
 interface Step {
 	readonly from: number;
 	readonly to: number;
@@ -13,23 +13,23 @@ interface Step {
 }
 
 export class Load {
-	/** The amount that the load may use, as last passed to `onAmount`. */
+	/** How much the electrical load may draw, as last passed to the program's `onAmount`. */
 	amount = 0;
 	/** The response time: how long the load may take to follow a new limit. */
 	readonly followMs: number;
 	/** The consumption that the program has last passed to `confirm`. */
 	reading = 0;
 	private readonly tolerance: number;
-	/** The consumption last passed to `confirm` since the amount changed; Infinity if none. */
+	/** The load's consumption as last passed to `confirm`; Infinity if there was no call since its limit changed. */
 	measured = Infinity;
-	/** When `confirm` was last called. */
+	/** When the program last reported the load's consumption with `confirm`. */
 	measuredMs = 0;
 	private settledMs = 0;
-	/** The reductions of the amount that the program has not confirmed yet, the oldest first. */
+	/** The reductions of the load's allowed draw that the program has not confirmed yet, the oldest first. */
 	private readonly steps: Step[] = [];
 	/** Until this time, the load may still be ramping up, so a low measurement proves nothing. */
 	private risesUntilMs = 0;
-	/** When the response time for the last confirmed reduction of the amount ends. */
+	/** Until this time, the load may still be ramping down, although the program has confirmed its lower limit. */
 	private fallsUntilMs = 0;
 
 	constructor(followMs: number, tolerance: number) {
@@ -61,7 +61,10 @@ export class Load {
 		return this.isFalling ? this.steps[0].byMs : Infinity;
 	}
 
-	/** Sets the load's limit. @param sinceMs when the load's time to respond begins */
+	/**
+	 * Sets the amount that the electrical load may draw.
+	 * @param sinceMs when the load's time to respond begins
+	 */
 	change(amount: number, sinceMs: number): void {
 		if (amount < this.amount) this.steps.push({ from: this.amount, to: amount, byMs: sinceMs + this.followMs });
 		else this.rise(sinceMs);
@@ -80,9 +83,9 @@ export class Load {
 	}
 
 	/**
-	 * Removes the pending reductions that the program has confirmed. Call it in each turn. A reading that was taken while
-	 * the load may still have been rising counts only at the end of the response time, and only if the program has not
-	 * hung since.
+	 * Removes the pending reductions of the load's limit that a reading has confirmed. Call it in each turn of the event
+	 * loop. A reading that was taken while the load may still have been ramping up counts only just before the
+	 * reduction's deadline, and only if the program has not hung since.
 	 * @returns true if a reduction was removed
 	 */
 	settle(nowMs: number): boolean {
@@ -98,7 +101,7 @@ export class Load {
 		return this.steps.length < length;
 	}
 
-	/** Sets the amount to 0 because the outputs are switched off. The program need not confirm that. */
+	/** Sets the load's allowed draw to 0 because its power is switched off. The program need not confirm that. */
 	cut(): void {
 		this.steps.length = 0;
 		this.amount = this.reading = 0;

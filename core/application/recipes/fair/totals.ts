@@ -13,7 +13,7 @@ import { type Limit, sumOf } from "./division";
 
 /** What was read from one key that lowers the capacity of a shared budget. */
 interface Stated {
-	/** NaN if the value is no number. */
+	/** The capacity that the key states; NaN if its value is no number. */
 	readonly total: number;
 	readonly modRevision: number;
 	readonly version: number;
@@ -37,10 +37,11 @@ export class Totals {
 	private readonly terms: { readonly limits: readonly Limit[]; readonly uses: readonly Limit[] };
 	private readonly runtime: Runtime;
 	private readonly name: Uint8Array;
-	/** What `look` has last read from the key of each limit. The last element is for NAME/total. */
+	/** The capacities last read from the store: one for each limit, such as a phase, and then the common NAME/total. */
 	private seen: readonly Stated[] = [];
 	/**
-	 * The error for a stored capacity that is no number or is below the sum of the option `safe`; "" if all are valid.
+	 * The error message if a key sets the budget's capacity to no number, or to less than the boards' guaranteed amounts
+	 * (the option `safe`); otherwise "".
 	 */
 	private trouble = "";
 	/** Tracks the age of the stored capacities. To save RAM, the field exists only for a load with `maxAgeMs`. */
@@ -76,13 +77,16 @@ export class Totals {
 		return changed.map(({ modRevision }) => this.totalsOf(keysAt(modRevision)));
 	}
 
-	/** Until when the stored capacities that limit this board are younger than `maxAgeMs`, as of the last `look`. */
+	/** When the first of the capacities that limit this board, as last read from the store, exceeds `maxAgeMs` in age. */
 	get freshUntilMs(): number {
 		const { limits, uses } = this.terms;
 		return Math.min(...uses.map((limit) => this.expiryOf(limit, this.seen[limits.indexOf(limit)].modRevision)));
 	}
 
-	/** @param freshUntilMs until when the stored capacities are known to be fresh, so that no read is needed before */
+	/**
+	 * @param freshUntilMs before this time, the budget's capacity in the store is known not to be stale
+	 * @returns the problem if that capacity is invalid or stale
+	 */
 	problem(freshUntilMs: number): Finding | undefined {
 		const stale = this.ages && this.runtime.nowMs >= freshUntilMs ? this.staleness(this.ages.sinceMs) : undefined;
 		return this.trouble === "" ? stale : { code: "SHARE_TOTAL", name: textOf(this.name), text: this.trouble };
@@ -99,7 +103,7 @@ export class Totals {
 			const key = totalKey(this.name, limit.name);
 			const revision = side.local()?.find(key)?.modRevision ?? 0;
 			if (nowMs < this.expiryOf(limit, revision)) continue;
-			// Mark the problem as pending, so that it does not count as cleared before a fresh value has come.
+			// Restart the delay of STALE_TOTAL, so that this problem does not count as cleared before the meter writes again.
 			noteLasting(this.runtime, "STALE_TOTAL", "", "", Infinity);
 			if (nowMs < sinceMs + limit.maxAgeMs) continue;
 			return { code: "STALE_TOTAL", name: textOf(this.name), text: `no fresh value in ${textOf(key)}` };
