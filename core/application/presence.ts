@@ -1,4 +1,4 @@
-/** The ephemeral keys of this board. Whenever one is missing from the board's view, the board writes it again. */
+/** Restores this board's ephemeral keys (keys tied to its lease) whenever one is missing from its copy of the store. */
 import { compare } from "../bytes";
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
@@ -22,7 +22,7 @@ const SECONDS = 10;
 const PAUSE_MS_MIN = 250;
 const PAUSE_MS_MAX = 60_000;
 
-/** An ephemeral key as the program has put it. */
+/** An ephemeral key that the program wants to exist, with the value and options of its `put`. */
 export interface Wish {
 	readonly key: Uint8Array;
 	readonly value: Uint8Array;
@@ -37,11 +37,11 @@ export interface Wish {
 
 interface Pair extends Wish {
 	readonly view: View;
-	/** The lease with which the key was put last; 0 while the program's own put has not succeeded yet. */
+	/** The id of the lease in this ephemeral key's last successful put; 0 before the first. */
 	lease: number;
 	/**
-	 * The store's revision after the last attempt to write the key. A view before this revision says nothing about the
-	 * key.
+	 * The store's revision after the last attempt to write this ephemeral key. An older copy of the store cannot show
+	 * whether the key exists.
 	 */
 	revision: number;
 	/** A deleted key is not written again before this time. */
@@ -71,12 +71,15 @@ export class Presence extends BackgroundRequest implements Activity {
 		this.isOver = true;
 	}
 
-	/** The latest revision that the board has heard of. */
+	/** The latest revision of the store that this board has heard of. */
 	get known(): number {
 		return Math.max(this.runtime.side.applied, this.lease.revision);
 	}
 
-	/** @param call the program's own put of the key, if that put has succeeded */
+	/**
+	 * Starts restoring an ephemeral key whenever it is missing.
+	 * @param call the program's `put` of the key, if that has succeeded
+	 */
 	keep(wish: Wish, call?: Call): void {
 		this.forget(wish.key);
 		const view = this.runtime.view(wish.key, nextKey(wish.key));
@@ -126,8 +129,8 @@ export class Presence extends BackgroundRequest implements Activity {
 		const builder = new TransactionBuilder(host.limits.commandBytes - COMMAND_OVERHEAD_BYTES);
 		builder.compare(TARGET_MOD_REVISION, EQUAL, seen, key, 0, key.length);
 		const fits = builder.put(id, key, 0, key.length, value, 0, value.length) === DONE;
-		// A transaction contains the key twice. With the largest keys and values of profile L it would not fit into a
-		// command, so those keys are written without the condition.
+		// A transaction contains the key twice. With the largest keys and values of the large memory profile (L) it would
+		// not fit into a log entry, so those keys are written without the condition.
 		return fits ? transact(client, call, builder) : client.put(call, key, 0, key.length, value, 0, value.length, id);
 	}
 

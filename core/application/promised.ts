@@ -17,7 +17,7 @@ import { CLOSED, ClusterError, isPassing } from "./errors";
 import { Presence, type Wish } from "./presence";
 import type { Activity, Runtime } from "./runtime";
 
-/** The most calls of the program that may be pending at once. */
+/** The most requests to the cluster that the program may have pending at once. */
 export const CALLS_MAX = 8;
 
 interface Order<Result> {
@@ -30,8 +30,8 @@ interface Order<Result> {
 }
 
 /**
- * Makes a call.
- * @throws ClusterError BUSY if too many calls wait
+ * Sends a request to the cluster, and returns a promise of its result.
+ * @throws ClusterError BUSY if too many requests are pending
  */
 export function promise<Result>(runtime: Runtime, order: Order<Result>): Promise<Result> {
 	return new Ordered(runtime, order).start(order.timeoutMs);
@@ -74,12 +74,15 @@ export abstract class Promised<Result> extends Request implements Activity {
 	/** Makes the result from an answer that is DONE or KEY_NOT_FOUND, before the answer's buffer is reused. */
 	protected abstract result(call: Call): Result;
 	/**
-	 * Is called if the call fails.
-	 * @returns true if the board keeps retrying the call in the background
+	 * Is called if this request to the cluster fails.
+	 * @returns true if the board keeps retrying the request in the background
 	 */
 	protected failed?(reason: number): boolean;
 
-	/** @throws ClusterError BUSY if too many calls wait */
+	/**
+	 * Queues this request to the cluster.
+	 * @throws ClusterError BUSY if too many requests are pending
+	 */
 	start(timeoutMs = this.runtime.calls.timeoutMs): Promise<Result> {
 		const { runtime } = this;
 		if (runtime.calls.count >= CALLS_MAX) throw new ClusterError(BUSY, this.subject);
@@ -89,7 +92,7 @@ export abstract class Promised<Result> extends Request implements Activity {
 		return runtime.traced(result);
 	}
 
-	/** A call that the client has already started continues, so that the program learns its real outcome. */
+	/** Cancels this request unless it is already under way, in which case the program still learns its real outcome. */
 	close(): void {
 		this.isClosed = true;
 		if (this.number === 0) this.deadlineMs = 0;
@@ -224,8 +227,8 @@ export class Put extends KeyCall<void> {
 	}
 
 	begin(client: Client, call: number): number {
-		// Without a free slot in the client, return before encoding the value, because a waiting put gets here in each
-		// turn.
+		// If the client has no room for another request, return before encoding the value, because a waiting put is retried
+		// in each turn of the event loop.
 		if (client.attempts.free(true) === null) return BUSY;
 		const { key } = this;
 		const value = bytesOfKept(this.value);

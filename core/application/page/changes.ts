@@ -29,7 +29,7 @@ export class Changes implements Activity {
 		readonly crashRevision: number;
 		retry(retries: number): void;
 	};
-	/** The checksum of each control's value, once it has been read. */
+	/** The checksum of the last value read from each key that the web page can change. */
 	private readonly checksums: number[] = [];
 	private at = 0;
 	private dueMs = 0;
@@ -63,14 +63,16 @@ export class Changes implements Activity {
 		return Math.min(this.runtime.side.bootRevision, this.program.crashRevision);
 	}
 
-	/** True if a person made the change on the page. The page signals that by rewriting LINKS_KEY while a program fails. */
+	/**
+	 * True if a person has changed a value on the web page since the program failed. The page then rewrites LINKS_KEY.
+	 */
 	private get isByPerson(): boolean {
 		const { side } = this.runtime;
 		return this.hasChanged && (side.local()?.find(bytesOf(LINKS_KEY))?.modRevision ?? 0) > this.triedRevision;
 	}
 
 	/**
-	 * Checks one control's key per call, in rotation.
+	 * Checks one of the keys that the web page can change, a different one in each call.
 	 * @returns true if that key has changed since the failed program last ran
 	 */
 	private readNext(): boolean {

@@ -42,7 +42,10 @@ export function isSensor({ type }: { readonly type: Entity["type"] | "board" }):
 	return type === "sensor" || type === "binary_sensor" || type === "output" || type === "board";
 }
 
-/** @returns the job of an entity of type "output", which is its key up to the last slash; undefined for other types */
+/**
+ * @returns the name of the job that drives an "output" entity, which is the entity's key up to the last slash;
+ * undefined for other types
+ */
 export function recordedJob({ key, type }: Entity): string | undefined {
 	return type === "output" ? key.slice(0, Math.max(key.lastIndexOf("/"), 0)) : undefined;
 }

@@ -23,7 +23,9 @@ import { LINKS_KEY, tokensOf } from "./protocol";
 const FRESH_MS = 1000;
 /** How long an HTTP request waits for a leader's answer. This is long enough for an election. */
 const PATIENCE_MS = 3000;
-/** How many reads the board's client needs at a time: one each for the page, the problem report and a lease renewal. */
+/**
+ * How many reads from the leader may be under way at once: for the web page, the problem report and a lease renewal.
+ */
 const READS = 3;
 
 export type Waiting<Result> = Generator<undefined, Result, undefined>;
@@ -79,7 +81,7 @@ function isSame(given: string, token: string): boolean {
 export class Gate {
 	private readonly runtime: Runtime;
 	private readonly key = bytesOf(LINKS_KEY);
-	/** The latest linearizable read. */
+	/** The latest read from the leader, whose revision shows whether this board's copy of the store is up to date. */
 	private read: PageRequest | undefined = undefined;
 	declare private saved?: SavedKeys;
 
@@ -107,7 +109,9 @@ export class Gate {
 		return this.view.find(this.key)?.modRevision === revision ? pass : this.passOf(token);
 	}
 
-	/** Keeps the tokens' salt in the snapshot, so that links can be checked after a boot without a majority. */
+	/**
+	 * Keeps the access tokens' salt in flash, so that links to the web page can be checked after a boot with no majority.
+	 */
 	turn(nowMs: number): void {
 		if (!this.saved && levelOf(this.runtime.host) < OPERATIONS_LEVEL) return;
 		this.saved ??= new SavedKeys(this.runtime.host, this.key);

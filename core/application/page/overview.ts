@@ -39,7 +39,7 @@ const WRITE_MS = 5000;
  */
 const ROWS = 6;
 
-/** @returns the label of the job's holder, which is the first waiter in the job's queue */
+/** @returns the label of the board that holds the job, which is the first board in the job's queue */
 function holderOf(view: View, job: string): string | undefined {
 	const front = firstWaiter(view, bytesOf(job));
 	return front && textOf(front.value);
@@ -77,8 +77,8 @@ export class Overview implements Site {
 	}
 
 	/**
-	 * Validates an entity's declaration, but only the fields that the board relies on. A test applies all rules of an
-	 * entities file.
+	 * Validates an entity's declaration, but only the fields that the board relies on. The other rules of
+	 * docs/entities.md are checked only when the program runs in a test.
 	 */
 	private check(key: string): void {
 		keyFrom(key, this.runtime.host.limits);
@@ -241,8 +241,8 @@ export class Overview implements Site {
 	}
 
 	/**
-	 * @returns the transaction that sets a control. It fails for a key with a lease, because a put would make that key
-	 * permanent
+	 * @returns the transaction that writes a value set on the web page. It fails for a key with a lease, because a put
+	 * would make that key permanent
 	 */
 	private change(key: string, value: string, salt: Uint8Array): Uint8Array {
 		const { limits } = this.runtime.host;
@@ -250,8 +250,8 @@ export class Overview implements Site {
 			checkCommand(this.entity(key), value);
 			const bytes = bytesOf(key);
 			const draft = new Draft(limits).expect(bytesOf(LINKS_KEY), TARGET_VALUE, salt).expect(bytes, TARGET_LEASE, 0);
-			// Rewriting LINKS_KEY tells the boards that a person made the change, so they retry the failed program sooner
-			// (changes.ts).
+			// The user's program has failed. Rewriting LINKS_KEY tells the boards that a person made this change, so they
+			// restart the program sooner (changes.ts).
 			if (this.list.problems?.some(({ code }) => code === "PROGRAM_LEFT_OUT" || code === "PROGRAM_CRASHED"))
 				draft.set(bytesOf(LINKS_KEY), salt);
 			return new Uint8Array(draft.set(bytes, valueFrom(value, limits)).program);

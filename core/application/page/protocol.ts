@@ -50,7 +50,7 @@ export interface LoneState {
 	readonly board: { readonly id: number; readonly name?: string };
 	/** The board's own problems, and those of the whole site. */
 	readonly problems: readonly Problem[];
-	/** The jobs that the board runs. A title is the name of the job's first entity. */
+	/** The jobs that the board runs. `title` is the display name of the first entity that is declared for the job. */
 	readonly jobs: readonly {
 		readonly name: string;
 		readonly title?: string;

@@ -58,7 +58,7 @@ export type Reply = Generator<string | null | undefined, void, undefined>;
 export interface Site {
 	/** The IP addresses of all members. */
 	readonly addresses: readonly string[];
-	/** Is called about once a second. */
+	/** Does the web site's periodic work. The server calls it about once a second. */
 	turn?(nowMs: number): void;
 	answer(request: HttpRequest): Reply;
 	close(): void;
@@ -136,7 +136,10 @@ export class Server implements Activity {
 		return this.lastSlot === NO_SLOT ? this.dueMs + IDLE_MS_MAX - IDLE_MS_MIN : this.dueMs;
 	}
 
-	/** @param length what `Port.read` has returned */
+	/**
+	 * Advances one connection: frees it, parses its request, or sends a chunk of its reply.
+	 * @param length what `Port.read` has returned
+	 */
 	private step(slot: number, length: number, nowMs: number): void {
 		this.connections[slot] ??= { startMs: nowMs, reply: undefined, piece: "", offset: TAKEN };
 		const connection = this.connections[slot];

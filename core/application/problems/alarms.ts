@@ -109,7 +109,7 @@ export class Alarms implements ProblemSource {
 		return at;
 	}
 
-	/** Moves the oldest waiting alarm into the list of problems, if there is room. */
+	/** Moves the oldest alarm that did not fit into the list of problems into that list, if there is room now. */
 	private fill(): void {
 		if (this.listed === SOURCES_MAX || this.further.length === 0) return;
 		sourcesOf(this.runtime).push(this.further.shift() as TimedProblem);

@@ -9,14 +9,14 @@ import type { Runtime } from "../runtime";
 import { NO_STATE } from "../view";
 import type { ProblemSource } from "./sources";
 
-/** Counting stops beyond this many items, to keep the turn short. */
+/** A queue's dead-letter items are counted only up to this number, so that counting does not block the event loop. */
 const COUNT_MAX = 32;
 
 export class AsideItems implements ProblemSource {
 	readonly name: string;
 	private readonly runtime: Runtime;
 	private readonly prefix: Uint8Array;
-	/** The store's revision at which `finding` was last known to be correct. */
+	/** The store's revision at which the count of the queue's dead-letter items was last known to be correct. */
 	private revision = NO_STATE;
 	private finding: Finding | undefined = undefined;
 

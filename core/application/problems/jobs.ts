@@ -13,7 +13,10 @@ import { indexOfSource, keepSource, type ProblemSource, sourcesOf } from "./sour
  * A failed job counts as running again once a board has held it for as long as the failed start took, plus this margin.
  */
 const RUNS_MS = 10_000;
-/** A job is reported only after this many failures, because a board may decline a job by throwing. */
+/**
+ * A job is reported as failing only after this many failures, because a program may throw once on purpose, to leave the
+ * job to another board.
+ */
 const FAILURES_MIN = 2;
 
 function errorText(thrown: unknown): string {
@@ -34,11 +37,11 @@ class FailedJob implements ProblemSource {
 	readonly campaign: Campaign;
 	private readonly runtime: Runtime;
 	private forgiven = 0;
-	/** The queue position of the job's holder. */
+	/** Identifies the board that held the job at the last check, by its position in the job's queue; 0 if none did. */
 	private holder = 0;
-	/** Since when this board has seen the same holder. */
+	/** Since when the same board has held the job, as far as this board has seen. */
 	private heldSinceMs = 0;
-	/** When the job started on this board, as of the last check; 0 if it did not run. */
+	/** When the job started on this board, as of the last check for problems; 0 if it was not running. */
 	private startedMs = 0;
 	/** How long the job ran before its last failure. */
 	private failedAfterMs = 0;
@@ -65,7 +68,7 @@ class FailedJob implements ProblemSource {
 		return { code: this.code, name: this.name, text: errorText(failure.error) };
 	}
 
-	/** True if this `share` job fails because its equipment draws too much, which LOAD_EXCEEDS already reports. */
+	/** True if this `share` job fails because its equipment draws too much power, which LOAD_EXCEEDS already reports. */
 	private get isCausedByLoad(): boolean {
 		return levelOf(this.runtime.host) >= SITE_LEVEL && indexOfSource(this.runtime, "LOAD_EXCEEDS", this.name) >= 0;
 	}
@@ -80,12 +83,12 @@ class FailedJob implements ProblemSource {
 	}
 
 	/**
-	 * @returns the queue position of the job's holder, or 0. Boards in a `share` job do not count as holders, because
-	 * each runs its own equipment
+	 * @returns the queue position of the board that holds the job exclusively, or 0. A `share` job has no such board,
+	 * because each board runs its own equipment
 	 */
 	private firstWaiter(): number {
 		const { campaign, runtime } = this;
-		// Without a leader, the board's copy of the store may show a holder that has stopped long ago.
+		// Without a leader, this board's copy of the store may show the job as held by a board that stopped long ago.
 		if (!runtime.calls.link.hasLeader) return 0;
 		return firstWaiter(runtime.view(campaign.name), campaign.name)?.createRevision ?? 0;
 	}

@@ -44,8 +44,8 @@ export function noteLasting(runtime: Runtime, code: ProblemCode, name: string, t
 }
 
 /**
- * @returns the name that tells other boards of a fault that is still being debounced. It is sent in a SITE_CLEARED
- * entry, which release 0.6.0 ignores
+ * @returns the name of the marker that tells other boards of a fault that is still being debounced. The marker is a
+ * SITE_CLEARED entry in the problem report, so that boards on release 0.6.0 ignore it
  */
 export function pendingName(code: string): string {
 	return `\t${code}`;

@@ -35,7 +35,7 @@ import { isSummary, withSummary } from "./summary";
 
 /** A board reports NO_MAJORITY after this long without an answer from a leader. Several elections fit into this time. */
 const NO_MAJORITY_MS = 15_000;
-/** How long the leader's answer counts as up to date. That allows for two failed requests. */
+/** How long the problem reports that the leader has relayed count as up to date. That allows two requests to fail. */
 const RECENT_MS = 7000;
 
 /** The part of `sendAlerts` that the boards' web page uses. */
@@ -43,7 +43,9 @@ export interface Reminders {
 	readonly hasUrl: boolean;
 	/** True if the site's owner will get a reminder alert for at least one active problem. */
 	readonly areOn: boolean;
-	/** False until the owner's last acknowledgement is in the store, where the other boards see it. */
+	/**
+	 * False from when the site's owner acknowledges the problems until that is in the store, where other boards see it.
+	 */
 	readonly areShared: boolean;
 	/** Ends the reminders of the problems that were already active when the board's uptime was `seenMs`. */
 	end(seenMs: number): void;
@@ -59,7 +61,7 @@ export interface EventList {
 /** One member's section of the leader's answer, which relays the problem reports of all members. */
 interface Part {
 	readonly board: number;
-	/** The offset of this member's part in the leader's answer. */
+	/** The offset of this member's problem report, with its header, in the leader's answer. */
 	readonly at: number;
 	readonly problems: readonly Problem[];
 }
@@ -92,8 +94,8 @@ function problemsIn(bytes: Uint8Array, known: readonly Problem[] = NONE): readon
 }
 
 /**
- * @returns the broken ESP-NOW links. Both ends must report a link, because a board that is off or lacks ESP-NOW is
- * silent too
+ * @returns the broken ESP-NOW links. A link counts only if both ends report it as broken, because a peer that is off or
+ * lacks ESP-NOW does not answer either
  */
 function brokenPaths(misses: readonly Problem[]): Problem[] {
 	const mutual = misses.filter((one) => misses.some(({ board, name }) => board === +one.name && +name === one.board));
@@ -132,7 +134,7 @@ export class ProblemList implements Reader {
 	private parts: readonly Part[] = NONE;
 	/** The names of this board's problems that the leader passes on to the other boards. */
 	private sharedNames: readonly string[] = NONE;
-	/** When a leader has answered last; at first, when this object was created. */
+	/** When a leader last answered this board's problem report; at first, when the problem list was created. */
 	private answeredMs: number;
 	/** Whether this board reaches a leader. It is undefined until the first answer, or until NO_MAJORITY_MS have passed. */
 	private hasMajority: boolean | undefined = undefined;
@@ -140,7 +142,7 @@ export class ProblemList implements Reader {
 	private wasRemoved = false;
 	/** The cluster level when the list was last built. A change rebuilds the list. */
 	private level = 0;
-	/** Whether alerts had a URL when the list was last built. A change rebuilds the list. */
+	/** Whether a URL for posting alerts was set when the problem list was last built. A change rebuilds the list. */
 	private hasUrl: boolean | undefined = undefined;
 
 	private constructor(runtime: Runtime, reporter: Reporter) {
@@ -149,7 +151,7 @@ export class ProblemList implements Reader {
 		this.answeredMs = runtime.nowMs;
 	}
 
-	/** @returns the board's list, which is kept up to date until each caller has called `unfollow` */
+	/** @returns this board's list of the site's problems, which is kept up to date until each caller calls `unfollow` */
 	static follow(runtime: Runtime): ProblemList {
 		const reporter = Reporter.of(runtime);
 		reporter.reader ??= new ProblemList(runtime, reporter);
@@ -202,8 +204,8 @@ export class ProblemList implements Reader {
 	}
 
 	/**
-	 * @returns true for a problem in METER_CODES if its board has left the `fairShare` that the problem names, and so no
-	 * longer monitors the meter
+	 * @returns true if the problem is about the meter of a `fairShare` (METER_CODES), and its board has left that
+	 * `fairShare` and so no longer reads the meter
 	 */
 	isUnwatched({ board, code, name }: Omit<Problem, "text">): boolean {
 		const view = this.runtime.side.local();
@@ -235,7 +237,7 @@ export class ProblemList implements Reader {
 			const whole = encodeReport(own, RELAYED_BYTES_MAX);
 			const { roomBytes = Infinity } = this;
 			const short = whole.length > roomBytes ? encodeReport(own, RELAYED_BYTES_MAX, roomBytes) : whole;
-			// Keep the texts if even the names alone do not fit.
+			// If the report is too long even without the problems' descriptions, dropping them does not help, so keep them.
 			return short.length > roomBytes ? whole : short;
 		}
 		const report = encodeReport(own, RELAYED_BYTES_MAX, this.wholeBytes);
@@ -297,7 +299,7 @@ export class ProblemList implements Reader {
 		this.isDisowned = isRefused && reason === BAD_REQUEST;
 		if (this.isRemoved && this.hasMajority) this.loseMajority();
 		if (this.isRemoved || isRefused) return;
-		// Below PROBLEMS_LEVEL, the leader refuses each request. The board then lists only its own problems.
+		// Below cluster level PROBLEMS_LEVEL, the leader refuses problem reports, so the board lists only its own problems.
 		if (reason !== DONE && !this.hasMajority)
 			host.print(`boards share their problems only from cluster level ${PROBLEMS_LEVEL} on; see \`balsa status\``);
 		if (!this.hasMajority) this.own = undefined;
@@ -323,8 +325,8 @@ export class ProblemList implements Reader {
 		const silent = this.parts.filter(({ problems }) => problems.some(({ code }) => code === "NO_ANSWER"));
 		this.hasMajority = false;
 		this.take(new Uint8Array(0));
-		// Remember the silent boards. A new leader needs 20 s to report them, and meanwhile no `faultContact` pin may
-		// signal that all is well.
+		// Remember the boards that did not answer the old leader. A new leader needs 20 s to report them, and meanwhile no
+		// `faultContact` pin may signal that all is well.
 		if (this.level >= OPERATIONS_LEVEL) this.parts = silent;
 	}
 

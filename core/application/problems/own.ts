@@ -28,7 +28,7 @@ function programProblem({ atMs, error, kind }: ProgramFailure, nowMs: number): F
 	return isOver ? undefined : { code: PROGRAM_CODES[kind - PROGRAM_ERROR], name: "", text: error };
 }
 
-/** Adds a finding, unless the list has one with its code and name. Alarms come first. */
+/** Adds a problem to a list, unless the list has one with the same code and name. Alarms come first. */
 function plus(found: readonly Finding[], one: Finding | undefined): readonly Finding[] {
 	if (one === undefined) return found;
 	let alarms = 0;
@@ -62,7 +62,7 @@ export function ownProblems(runtime: Runtime, failure: ProgramFailure | undefine
 	if (hasSiteLevel) noteNodeFaults(runtime, noteLasting);
 	let found = plus(NONE, failure && programProblem(failure, nowMs));
 	for (let at = 0; at < activities.length; at++) {
-		// Recognize jobs among the activities by their fields, because `instanceof` takes XS 2,000 instructions.
+		// Tell jobs from the other background tasks by their fields, because `instanceof` takes 2,000 instructions in XS.
 		const job = activities[at] as LoneCampaign;
 		if (job.startedMs !== undefined && job.failure) noteFailure(runtime, job as Campaign);
 		if (hasSiteLevel && job.outputs) found = plus(found, restProblem(job, job.outputs));

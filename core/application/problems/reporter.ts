@@ -23,16 +23,16 @@ import { NONE, ownProblems, type ProgramFailure, withPending } from "./own";
 
 /** The reporter's hooks for the site's list of problems (list.ts). Only programs that use the list include its code. */
 export interface Reader {
-	/** @returns the report for the leader */
+	/** @returns this board's problems, encoded as its report to the leader */
 	encode(own: readonly Finding[]): Uint8Array;
 	/** @returns the board's own problems, together with what it reports about site-wide alarms */
 	look(own: readonly Finding[]): readonly Finding[];
 	turn(own: readonly Finding[], nowMs: number): void;
-	/** Takes the leader's answer, or its refusal. */
+	/** Processes the leader's answer to this board's problem report: the members' reports, or an error in `reason`. */
 	read(reason: number, bytes: Uint8Array, offset: number, length: number): void;
 }
 
-/** The pause between two requests, which is also the time limit of each. */
+/** The interval between a board's problem reports to the leader, which is also the timeout of each. */
 const REPEAT_MS = 2000;
 
 export function isSame(one: readonly Partial<Problem>[], other: readonly Partial<Problem>[]): boolean {
@@ -46,7 +46,7 @@ export function isSame(one: readonly Partial<Problem>[], other: readonly Partial
 	return true;
 }
 
-/** A request that gives the leader a report for the other members, and asks for theirs. */
+/** A request that gives the leader this board's report to relay, and fetches the other members' reports. */
 export abstract class RelayRequest extends Request {
 	protected readonly runtime: Runtime;
 	/** Lets the leader tell this board from an earlier one with its id. */
@@ -77,11 +77,11 @@ export class Reporter extends RelayRequest implements Activity {
 	private own: readonly Finding[] = NONE;
 	private hasLooked = false;
 	private report = new Uint8Array(0);
-	/** The report in the latest request that was begun. */
+	/** The problem report that this board last sent to the leader. */
 	private sent = this.report;
-	/** The report in the latest request that was answered. */
+	/** The last problem report of this board that the leader has answered. */
 	private delivered = this.report;
-	/** When to ask the leader; Infinity while a request is under way. */
+	/** When to send the next problem report to the leader; Infinity while one is under way. */
 	private dueMs = 0;
 
 	static find(runtime: Runtime): Reporter | undefined {
@@ -104,8 +104,8 @@ export class Reporter extends RelayRequest implements Activity {
 	}
 
 	problemReport(): Uint8Array {
-		// Omit the markers of pending faults. They are SITE_CLEARED entries, which a computer that reads this report would
-		// show as alarms that are about to end.
+		// Omit the markers of faults that are still being debounced. They are SITE_CLEARED entries, which a computer that
+		// reads this report would show as alarms that are about to end.
 		const shown = this.own.filter((one) => !isPendingMarker(one));
 		return encodeReport(shown, RECORD_BYTES_MAX);
 	}
@@ -121,7 +121,10 @@ export class Reporter extends RelayRequest implements Activity {
 		this.runtime.host.wake();
 	}
 
-	/** Fits the report to a changed room in the leader's answer. A report that keeps its length is not sent again. */
+	/**
+	 * Encodes this board's problem report again after the leader's size limit for it has changed. A report that keeps its
+	 * length is not sent again.
+	 */
 	refit(reader: Reader): void {
 		const report = reader.encode(this.own);
 		if (report.length !== this.report.length) this.report = report as typeof this.report;
@@ -142,7 +145,7 @@ export class Reporter extends RelayRequest implements Activity {
 			this.dueMs = Infinity;
 			calls.add(this, nowMs + REPEAT_MS);
 		}
-		// Ask for a turn at the next check for problems, even if the node is idle.
+		// Ask to be called again at the next periodic check for problems, even if the Raft node is idle.
 		return nowMs - (nowMs % LOOK_MS) + LOOK_MS;
 	}
 
@@ -160,7 +163,7 @@ export class Reporter extends RelayRequest implements Activity {
 	}
 }
 
-/** Serves `Host.lookForProblems`. */
+/** Finds this board's current problems, and has them reported to the leader. Implements `Host.lookForProblems`. */
 export function lookForProblems(runtime: Runtime, failure: ProgramFailure | undefined): void {
 	const own = withPending(runtime, ownProblems(runtime, failure));
 	(own.length > 0 ? Reporter.of(runtime) : Reporter.find(runtime))?.setOwn(own);

@@ -30,11 +30,13 @@ class RestWatch {
 	private readonly prefix: Uint8Array;
 	private revision = NO_STATE;
 	private front: number;
-	/** When the job started on this board, as of the last check; 0 if it did not run. */
+	/** When the output's job started on this board, as of the last check for problems; 0 if it was not running. */
 	private startedMs = 0;
 	/** When the job last moved to another board, or started or stopped on this board. */
 	private changedMs: number;
-	/** The last time at which the output may have been free to run on some board. Its waiting time is measured from then. */
+	/**
+	 * When the output may last have been past its minimum off time on some board. Its wait to switch on counts from then.
+	 */
 	private freeMs: number;
 	private savedSteps: number;
 

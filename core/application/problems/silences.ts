@@ -20,10 +20,10 @@ export function reportBytesAt(answer: Uint8Array, at: number): number {
 }
 
 /**
- * Replaces each MEMBER_UNHEARD in a leader's answer by MEMBER_UNSURE, or by MEMBER_SILENT if the member has been
- * unheard for SILENT_MS.
- * @param known what this function returned for the previous answer. It is changed in place, so that a dead member
- * causes no garbage
+ * In the leader's list of member states, replaces each MEMBER_UNHEARD by MEMBER_UNSURE, or by MEMBER_SILENT if no
+ * leader has heard from the member for SILENT_MS.
+ * @param known what this function returned for the previous list. It is changed in place, so that a dead member causes
+ * no allocation on each call
  */
 export function timeSilences(answer: Uint8Array, offset: number, end: number, nowMs: number, known?: Silences) {
 	let silences: Silences | undefined;

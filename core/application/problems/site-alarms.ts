@@ -35,11 +35,11 @@ const END_PAUSE_MS = 600_000;
 class SiteAlarm {
 	readonly name: string;
 	text = "";
-	/** Whether this board's program has last raised or cleared the alarm. */
+	/** What this board's program last did to this alarm: raised it, cleared it, or neither (undefined). */
 	word: "SITE_RAISED" | "SITE_CLEARED" | undefined = undefined;
 	/** When the program last called `alarm` with this name. */
 	wordMs = 0;
-	/** What the other boards report about the alarm. Raised takes precedence over cleared, and cleared over held. */
+	/** The other boards' verdict on this alarm: SITE_RAISED if any reports that, else SITE_CLEARED, else SITE_HELD. */
 	heard: string | undefined = undefined;
 	/** The modification revision of the alarm's key; 0 if the alarm is not stored. */
 	revision = 0;
@@ -56,7 +56,7 @@ class SiteAlarm {
 		return this.isUnstored || this.revision > 0;
 	}
 
-	/** Updates `heard` from the alarm hashes in the other boards' summaries (summary.ts). */
+	/** Learns whether other boards raise or clear this alarm, from the alarm hashes in their reports (summary.ts). */
 	hear(hashes: string): void {
 		for (const code of ["SITE_RAISED", "SITE_CLEARED"])
 			if (this.heard !== "SITE_RAISED" && hashes.includes(hashOf(code, this.name))) this.heard = code;
@@ -118,8 +118,8 @@ export class SiteAlarms {
 			alarm.clearedMs = Infinity;
 		} else if (text === null) alarm.word = undefined;
 		else if (this.arePlain) this.forget(alarm);
-		// Until the board is ready, the program reads undefined for every key. So a call that clears the alarm then does
-		// not prove that the alarm's cause is gone.
+		// Until the board has loaded the store, the program reads undefined for every key. So a call that clears the alarm
+		// then does not prove that the alarm's cause is gone.
 		else if (isReady || alarm.word !== undefined) alarm.word = "SITE_CLEARED";
 		return true;
 	}

@@ -9,7 +9,7 @@ import type { Runtime } from "../runtime";
 export interface ProblemSource {
 	readonly code: Finding["code"];
 	readonly name: string;
-	/** When the board forgets the source. */
+	/** When this problem source expires, and the board stops asking it for a problem. */
 	readonly untilMs: number;
 	/** True while a fault has not lasted long enough to be listed (lasting.ts). */
 	readonly isPending?: boolean;
@@ -17,7 +17,7 @@ export interface ProblemSource {
 	problem(): Finding | undefined;
 }
 
-/** The most sources that a board keeps for one problem code. */
+/** The most `ProblemSource` objects, such as alarms, that a board keeps for one problem code. */
 export const SOURCES_MAX = 16;
 
 /** @returns the board's problem sources, the oldest first */
@@ -38,7 +38,7 @@ export function indexOfSource(runtime: Runtime, code: ProblemSource["code"], nam
  * SOURCES_MAX sources, the oldest of them is dropped.
  */
 export function keepSource(runtime: Runtime, source: ProblemSource): void {
-	// Only members report problems, so a client need not keep any.
+	// Only cluster members report problems, so a mere client of the cluster need not keep their sources.
 	if (!runtime.side.isMember) return;
 	const sources = sourcesOf(runtime);
 	const at = indexOfSource(runtime, source.code, source.name);
@@ -47,7 +47,9 @@ export function keepSource(runtime: Runtime, source: ProblemSource): void {
 	if (alike.length > SOURCES_MAX) sources.splice(sources.indexOf(alike[0]), 1);
 }
 
-/** A problem with a fixed text, such as an alarm. It ends at `untilMs`, unless it is noted again. */
+/**
+ * A problem with a given text, such as an alarm. It ends at `untilMs`, unless `keepSource` replaces it by a new one.
+ */
 export class TimedProblem implements ProblemSource, Finding {
 	readonly code: Finding["code"];
 	readonly name: string;

@@ -13,8 +13,8 @@ const MARK = "\t\t";
 const HASHES_MAX = 20;
 
 /**
- * @returns a hash of three ASCII characters. The first is from a different range than the others, so that a search in
- * concatenated hashes never matches across two of them
+ * @returns a three-character ASCII hash of an alarm's name and state. The first character is from a different range
+ * than the others, so that a search in concatenated hashes never matches across two of them
  */
 export function hashOf(code: string, name: string): string {
 	const bytes = countedBytes(name, NAME_BYTES_MAX);
@@ -23,7 +23,9 @@ export function hashOf(code: string, name: string): string {
 }
 
 /**
- * @param own the board's report, with raised alarms first. If a summary cannot hold all raised alarms, it is omitted
+ * Prepends a summary, an entry with a hash of each raised or cleared site-wide alarm, to a board's problem report. The
+ * summary is omitted if it cannot hold all raised alarms.
+ * @param own the report's entries, with raised alarms first
  */
 export function withSummary(own: readonly Finding[]): readonly Finding[] {
 	if (own[HASHES_MAX]?.code === "SITE_RAISED") return own;

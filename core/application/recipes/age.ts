@@ -58,7 +58,7 @@ export class Ages extends BackgroundRequest implements Activity {
 	}
 }
 
-/** Begins to track the ages of the store's values, unless the board does so already. */
+/** @returns the board's tracker of how long ago each value in the store was written. The first call starts it */
 export function agesOf(runtime: Runtime): Ages {
 	const isTracking = (one: Activity): one is Ages => one instanceof Ages && !one.isOver;
 	return runtime.activities.find(isTracking) ?? runtime.begin(new Ages(runtime));

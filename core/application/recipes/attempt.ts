@@ -28,7 +28,7 @@ export class Attempt implements Activity {
 	 */
 	private gapMs = -1;
 
-	/** @param leaseId the id of the lease to which the item's claim is attached */
+	/** @param leaseId the id of the lease of the claim, the key that reserves the queue item for this board */
 	constructor(receipts: Receipts, lease: Lease, leaseId: number, noteKey: Uint8Array) {
 		this.receipts = receipts;
 		this.lease = lease;
@@ -42,7 +42,7 @@ export class Attempt implements Activity {
 		return this.lease.seconds * 500;
 	}
 
-	/** Does nothing, because the try ends by itself when its lease ends. */
+	/** Does nothing, because this try of a queue item ends by itself when the board's lease ends. */
 	close(): void {}
 
 	turn(nowMs: number): number {
@@ -52,8 +52,9 @@ export class Attempt implements Activity {
 	}
 
 	/**
-	 * Ends the try. If the board lost its lease or the item while its event loop ran, the try does not count as failed.
-	 * @param hasLostClaim true if the cluster has shown that the claim is gone
+	 * Ends this try of a queue item. If the board lost its lease or the item although its program did not hang, the try
+	 * does not count as failed.
+	 * @param hasLostClaim true if the cluster has shown that the item is no longer reserved for this board
 	 */
 	end(hasLostClaim = false): void {
 		if (this.isOver) return;
@@ -66,7 +67,7 @@ export class Attempt implements Activity {
 		receipts.inTurn(wait, () => this.forgive(wait)).catch(() => {});
 	}
 
-	/** @returns true if the board can rely on the lease of the claim */
+	/** @returns true if the lease under which this board has reserved the queue item is certainly still valid */
 	private checkLease(nowMs: number): boolean {
 		if (!this.lease.isAlive || this.lease.id !== this.leaseId) {
 			if (this.gapMs < 0) this.gapMs = nowMs - this.aliveMs;

@@ -21,12 +21,15 @@ const BACKOFF_MS_MAX = 320_000;
 const FOREIGN_FAILURES_MAX = 3;
 /**
  * The most boards that are recorded as having failed one queue item. Once that list is full, unlisted boards back off
- * too, because a process on a computer has a new id after each crash.
+ * too. Otherwise a worker on a computer, which has a new id after each crash, would always skip the backoff.
  */
 const BOARDS_MAX = 7;
 /** Of two boards that have failed the item, the one that failed earlier may claim it this much sooner. */
 const HEAD_START_MS = 500;
-/** How long a failed item stays reserved for a board that is busy with another item. That board may hang. */
+/**
+ * The longest that a failed queue item waits for a board that has not tried it yet but is busy with another item. The
+ * wait is limited because that board may hang.
+ */
 const BUSY_MS_MAX = 3_600_000;
 /**
  * How long the board that made an item's last try has to report that an outage ended the try. After that, another board
@@ -34,7 +37,7 @@ const BUSY_MS_MAX = 3_600_000;
  */
 const GRACE_MS = 30_000;
 
-/** How `take` or `work` treats failures. */
+/** How a queue's `take` or `work` retries items that fail. */
 export interface Patience {
 	/** From this number of failures on, an item's next try waits for a backoff. */
 	readonly backoffFrom: number;
@@ -75,15 +78,15 @@ export function holdMs({ failures }: Note, patience: Patience): number {
 	return backoffMs(Math.min(failures, FOREIGN_FAILURES_MAX), patience);
 }
 
-/** @returns true if the board may claim the item at once */
+/** @returns true if the board named by `letter` may take the queue item at once, without waiting for a backoff */
 export function isFreeFor({ boards, failures }: Note, letter: string, { backoffFrom, tries }: Patience): boolean {
 	if (failures >= tries) return boards === "" || boards.endsWith(letter);
 	return failures < backoffFrom || (!boards.includes(letter) && boards.length < BOARDS_MAX);
 }
 
 /**
- * Says how long a board must wait for an item that it may not claim at once, and whether later items wait too.
- * @param busy the letters of the boards that hold other items
+ * Says how long a board must wait for a queue item that it may not claim at once, and whether later items wait too.
+ * @param busy the boards that work on other items, each as its `letterOf`
  * @returns `awaits` is the position in `busy` of a board for which the item waits, or -1
  */
 export function delayOf({ boards, failures }: Note, letter: string, patience: Patience, busy: readonly string[]) {
