@@ -68,8 +68,8 @@ export abstract class BackgroundRequest extends Request {
 		if (nowMs < this.dueMs) return this.dueMs;
 		const changes = side.changes === NO_STATE ? this.changes : side.changes;
 		const isInVain = side.isMember && this.refusal !== DONE && changes === this.changes;
-		// Retry a refused request after a while even if the store has not changed. It may have lacked a client session, and
-		// idle sessions become evictable as the log grows, which `changes` does not count.
+		// Retry a refused request after a while even if the store has not changed. The session table may have been full,
+		// and idle sessions become evictable as the Raft log grows, even without a change to the store.
 		if (isInVain && nowMs < this.dueMs + REFUSED_PAUSE_MS_MAX) return Infinity;
 		this.changes = changes;
 		this.isUnderWay = true;

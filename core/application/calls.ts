@@ -1,4 +1,7 @@
-/** The queue in which a program's calls wait for a leader and for a free slot in the client. It allocates nothing. */
+/**
+ * The queue in which a program's calls wait for a leader, and for the `Client` to have room for another call. The queue
+ * allocates no memory.
+ */
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
 import { hurry } from "../client/retry-policy";
@@ -13,8 +16,8 @@ import type { Route } from "./host";
 const SESSION_PAUSE_MS = 50;
 
 /**
- * Near its `neededByMs`, a request is retried after 1/16 of the remaining time. That gives thirty tries in three
- * seconds.
+ * Near the time by which its answer is needed, a request is retried after 1/16 of the remaining time. That gives thirty
+ * tries in three seconds.
  */
 const TRIES_LEFT = 16;
 const HURRIED_MS_MIN = 50;
@@ -58,19 +61,21 @@ export abstract class Request {
 		return Infinity;
 	}
 
-	/** False while the request cannot start even with a free slot in the client, for example because it lacks a lease. */
+	/**
+	 * False while the request cannot start even if the `Client` has room for it, for example because it lacks a lease.
+	 */
 	get mayBegin(): boolean {
 		return true;
 	}
 
 	/**
-	 * Starts the request on the client.
+	 * Hands this request to the `Client`, which sends it to the leader.
 	 * @returns DONE if it has started, BUSY if `begin` should be called again later, or the reason for its failure
 	 */
 	abstract begin(client: Client, call: number): number;
 	/**
-	 * Is called when the request has ended. That may be within a turn of the node, so this method must not run the
-	 * program's code.
+	 * Is called when the request has ended. That may be while the Raft node is running, so this method must not run the
+	 * user's program.
 	 * @param call null if the client never started the request
 	 */
 	abstract end(reason: number, call: Call | null): void;
@@ -80,9 +85,9 @@ export class Calls {
 	readonly link: Route;
 	/** How many of the program's calls are queued or under way. */
 	count = 0;
-	/** When `turn` must be called next. */
+	/** When the queue of calls must be served next, by a call of `turn`. */
 	dueMs = Infinity;
-	/** The time of the last `tick`. */
+	/** The time at which `tick` last advanced this queue's clock. */
 	nowMs = 0;
 	private first: Request | null = null;
 	private numbers = 0;
@@ -162,12 +167,15 @@ export class Calls {
 				this.dueMs = Math.min(this.dueMs, request.deadlineMs);
 		}
 		if (client === null) return;
-		// If a call is ready to be sent, ask for a turn at once, because the node's next turn sends the client's datagrams.
+		// If a call is ready to be sent, wake the main loop at once, because its next pass sends the client's datagrams.
 		const isDue = link.hasLeader && client.attempts.nextDue() !== null;
 		this.dueMs = isDue ? nowMs : Math.min(this.dueMs, client.nextDeadlineMs());
 	}
 
-	/** @returns false if the request must wait */
+	/**
+	 * Hands a queued request to the `Client`.
+	 * @returns false if the client is busy, so that the request must wait
+	 */
 	private begin(request: Request, client: Client): boolean {
 		client.timeoutMs = request.deadlineMs - this.nowMs;
 		const reason = request.begin(client, this.numbers + 1);

@@ -79,7 +79,7 @@ export const LEAD_OPTIONS: Readonly<Record<keyof LeadOptions, string>> = Object.
 	onStop: "function",
 });
 
-/** This board's part in a job. */
+/** This board's handle on a job that only one board may run at a time. */
 export interface Leadership {
 	/**
 	 * The fencing token, while this board holds the job. Otherwise it is 0, also while the job runs without a majority.
@@ -143,7 +143,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	readonly place: Own;
 	readonly options: Partial<LeadOptions>;
 	protected readonly runtime: Runtime;
-	/** Until when the board may run the job, as of the last turn. */
+	/** Until when the board may run the job, as of the last call of `run`. */
 	private untilMs = 0;
 	/** Until when the board waits for the promise of `onStop` to settle; 0 while the job is not stopping. */
 	private stopsByMs = 0;
@@ -219,10 +219,10 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	}
 
 	/**
-	 * Starts, continues or stops the job, as `turn` has decided.
+	 * Starts, continues or stops the job on this board.
 	 * @param untilMs until when the job may run
 	 * @param needsNoToken true if the job may start although this board does not hold it
-	 * @returns the latest time for the next turn, or Infinity
+	 * @returns the latest time at which to call this method again, or Infinity
 	 */
 	protected run(nowMs: number, untilMs: number, needsNoToken: boolean): number {
 		const { place } = this;
@@ -294,8 +294,8 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		this.startedMs = Math.max(1, nowMs);
 		this.setToken(token);
 		if (this.outputs) {
-			// The pins are driven only from the next turn on, so that `onStart` and the program's watch callbacks can first
-			// replace stale levels.
+			// Drive the pins only from the next pass of the main loop on, so that `onStart` and the program's watch callbacks
+			// can first replace outdated output values.
 			this.outputs.begin(this.untilMs, token > 0);
 			this.runtime.host.wake();
 		}

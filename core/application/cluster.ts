@@ -85,7 +85,7 @@ export class Cluster {
 	}
 
 	/**
-	 * Gives the module `balsa/recipes` the runtime behind a `Cluster`.
+	 * Returns a `Cluster`'s internal state, for modules such as `balsa/recipes`.
 	 * @internal
 	 */
 	static runtimeOf(cluster: Cluster, verb: string, needsView = true): Runtime {
@@ -284,7 +284,8 @@ export class Cluster {
 	 */
 	transaction(transaction: Transaction, options: CallOptions = {}): Promise<boolean> {
 		return rejecting(() => {
-			// A recipe's `Draft` is allowed after `close`, so that a queue worker can still finish its current item.
+			// The transactions of `balsa/recipes` are allowed after `close`, so that a queue worker can finish its current
+			// item.
 			if (!(transaction instanceof Draft)) this.#check("transaction", true);
 			const { changed, program } =
 				transaction instanceof Draft ? transaction : draftOf(transaction, this.#runtime.host.limits);

@@ -114,7 +114,7 @@ export function timeoutFrom({ timeoutMs }: CallOptions): number | undefined {
 	throw new RangeError(`the option timeoutMs must be above 0, and at most ${WEEK_MS}`);
 }
 
-/** @throws RangeError that names the option */
+/** @throws RangeError that names the option, unless the value is a whole number from `least` to `most` */
 export function checkRange(value: number, name: string, least: number, most: number): void {
 	if (!(Number.isInteger(value) && value >= least && value <= most))
 		throw new RangeError(`the option ${name} must be a whole number from ${least} to ${most}`);

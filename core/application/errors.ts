@@ -121,7 +121,7 @@ export function guarded(
 	else onEnd?.(true);
 }
 
-/** Prints the exception with its stack, and notes an event for `balsa log`. */
+/** Prints a callback's exception with its stack, and records an event for `balsa log`. */
 export function report(runtime: Runtime, kind: number, name: string, thrown: unknown): void {
 	const { host, nowMs } = runtime;
 	const error = thrown instanceof Error ? thrown : null;

@@ -66,7 +66,7 @@ export class Backoff {
 	private pause(nowMs: number): void {
 		this.turn++;
 		this.pauseMs = doubled(this.pauseMs, RETRY_MS_MIN, RETRY_MS_MAX);
-		// Count the pause from when the retry was due, and not from its end, so that all boards keep the same schedule.
+		// Count the pause from when the retry was due, and not from when it failed, so that all boards keep one schedule.
 		const isInStep = this.boards > 1 && nowMs < this.retryMs + RETRY_MS_MAX;
 		this.retryMs = (isInStep ? this.retryMs : nowMs) + this.pauseMs;
 	}

@@ -22,7 +22,10 @@ const RESERVE = 24;
 const RESERVE_PAUSE_MS = 7_200_000;
 const QUOTA = 12;
 const QUOTA_PAUSE_MS = 2_400_000;
-/** The most by which a quota's refill rate is divided. It then gains twelve tokens a day, enough for ten alarms. */
+/**
+ * The largest factor by which the refill of the alarms' token buckets is slowed. Each bucket then gains twelve tokens a
+ * day, enough for ten alarms.
+ */
 const SLOWDOWN_MAX = 3;
 /** How many problems a cut-off board must be able to post: its 16 alarms, and its lack of a majority. */
 const OWN_PROBLEMS = 17;
@@ -53,14 +56,17 @@ export class Budget {
 	private readonly common = new TokenBucket(PAUSE_MS);
 	private readonly reserve = new TokenBucket(RESERVE_PAUSE_MS);
 	private readonly quotas = [BEGIN, REMINDER, END].map(() => new TokenBucket(QUOTA_PAUSE_MS));
-	/** Checksums of the problems (code and name) that have used the reserve bucket, which each may do only once. */
+	/**
+	 * Checksums of the problems (code and name) that have taken a token from the reserve bucket. Each problem may do so
+	 * only once.
+	 */
 	private reserveUsers: number[] = [];
 	/**
-	 * The tokens that a new problem's post costs: 1, or one per member while posts cannot be recorded, as each may then
-	 * send it.
+	 * The tokens that a new problem's post costs. It is 1, or the number of members while the store cannot record posts,
+	 * because each member may then send its own copy.
 	 */
 	cost = 1;
-	/** The number of posts that were charged only one token, and are not recorded in the store yet. */
+	/** The number of delivered posts that the store has not recorded yet, and that have cost only one token each. */
 	unrecorded = 0;
 
 	get saved(): SavedBudget {
@@ -91,8 +97,8 @@ export class Budget {
 	}
 
 	/**
-	 * Charges posts once per member. Call it while posts cannot be recorded in the store, because each member may then
-	 * send them.
+	 * Makes each post cost one token per member. Call it while the store cannot record posts, because each member may
+	 * then send its own copy.
 	 */
 	raiseCost(members: number, nowMs: number): void {
 		this.setCost(members, nowMs);
@@ -100,7 +106,7 @@ export class Budget {
 		this.unrecorded = 0;
 	}
 
-	/** Changes the tokens that a post costs, without changing how many posts each quota has left. */
+	/** Changes the tokens that a post costs, and rescales the alarms' token buckets to allow as many posts as before. */
 	setCost(cost: number, nowMs: number): void {
 		if (cost === this.cost) return;
 		const before = this.quotaCost;
@@ -118,13 +124,14 @@ export class Budget {
 		const { common, cost, reserve } = this;
 		if (hasQuota) return Math.min(this.freeMs(rank), this.quotaMs(rank));
 		const commonMs = common.freeMs(rank > BEGIN ? BURST_OF_REPEATS : BURST - (cost - 1));
-		// Enlarge the reserve bucket if a post costs several tokens, so that a cut-off board can post all its problems.
+		// Enlarge the reserve bucket (for problems that no board has posted) if a post costs several tokens, so that a
+		// cut-off board can post all its problems.
 		return rank > NEWS ? commonMs : Math.min(commonMs, reserve.freeMs(Math.max(RESERVE, OWN_PROBLEMS * cost - BURST)));
 	}
 
 	/**
-	 * @param hasQuota true if the alarm has a quota (a bucket for the program's alarms). It may then use the tokens kept
-	 * for new problems while the quota lasts, and otherwise only at its first return
+	 * @param hasQuota true if alarms have token buckets of their own. A returning alarm then counts as a new problem
+	 * while its bucket has tokens. Without such buckets, it does so only if `isFirstReturn`
 	 * @returns the earliest time at which an alarm that has ended and returned can be posted again
 	 */
 	recurrenceMs(hasQuota: boolean, isFirstReturn: boolean): number {
@@ -144,7 +151,7 @@ export class Budget {
 		this.reserveUsers = [...this.reserveUsers.slice(1 - RESERVE), checksumOf(subject)];
 	}
 
-	/** @returns when the quota (the alarms' token bucket) for this priority allows one post */
+	/** @returns when the token bucket for the program's alarms of this priority allows one post */
 	private quotaMs(rank: number): number {
 		return this.quotaOf(rank).freeMs((QUOTA - 1) * this.quotaCost + 1);
 	}

@@ -14,24 +14,30 @@
  */
 import type { Problem } from "../../wire/problems";
 
-// Each state's value is the character that marks it in the store (shards.ts). Below level 6, only the first three
-// exist.
+// The states of a problem's posts. Each value is the character that marks the state in the store (shards.ts). Below
+// cluster level 6, only the first three exist.
 export const UNSENT = "";
 export const UNCERTAIN = "?";
 export const SENT = "+";
-/** Reminders alternate between two states, so that each one changes the store and the other boards notice it. */
+/**
+ * The state after a reminder. Reminders alternate between this state and the next, so that each reminder changes the
+ * store and the other boards notice it.
+ */
 const REMINDED = "*";
 const REMINDED_AGAIN = "#";
 export const SEEN = "=";
 export type State = "" | "?" | "+" | "*" | "#" | "=";
 
-/** An alarm is `absent` if this board has cleared it, but has no majority to confirm that. */
+/** A problem's status. An alarm is `absent` if this board has cleared it, but has no majority to confirm that. */
 export type Status = "active" | "cleared" | "absent" | "unknown";
 export type Kind = "begin" | "reminder" | "end";
 
-/** A problem counts as ended once it has been gone for this long. A restart or an election hides it for a shorter time. */
+/**
+ * A problem counts as ended once it has been gone for this long. That is longer than an active problem can drop out of
+ * the list of problems during a restart or an election.
+ */
 export const END_MS = 30_000;
-/** If the store has not recorded a post after this time, the post was sent while the board had no majority. */
+/** A post that the store has not recorded after this long is taken to have been sent without a majority. */
 const RECORDING_MS = 10_000;
 const DAY_MS = 86_400_000;
 
@@ -48,7 +54,7 @@ export class Entry {
 	status: Status = "unknown";
 	statusMs = 0;
 	state: State = UNSENT;
-	/** The state that is recorded in the store. */
+	/** This problem's alert state as the store records it, which may lag behind `state`. */
 	recorded: State = UNSENT;
 	/** The index of the key (shard) that records this entry in the store. */
 	declare shard?: number;
@@ -56,11 +62,11 @@ export class Entry {
 	declare sentMs?: number;
 	/** The kind of post that has failed, and waits for a retry. */
 	declare failed?: Kind;
-	/** Marks an alarm that has left the list of problems before the owner has heard of it. */
+	/** True for an alarm that has left the list of problems before its start was posted. */
 	declare isMissed?: true;
 	/** True once the problem has returned before its end was posted. */
 	declare hasReturned?: true;
-	/** True if the owner tapped "Seen" on the page before the first post about the problem was delivered. */
+	/** True if the owner tapped "Seen" on the boards' web page before the problem's first post was delivered. */
 	declare isSeenEarly?: true;
 	/** True if this board posted the problem while it had no majority, so that the other boards do not know of the post. */
 	declare isSentAlone?: true;
@@ -77,7 +83,7 @@ export class Entry {
 		};
 	}
 
-	/** The code and the name, which the copies of a problem on other boards share. */
+	/** The problem's code and name, without the board's id. */
 	get subject(): string {
 		return this.id.slice(this.id.indexOf(" ") + 1);
 	}
@@ -127,9 +133,9 @@ export class Entry {
 	}
 
 	/**
-	 * Forgets a sent reminder that the store has not recorded. After an outage, the stored state may belong to a later
-	 * occurrence of the problem, which needs its own reminder. Call it when the key that records this entry has changed
-	 * only for other problems.
+	 * Forgets a sent reminder that the store has not recorded, because the problem may have ended and returned during an
+	 * outage, and then needs a new reminder. Call it when the store's record of posts has changed, but not for this
+	 * problem.
 	 */
 	dropOutdatedReminder(nowMs: number): void {
 		const { recorded, sentMs = 0, state } = this;
@@ -146,7 +152,7 @@ export class Entry {
 	}
 
 	/**
-	 * Takes over a state that another board has reached, which overrides this board's own state.
+	 * Replaces this problem's alert state with the one that another board has recorded or reported.
 	 * @param isPost true if the change means that the other board has delivered a post
 	 */
 	adopt(state: State, isPost: boolean, nowMs: number): void {

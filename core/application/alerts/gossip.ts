@@ -23,8 +23,8 @@ import type { Ledger } from "./ledger";
 
 const ENDED = "-";
 /**
- * How long a board repeats the news of a post. The leader may keep it 12 s longer. Together that is less than END_MS,
- * so the news is never applied to the problem's next occurrence.
+ * How long a board keeps reporting a post to the leader, which may pass it on for 12 s more. Together that is less than
+ * a problem needs to count as ended (END_MS), so the report is never applied to the problem's next occurrence.
  */
 const LINE_MS = 10_000;
 /** The most posts that a board keeps to report, which is more than fit into its request to the leader. */
@@ -41,7 +41,7 @@ export class Gossip extends RelayRequest {
 	private own: readonly Line[] = [];
 	/** The other boards' reports of their posts, one line each, from the leader's last answer. */
 	private heard: readonly string[] = [];
-	/** The lines of `heard` that have not been passed to the ledger yet. */
+	/** The other boards' reports of posts that this board has received but not applied yet. */
 	private unread: string[] = [];
 	private isUnderWay = false;
 
@@ -50,13 +50,19 @@ export class Gossip extends RelayRequest {
 		this.ledger = ledger;
 	}
 
-	/** Queues the entry's state for the other boards. Call it after a delivered post, or the owner's tap on "Seen". */
+	/**
+	 * Queues a problem's alert state to be reported to the other boards. Call it after a delivered post, or when the
+	 * owner has acknowledged the problem.
+	 */
 	tell({ id, state }: Entry): void {
 		const line = { id, text: `${state || ENDED}${id}\n`, untilMs: this.runtime.nowMs + LINE_MS };
 		this.own = [line].concat(this.own.filter((one) => one.id !== id)).slice(0, LINES_MAX);
 	}
 
-	/** Swaps news of posts with the leader, unless the store records every problem and this board has no news. */
+	/**
+	 * Sends the leader a report of this board's posts, and fetches the other boards' reports. It does nothing if the
+	 * store records every problem and this board has nothing to report.
+	 */
 	exchange(): void {
 		const { calls, nowMs } = this.runtime;
 		if (this.own.length > 0) this.own = this.own.filter(({ untilMs }) => nowMs < untilMs);
@@ -66,7 +72,10 @@ export class Gossip extends RelayRequest {
 		calls.add(this, nowMs + LOOK_MS);
 	}
 
-	/** True if this board has posts to report. At a `cost` of 1 the store records them, so no report is needed. */
+	/**
+	 * True if this board has posts to report to the others. While a post costs only one rate-limit token, the store is
+	 * recording posts, so no report is needed.
+	 */
 	private get hasNews(): boolean {
 		return this.own.length > 0 && this.ledger.budget.cost > 1;
 	}

@@ -15,7 +15,7 @@ import { BEGIN, Budget, END, NEWS, REMINDER } from "./budget";
 import { END_MS, Entry, isSent, type Kind, SEEN, SENT, type State, type Status, UNCERTAIN, UNSENT } from "./entry";
 import { isDelivered, mayHaveArrived, NO_URL, tidy } from "./post";
 
-/** If the ledger has more entries, it forgets those whose problem is not active and not recorded in the store. */
+/** Above this many tracked problems, the ledger forgets those that are neither active nor recorded in the store. */
 const ENTRIES_MAX = 32;
 /** The most new problems that one call of `see` adds, so that it does not block the main loop for long. */
 const ADDED_MAX = 16;
@@ -36,8 +36,8 @@ export class Ledger {
 	/** The entry whose HTTP post is under way. */
 	current: Entry | undefined = undefined;
 	/**
-	 * The last post that got no answer, and so may have arrived. It is charged to the rate limit after a restart, because
-	 * the backoff is then lost and would not slow a board that keeps restarting.
+	 * The last post that got no answer, and so may have arrived. It counts against the rate limit after a restart,
+	 * because a restart resets the backoff, and a board that keeps restarting could otherwise post without limit.
 	 */
 	unanswered: Unanswered | undefined = undefined;
 	/** The delay from a problem's first post to its first reminder. */
@@ -75,7 +75,8 @@ export class Ledger {
 
 	/**
 	 * Updates the entries from one shard, which is a key that records what the boards have posted.
-	 * @param isFirst true at the first read after a boot, when the recorded posts are old and must not be charged again
+	 * @param isFirst true at the first read after a boot, when the recorded posts are old and must not count against the
+	 * rate limit again
 	 */
 	read(shard: number, lines: ReadonlyMap<string, State>, isFirst: boolean, nowMs: number): void {
 		this.budget.unrecorded = 0;
@@ -83,7 +84,7 @@ export class Ledger {
 		for (const id of lines.keys()) this.indexOf(id, ids);
 		for (const entry of this.entries) {
 			const state = lines.get(entry.id) ?? UNSENT;
-			// If two shards record the same problem, the shard with the lower index wins.
+			// If two of the store's keys (shards) record the same problem, the one with the lower index wins.
 			const isHere =
 				entry.shard === shard || (state !== UNSENT && (entry.recorded === UNSENT || shard < (entry.shard ?? 0)));
 			const isSame = state === entry.recorded && shard === entry.shard;
@@ -95,7 +96,7 @@ export class Ledger {
 		}
 	}
 
-	/** Adopts the state of a problem's posts that another board has reported, and the store lacks (gossip.ts). */
+	/** Takes over another board's report of what it has posted about a problem (gossip.ts). */
 	hear(id: string, state: State, nowMs: number): void {
 		this.adopt(this.entryOf(id), state, false, nowMs);
 	}
@@ -142,7 +143,7 @@ export class Ledger {
 		this.entries = this.entries.filter((one) => !isLeftover(one) || (excess-- <= 0 && one.state !== UNSENT));
 	}
 
-	/** Ends the occurrences whose problem has been gone for `goneMs`, so that a return of the problem is posted as new. */
+	/** Marks the problems that have been gone for `goneMs` as ended, so that one that returns is posted as new. */
 	closeEnded(goneMs: number, nowMs: number): void {
 		const { budget, entries } = this;
 		for (let at = 0; at < entries.length; at++) {
@@ -154,8 +155,8 @@ export class Ledger {
 	}
 
 	/**
-	 * Call it when the board has lost its majority. The other boards may then post that a problem has ended, unaware that
-	 * it has returned here. So problems that have just ended or returned are marked to be posted again.
+	 * Marks the problems that have just ended or returned, so that they are posted again. Call it when this board has
+	 * lost contact with the majority, which may then post a problem's end without knowing that it has returned.
 	 */
 	closeUnconfirmed(id: number, nowMs: number): void {
 		for (const entry of this.entries) {
@@ -180,8 +181,8 @@ export class Ledger {
 	}
 
 	/**
-	 * @returns when the rate limit allows the entry's post. Retries are exempt while the board reports that it cannot
-	 * post, because only a delivered post clears that alarm
+	 * @returns when the rate limit allows the entry's post. Retries are exempt while the board has raised its "cannot
+	 * post" alarm, because only a delivered post clears that alarm
 	 */
 	private freeMs(entry: Entry, rank: number): number {
 		return entry.failed && this.backoff.isFailing ? 0 : this.budget.freeMs(rank, this.hasQuota(entry));
@@ -192,8 +193,8 @@ export class Ledger {
 	}
 
 	/**
-	 * @returns what identifies a problem for the rate limit. From level 7 on, each silent board counts as a separate
-	 * problem
+	 * @returns what identifies a problem for the rate limit. From cluster level 7 on, each board that does not
+	 * answer counts as a separate problem
 	 */
 	private subjectOf(entry: Entry): string {
 		return this.hasPriorities && entry.problem.code === "NO_ANSWER" ? entry.id : entry.subject;
@@ -246,7 +247,7 @@ export class Ledger {
 
 	begin(entry: Entry, kind: Kind, members: number): void {
 		this.current = entry;
-		// Only a post's first try is saved for the next boot. Saving each retry would wear the flash in a long outage.
+		// Remember only a post's first try across a restart. Saving each retry would wear the flash in a long outage.
 		if (entry.failed) return;
 		this.unanswered = [this.subjectOf(entry), members];
 		if (this.hasQuota(entry)) this.unanswered.push(this.rankOf(entry, kind));

@@ -1,17 +1,20 @@
-/** A post: its body, the port that sends it, and its outcome. */
+/** An alert's HTTP post: its body, the interface that sends it, and its outcome. */
 import { relayed } from "../../text/problem-report";
 
 /** The body of a post, which is sent as JSON. */
 export interface Post {
 	/** One line for a person, such as "cellar: too warm (board 2)". */
 	readonly message: string;
-	/** A problem has `begun` or `ended`. `alive` is a sign of life, and `trial` comes from `balsa alerts`. */
+	/** A problem has `begun` or `ended`. `alive` is a heartbeat, and `trial` is a test message from `balsa alerts`. */
 	readonly state: "begun" | "ended" | "alive" | "trial";
-	/** The member that has the problem, or that sends the sign of life or the trial; 0 for a problem of the whole site. */
+	/**
+	 * The id of the board that has the problem, or that sends the heartbeat or test message; 0 for a problem of the whole
+	 * site.
+	 */
 	readonly board: number;
-	/** As in the list of problems. */
+	/** The problem's code, such as "ALARM" or "NO_ANSWER". */
 	readonly code?: string;
-	/** As in the list of problems. */
+	/** The problem's name, such as the name of an alarm. */
 	readonly name?: string;
 	/** True if the post repeats a problem that still stands. Its state is `begun`. */
 	readonly reminder?: boolean;
@@ -37,15 +40,19 @@ const WORDS = Object.freeze([
 /** Sends one post at a time, and never blocks. */
 export interface Poster {
 	/**
+	 * Starts an HTTP post.
 	 * @param url "" if none is set. A simulated board records the post all the same
-	 * @returns false if the post before it is still under way
+	 * @returns false if the previous post is still under way
 	 */
 	postBegin(url: string, body: Uint8Array): boolean;
 	/** @returns the outcome of the latest post */
 	postOutcome(): number;
 }
 
-/** A redirect is not followed, because it would hand the message to a server that the user has not named. */
+/**
+ * @returns true for an HTTP status of 2xx. A redirect counts as a failure, because following it would hand the message
+ * to a server that the user has not named
+ */
 export function isDelivered(outcome: number): boolean {
 	return outcome >= 200 && outcome < 300;
 }
@@ -67,7 +74,7 @@ export function blamesServer(text: string): boolean {
 	return text.includes(" answer");
 }
 
-/** @returns the text in one line */
+/** @returns the text with spaces in place of line breaks and other control characters */
 export function flat(text: string): string {
 	// biome-ignore lint/suspicious/noControlCharactersInRegex: it looks for them
 	return text.replace(/[\0-\x1f\x7f-\x9f\u2028\u2029]/g, " ");

@@ -1,4 +1,4 @@
-/** The everyday words for each row of the table of problems (core/wire/problems.ts), for posts, events and the page. */
+/** The everyday words for each problem code (core/wire/problems.ts), for alerts, events and the web page. */
 import type { ListedCode } from "../../wire/problems";
 
 /**
@@ -12,7 +12,7 @@ function words(phrase: string, state: string, title = "") {
 
 export type Words = ReturnType<typeof words>;
 
-/** The wording for each problem code. The rows that have a headline for the page are ordered by urgency. */
+/** The wording for each problem code. The codes that have a headline for the web page are ordered by urgency. */
 export const WORDS: Readonly<Record<ListedCode, Words>> = Object.freeze({
 	ALARM: words("", "alarm"),
 	JOB_FAILS: words("keeps failing to start:", "job fails to start"),
@@ -50,7 +50,7 @@ export const WORDS: Readonly<Record<ListedCode, Words>> = Object.freeze({
 });
 
 /**
- * @param text the problem's details, which choose between the two phrases for SHARE_TOTAL
+ * @param text the problem's details, which select the phrase for a code that has several
  * @returns the everyday phrase for a problem code
  */
 export function phraseOf(code: string, text: string): string {

@@ -21,10 +21,13 @@ export const TRIAL = "balsa/alerts/trial";
 export const POSTED = "balsa/alerts/posted";
 
 const SEALED_FOR = "alerts";
-/** A sealed URL fits into a value of every profile. */
+/** The longest URL that, once encrypted, fits into a stored value under every size profile of the cluster. */
 export const URL_BYTES_MAX = 256 - NOTE_OVERHEAD_BYTES;
 
-/** @returns undefined if the cipher has run out of memory */
+/**
+ * Encrypts a URL with a cluster key.
+ * @returns undefined if the cipher has run out of memory
+ */
 export function sealUrl(
 	cipher: Cipher,
 	secret: { readonly id: number; readonly bytes: Uint8Array },
@@ -34,7 +37,10 @@ export function sealUrl(
 	return sealNote(cipher, secret, SEALED_FOR, random, bytesOf(url));
 }
 
-/** @returns "" if the URL was not sealed with this secret, or the cipher has run out of memory */
+/**
+ * Decrypts a URL.
+ * @returns "" if it was not encrypted with this secret, or the cipher has run out of memory
+ */
 export function openUrl(cipher: Cipher, secret: Uint8Array, sealed: Uint8Array): string {
 	const bytes = openNote(cipher, secret, SEALED_FOR, sealed);
 	return bytes ? textFrom(bytes, 0, bytes.length) : "";

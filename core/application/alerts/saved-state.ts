@@ -15,7 +15,7 @@ const CLOCK_MS = 60_000;
 const ENTRIES_MAX = 12;
 const EMPTY = "[[0,0,[],1],[]]";
 
-/** The saved state as JSON. An entry's time is 0 if its post is not recorded in the store. */
+/** The alert state that survives a restart, as JSON. `sentMs` is 0 for a post that the store has not recorded. */
 type Saved = [budget: SavedBudget, entries: [id: string, sentMs: number][], ...Partial<Unanswered>];
 
 export class SavedAlertState {
@@ -24,7 +24,10 @@ export class SavedAlertState {
 	private readonly settings: Host["memos"];
 	private readonly ledger: Ledger;
 	private clockMs: number;
-	/** The saved times of the last posts. They wait here until the ledger has read the store. */
+	/**
+	 * When each problem was last posted, as saved before the restart. The times are kept here until the board has read
+	 * the store's record of posts.
+	 */
 	private times: Saved[1] = [];
 
 	constructor({ memos: settings }: Host, ledger: Ledger) {
@@ -35,8 +38,8 @@ export class SavedAlertState {
 			const saved: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
 			const { 0: budget, 1: entries, 2: unanswered, 3: tokens = 1, 4: rank } = saved;
 			if (this.bootMs > 0) ledger.budget.saved = budget;
-			// Charge a post that the restart has interrupted. Sending may itself cause a brownout, and then repeat at each
-			// boot.
+			// Count a post that the restart has interrupted against the rate limit. Otherwise a post that causes a brownout
+			// would be sent again at every boot, without limit.
 			if (unanswered) ledger.budget.spend(unanswered, rank ?? NEWS, tokens, this.bootMs, rank !== undefined);
 			for (const { 0: id, 1: sentMs } of entries) if (sentMs === 0) ledger.entryOf(id).close();
 			this.times = entries.filter(({ 1: sentMs }) => sentMs > 0);
@@ -45,7 +48,7 @@ export class SavedAlertState {
 		}
 	}
 
-	/** Gives the saved times of the last posts to the ledger. Call it once the ledger has read the store. */
+	/** Restores when each problem was last posted. Call it once the board has read the store's record of posts. */
 	restoreTimes(): void {
 		while (this.times.length > 0) {
 			const { 0: id, 1: sentMs } = this.times.pop() as Saved[1][number];
@@ -53,7 +56,10 @@ export class SavedAlertState {
 		}
 	}
 
-	/** Saves the state if it has changed. Call it before and after each post, and when the ledger's entries have changed. */
+	/**
+	 * Saves the alert state on this board if it has changed. Call it before and after each post, and when the tracked
+	 * problems have changed.
+	 */
 	save(nowMs: number): void {
 		const { budget, current, entries, unanswered = [] } = this.ledger;
 		const isOpen = (one: Entry) => one.recorded === UNSENT && (one.state !== UNSENT || one === current || one.failed);

@@ -60,17 +60,21 @@ class Sender implements Activity, Reminders {
 	private readonly writer: Writer;
 	private readonly ledger = new Ledger();
 	private readonly shards = new Shards(this.ledger);
-	/** Created with the first problem at cluster level 7, so that other sites spend no RAM on it. */
+	/**
+	 * Tells other boards of posts that the store cannot record. To save RAM, it is created only at the first problem, and
+	 * only from cluster level 7 on.
+	 */
 	declare private gossip?: Gossip;
 	private readonly savedState: SavedAlertState;
 	/**
-	 * The keys of the URLs. They are also read from the snapshot, so that a board that boots without a majority can post.
+	 * The store's entries that hold the alert URLs. They are also read from the snapshot on flash, so that a board that
+	 * boots without a majority can post.
 	 */
 	private readonly saved: SavedKeys;
 	private readonly problemsUrl = new Url("problems");
 	private readonly aliveUrl = new Url("alive");
 	private readonly trialKey = bytesOf(TRIAL);
-	/** The modification revision that `trialKey` had at the last read. */
+	/** The store revision, as last read, of the key through which `balsa alerts` asks for a test message. */
 	private trialRevision = 0;
 	private trial: Trial | undefined = undefined;
 	/** The list of problems that the ledger has last processed; null if it must process the list again. */
@@ -114,7 +118,7 @@ class Sender implements Activity, Reminders {
 		return true;
 	}
 
-	/** The board's total uptime over all boots, in which the sender and its ledger measure all times. */
+	/** The board's total uptime over all boots, which is the clock for all alert timing. */
 	private get nowMs(): number {
 		return this.savedState.bootMs + this.runtime.nowMs;
 	}
@@ -145,7 +149,10 @@ class Sender implements Activity, Reminders {
 			}
 	}
 
-	/** Tells the other boards an entry's new state, but not without a majority, because they would hear of it too late. */
+	/**
+	 * Tells the other boards what has been posted or acknowledged for a problem. A board without a majority skips this,
+	 * because the report would arrive too late.
+	 */
 	private tell(entry: Entry): void {
 		if (!this.lacksMajority) this.gossip?.tell(entry);
 	}
@@ -158,7 +165,8 @@ class Sender implements Activity, Reminders {
 	problem(): Finding | undefined {
 		const { backoff, entries } = this.ledger;
 		let text = this.lacksKey ? UNREADABLE : "";
-		// Failing to post a mere warning, such as NO_WIFI, must not raise an alarm, which would open the fault contacts.
+		// Failing to post a mere warning, such as NO_WIFI, must not raise an alarm, because an alarm switches the pins that
+		// signal a fault.
 		for (let at = 0; backoff.isFailing && at < entries.length && text === ""; at++)
 			if (entries[at].failed && entries[at].next && (!entries[at].problem.isWarning || this.lastFailure >= NO_STATUS))
 				text = outcomeText(this.lastFailure);
@@ -167,7 +175,8 @@ class Sender implements Activity, Reminders {
 
 	turn(uptimeMs: number): number {
 		if (this.isOver || uptimeMs < this.lookMs) return this.lookMs;
-		// With many problems, the board's check for them has already taken much of this turn, so wait for the next turn.
+		// With many problems, updating their list has already taken long in this pass of the main loop, so do the alert
+		// sender's work in a later pass.
 		const isCrowded = this.lookMs % LOOK_MS === 0 && (this.list.problems?.length ?? 0) > CROWD;
 		const hasMore = isCrowded || (!this.list.isRemoved && this.step(this.nowMs));
 		const pauseMs = this.onOutcome ? POLL_MS : LOOK_MS;
@@ -175,7 +184,10 @@ class Sender implements Activity, Reminders {
 		return this.lookMs;
 	}
 
-	/** Does one piece of work whose time grows with the number of problems. @returns true if there may be more */
+	/**
+	 * Does one slice of the alert sender's work, so as not to block the main loop.
+	 * @returns true if more work may be waiting
+	 */
 	private step(nowMs: number): boolean {
 		const { savedState, runtime, shards, writer } = this;
 		const view = runtime.view(this.trialKey);
@@ -208,8 +220,9 @@ class Sender implements Activity, Reminders {
 	}
 
 	/**
-	 * Charges each post once per member while posts cannot be recorded in the store. The cost returns to 1 only when all
-	 * are recorded, because a board that has just restarted does not know whether the store still refuses writes.
+	 * Makes a post cost one rate-limit token per member while the store cannot record posts, as each member may send a
+	 * copy. The cost returns to 1 only when all posts are recorded, because a board that has just restarted does not know
+	 * whether the store still refuses writes.
 	 */
 	private followCost(nowMs: number): void {
 		const { budget, entries } = this.ledger;
@@ -282,8 +295,8 @@ class Sender implements Activity, Reminders {
 	}
 
 	/**
-	 * @returns the status of a problem that is missing from the list. An alarm whose fate is unknown counts as active
-	 * until it has been posted, so that the owner does not miss it
+	 * @returns the status of a problem that is missing from the list of problems. An alarm that may or may not have ended
+	 * counts as active until it has been posted, so that the owner does not miss it
 	 */
 	private statusOf(entry: Entry): Status {
 		const { isAlarm, problem } = entry;
@@ -298,28 +311,31 @@ class Sender implements Activity, Reminders {
 	/** @returns when this board sends a post, unless a board with a lower id has sent it by then */
 	turnMs({ problem, status, statusMs }: Entry, dueMs: number): number {
 		const isOwn = problem.board === this.runtime.host.id;
-		// Some posts are delayed after a boot. Another board's boot time is unknown, so use the time when its problem
-		// appeared.
+		// Some problems are not posted in the first seconds after a boot. Another board's boot time is unknown, so use
+		// the time when its problem appeared.
 		const bootMs = isOwn ? this.savedState.bootMs : statusMs;
 		const readyMs = this.ledger.hasPriorities ? Math.max(dueMs, bootMs + bootDelayMsOf(problem.code)) : dueMs;
-		// Below this cluster level, boards do not share their problems, so there is no other sender to wait for.
+		// Below this cluster level, a board knows only its own problems, so it need not wait for others to post.
 		if (this.level < PROBLEMS_LEVEL) return readyMs;
 		const isOnlyHere = isOwn && status === "active" && !this.list.isShared(problem);
 		if (isOnlyHere) return readyMs + Math.min(this.waitMs, SHARING_MS);
 		return Math.max(readyMs, this.ledger.othersMs) + this.waitMs;
 	}
 
-	/** @returns true if it has begun a post */
+	/**
+	 * Starts the next HTTP post that is due.
+	 * @returns true if a post has started
+	 */
 	private beginNext(nowMs: number): boolean {
 		const { ledger, trial } = this;
-		// A board that cannot decrypt the URL posts no problems. It would record their ends as sent, and no other board
-		// would send them.
+		// A board that cannot decrypt the URL posts no problems. Without a URL, it would record a problem's end as posted,
+		// and then no other board would post that end.
 		const entry = this.problemsUrl.isUnreadable ? undefined : ledger.due(nowMs, this);
 		if (trial && !trial.answer && nowMs >= trial.sinceMs + this.waitMs) this.postTrial(trial);
 		// The store must record that the problem has ended before the end is posted.
 		else if (entry?.next === "end" && isSent(entry.recorded)) entry.close();
 		else if (entry?.next) this.postProblem(entry, entry.next);
-		// Each board posts its own "All is well", because agreeing on one sender would need a write for each such post.
+		// Each board posts its own "All is well", because agreeing on one sender would need a store write for each one.
 		else if (nowMs >= this.aliveMs && this.list.isWell && this.isCalm(nowMs)) this.postAlive();
 		return this.onOutcome !== undefined;
 	}
@@ -340,7 +356,7 @@ class Sender implements Activity, Reminders {
 	private postTrial(trial: Trial): void {
 		const board = this.runtime.host.id;
 		this.post(trial.url, this.wording.sign("A trial message", "trial", board), (outcome) => {
-			// Check for an unreadable URL here, because an emulated board reports success even without a URL.
+			// Report NO_URL if the URL cannot be decrypted, because an emulated board reports success even without a URL.
 			trial.answer = bytesOf(`${board} ${trial.url.isUnreadable ? NO_URL : outcome}`);
 		});
 	}
@@ -358,7 +374,8 @@ class Sender implements Activity, Reminders {
 			ledger.settle(entry, kind, outcome, nowMs);
 			if (!entry.failed) this.tell(entry);
 			if (this.lacksMajority && isSent(entry.state)) entry.isSentAlone = true;
-			// The post announced an alarm that has ended since, so it must not count as the post about the alarm's return.
+			// This post announced an alarm that is already over. Mark the alarm as ended, so that it is posted again if it
+			// returns.
 			if (entry.isSentAlone && isMissed && !isListed && isDelivered(outcome)) {
 				entry.see("unknown", nowMs);
 				entry.close();
@@ -386,7 +403,10 @@ class Sender implements Activity, Reminders {
 		this.untilMs = nowMs + POST_MS_MAX;
 	}
 
-	/** @returns true if a post has ended */
+	/**
+	 * Checks on the HTTP post that is under way.
+	 * @returns true if it has just finished or timed out
+	 */
 	private poll(nowMs: number): boolean {
 		const { onOutcome } = this;
 		if (!onOutcome) return false;
@@ -404,7 +424,7 @@ function textIn(view: View, key: Uint8Array): string {
 	return entry ? textOf(entry.value) : "";
 }
 
-/** Serves `sendAlerts` of the module "balsa/alerts", to which each platform adds its poster. */
+/** Implements `sendAlerts` of the module "balsa/alerts". Each platform passes its HTTP client as `poster`. */
 export function beginAlerts(cluster: Cluster, poster: Poster, options: AlertOptions = {}): { close(): void } {
 	const runtime = Cluster.runtimeOf(cluster, "sendAlerts", false);
 	if (!runtime.side.isMember) throw new TypeError("sendAlerts works only on a member; call it in the members' program");

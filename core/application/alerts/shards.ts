@@ -39,21 +39,21 @@ export class Shards {
 	private readonly shards = new Array<Shard>(SHARDS).fill(UNREAD);
 	private readonly first = bytesOf(POSTED);
 	private readonly later = bytesOf(`${POSTED}/0`);
-	/** The store's revision when the board last finished reading all shards. */
+	/** The store's revision when the board last finished reading all the keys that record posts. */
 	private revision = NO_STATE;
 
 	constructor(ledger: Ledger) {
 		this.ledger = ledger;
 	}
 
-	/** @returns the key of a shard, which is valid until the next call */
+	/** @returns the store key of shard number `at`, in a buffer that the next call overwrites */
 	private keyOf(at: number): Uint8Array {
 		this.later[this.later.length - 1] = 0x30 + at;
 		return at === 0 ? this.first : this.later;
 	}
 
 	/**
-	 * Updates the ledger from one changed key (shard), and only one, so as not to block the main loop.
+	 * Reads one changed key of the store's record of posts, and only one, so as not to block the main loop.
 	 * @returns false if none has changed
 	 */
 	read(view: View, host: Host, nowMs: number): boolean {
@@ -62,8 +62,8 @@ export class Shards {
 			if (revision === this.shards[at].revision) continue;
 			const value = view.get(this.keyOf(at))?.value ?? new Uint8Array(0);
 			const lines = new Map<string, State>();
-			// After a restore or a recovery, the recorded states are uncertain, because the old cluster may have posted more
-			// since.
+			// After a restore from a backup or a forced recovery, distrust this record of posts, because the old cluster may
+			// have sent more posts after writing it.
 			const isStale = isInherited(host, view.revision - revision);
 			for (const line of textOf(value).match(/^[+?*#=]\d+ \w+ .*$/gm) ?? [])
 				lines.set(line.slice(1), isStale ? UNCERTAIN : (line[0] as State));
@@ -76,8 +76,8 @@ export class Shards {
 	}
 
 	/**
-	 * Writes the next change of the ledger to the store. New problems are added last and singly, so that a full store,
-	 * which refuses them, does not refuse the other changes too.
+	 * Writes the next change in the record of posts to the store. New problems are added last and singly, so that a full
+	 * store, which refuses them, does not refuse the other changes too.
 	 */
 	write(writer: Writer, bytesMax: number, nowMs: number): void {
 		const { entries } = this.ledger;
@@ -89,8 +89,8 @@ export class Shards {
 			if (recorded !== UNSENT) surplus--;
 			if (state === recorded) continue;
 			if (recorded !== UNSENT) return this.offer(writer, shard);
-			// Delay recording an UNCERTAIN state, because another board may be about to record that it has delivered the
-			// post.
+			// Wait before recording a problem whose post may not have arrived, because another board may be about to record
+			// that it has delivered the post.
 			if (isSent(state)) added = entries[at];
 			else if (status !== "active" && nowMs >= statusMs + END_MS / 2) added ??= entries[at];
 		}
@@ -99,7 +99,7 @@ export class Shards {
 		else if (added) this.add(writer, added, bytesMax);
 	}
 
-	/** Removes duplicate lines, which arise when two boards add the same problem to different shards. */
+	/** Removes the duplicates that arise when two boards record the same problem under different store keys. */
 	private dropDoubles(writer: Writer): void {
 		this.offer(
 			writer,

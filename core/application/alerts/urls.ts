@@ -9,7 +9,7 @@ export class Url {
 	readonly key: Uint8Array;
 	/** The decrypted URL; "" if none is set, or the board cannot decrypt it. */
 	text = "";
-	/** The modification revision of the key; 0 if it is missing. */
+	/** The store revision at which the URL was last written; 0 if no URL is stored. */
 	revision = 0;
 	private sealed: Uint8Array | undefined = undefined;
 	/**
@@ -35,16 +35,16 @@ export class Url {
 	}
 
 	/**
-	 * Checks the URL's encryption again. Call it when somebody may have set the URL, perhaps with the old key of a
-	 * rotation.
+	 * Makes the board check again which cluster key encrypts the URL. Call it when somebody may have set the URL, because
+	 * during a key rotation they may have used the old key.
 	 */
 	unsettle(): void {
 		this.settledKeyId = 0;
 	}
 
 	/**
-	 * Decrypts the URL, and encrypts it again as soon as the board has switched to a new cluster key, because a member
-	 * that joins during a rotation has only that key. The other members have the new key by then.
+	 * Decrypts the URL. Once the board has switched to a new cluster key, it encrypts the URL with that key, because a
+	 * member that joins during a key rotation has no other. The other members have the new key by then.
 	 * @returns the newly encrypted URL if it must be stored
 	 */
 	follow(keys: Keys | undefined, entropy: Entropy): Uint8Array | undefined {

@@ -1,4 +1,4 @@
-/** The options of `sendAlerts`, and the messages that follow from them. */
+/** The options of `sendAlerts`, and the wording of its alert messages. */
 import { relayed } from "../../text/problem-report";
 import { type Problem, THE_SITE } from "../../wire/problems";
 import { checkOptions } from "../data";
@@ -19,7 +19,10 @@ export interface AlertOptions {
 	readonly remindMinutes?: number;
 }
 
-/** @throws TypeError, RangeError */
+/**
+ * Checks the options of `sendAlerts`.
+ * @throws TypeError, RangeError
+ */
 export function checkAlertOptions(options: AlertOptions): void {
 	checkOptions(options, { site: "string", boards: "object", remindMinutes: "number" });
 	const { boards = {}, remindMinutes = 1 } = options;
@@ -35,15 +38,16 @@ export class Wording {
 		this.options = options;
 	}
 
-	/** @returns the post for a trial message or a heartbeat */
+	/** @returns the post for a test message or a heartbeat */
 	sign(words: string, state: Post["state"], board: number): Post {
 		return { message: this.message(words + this.source({ board })), state, board };
 	}
 
 	/**
+	 * Builds the post about a problem.
 	 * @param copy the same problem on another board, if it is active there
-	 * @param ending `unwatched` if a meter's problem has ended only because its board no longer monitors the meter, and
-	 * `missed` if the end is the first that the owner hears of an alarm
+	 * @param ending `unwatched` if a problem with a power meter has ended only because its board no longer reads the
+	 * meter, and `missed` if an alarm has ended before its start was posted
 	 */
 	post(kind: Kind, problem: Problem, copy: Problem | undefined, ending?: "unwatched" | "missed"): Post {
 		const { board, code } = problem;

@@ -83,8 +83,8 @@ export function utcMsOf(stamp: string): number {
 }
 
 export function textOfLine({ begin, board, end, kind, name, text }: Line): string {
-	// A template literal would allocate a string for each part, which causes garbage collections in a turn that is
-	// already long.
+	// Use `concat`, because a template literal would allocate a string for each part, and the garbage collections would
+	// block the main loop for longer.
 	return kind.concat(`\t${board}\t`, begin, "\t", end, "\t", name, "\t", text, "\n");
 }
 

@@ -14,11 +14,14 @@ import { type Cause, isAlarm, isSameCause, isSameSubject, type Line, repeatIn, S
 const NOTICES_MAX = 12;
 /** The most bytes of an event's encoded name and text together. The longest name fits. */
 const WORDS_BYTES_MAX = 72;
-/** A problem counts as ended once it has been gone for this long. An election can hide a silent board for up to 35 s. */
+/**
+ * A problem counts as ended once it has been gone for this long. During an election, a board that does not answer can
+ * go unreported for up to 35 s.
+ */
 const END_MS = 40_000;
 /**
- * A problem that any board may record (a silent board, or a site-wide problem) must last this long to be recorded.
- * After an outage, a board may briefly see such a problem although it has ended.
+ * A problem that any board may record (a board that does not answer, or a site-wide problem) must last this long to be
+ * recorded. After an outage, a board may briefly see such a problem although it has ended.
  */
 const SHARED_MS = 6000;
 /** The problems that are stored without their text, because it adds nothing to their code. */
@@ -52,8 +55,8 @@ export class Notice implements Cause {
 	/** The serial number of the event in the stored list, or the number that the last attempt to write it has used. */
 	serial = 0;
 	/**
-	 * The earliest time to write the event. The write is delayed after a boot, for lack of room, or if the event repeats
-	 * too often.
+	 * The earliest time to write the event. The write is delayed after a boot, while the stored list of events has no
+	 * room, or if the event repeats too often.
 	 */
 	heldMs = 0;
 
@@ -75,7 +78,8 @@ export class Notice implements Cause {
 	}
 
 	/**
-	 * @param steadyMs since when the board has had a leader. A shared problem cannot be known to have ended before that
+	 * @param steadyMs since when the board has had a leader. The end of a site-wide problem or of another board's problem
+	 * is never dated earlier
 	 * @returns the time to record next: the start of the event, or its end if the start is recorded
 	 */
 	eventMs(steadyMs: number): number {
@@ -114,8 +118,8 @@ export class Notices {
 	}
 
 	/**
-	 * Marks an event as stored as soon as its write succeeds. In a full list, another board may evict the line before
-	 * this board has read it back, and the event must not be written again then.
+	 * Marks an event as stored as soon as its write succeeds. If the stored list of events is full, another board may
+	 * evict the event before this board has read it back, and it must not be written again then.
 	 */
 	noteStored(notice: Notice): void {
 		if (!notice.isProblem) this.forget(notice);
@@ -123,8 +127,8 @@ export class Notices {
 	}
 
 	/**
-	 * A board that was cut off still lists a site-wide alarm for some seconds after it reconnects. If other boards have
-	 * recorded the alarm's end meanwhile, this board waits to see whether the alarm lasts, to avoid recording it twice.
+	 * Avoids recording a site-wide alarm twice. A board that was cut off still sees such an alarm for some seconds after
+	 * it reconnects. So if other boards have recorded its end, this board waits to see whether the alarm lasts.
 	 * @param steadyMs since when the board has had a leader
 	 */
 	readEnds(lines: readonly Line[], steadyMs: number, nowMs: number): void {
@@ -196,7 +200,8 @@ export class Notices {
 			);
 		}
 		for (const one of this.all) one.goneMs = active.includes(one) ? Infinity : Math.min(one.goneMs, nowMs);
-		// Drop a shared problem that has ended before this board recorded it, because another board may have recorded it.
+		// Drop a site-wide problem, or another board's, that has ended before this board recorded it, because another board
+		// may have recorded it.
 		this.all = this.all.filter(
 			(one) => one.isListed || one.goneMs >= (one.isShared ? Infinity : this.bootDelayMsOf(one)),
 		);
