@@ -14,24 +14,24 @@ import type { View } from "./view";
 const IDLE_MS_MAX = 60_000;
 /** The longest time for which a board's restart or a process's exit waits for the promise of an `onStop`. */
 const STOP_MS_MAX = 10_000;
-/** The interval at which a member checks for problems to report, in the first turn after each multiple of it. */
+/** A member checks for problems to report once per this interval, as soon as its clock passes a multiple of it. */
 export const LOOK_MS = 1000;
 
-/** Anything that gets a turn until it ends, such as a watch or the competition for a job. */
+/** Ongoing work that the runtime polls until it ends, such as a watch or the competition for a job. */
 export interface Activity {
 	/** True once the activity needs no more turns. */
 	readonly isOver: boolean;
 	/** True while a planned restart should wait for the activity, for example for the promise of an `onStop`. */
 	readonly isStopping?: boolean;
-	/** True if the activity never calls the program's code, so that it is no sign that the program is still working. */
+	/** True for background work that never calls the program's code, and so does not show that the program still runs. */
 	readonly isPassive?: boolean;
 	/**
 	 * True if the activity reports problems to people, as alerts do, and so keeps running after the program has failed.
 	 */
 	readonly outlivesProgram?: boolean;
 	/**
-	 * True for the lease of a running job if the Raft leadership should move away from this board
-	 * (core/replica/placement).
+	 * True if this activity is the lease of a running job, and that lease asks to move the Raft leadership to another
+	 * board (core/replica/placement).
 	 */
 	readonly holdsJob?: boolean;
 	/**
@@ -57,16 +57,17 @@ export class Runtime {
 	readonly side: Side;
 	/** How many callbacks of the program have thrown. */
 	exceptions = 0;
-	/** When the last exception was logged as an event. */
+	/** When an exception of the program was last written to the node's event log. */
 	exceptionEventMs = 0;
-	/** How often `closeAll` has run. A `Wait` ends when this count rises above the count at its start. */
+	/** How often `closeAll` has run. A multi-step call (`Wait`) ends when this count changes after the call's start. */
 	closings = 0;
 	/** Makes this board's exactly-once writes (recipes/receipts.ts). To save RAM, the field is created on first use. */
 	declare receipts?: { readonly key: Uint8Array };
 	/** Alarms and other sources of problems (problems/sources.ts). To save RAM, the field is created on first use. */
 	declare problemSources?: object[];
 	/**
-	 * True once a planned restart has closed the activities. The program is not told of that, and may go on making calls.
+	 * True once a planned restart has closed all watches, jobs and other activities. The program is not told of that, and
+	 * may go on making calls.
 	 */
 	declare isWindingDown?: boolean;
 	readonly activities: Activity[] = [];
@@ -82,7 +83,7 @@ export class Runtime {
 		return Math.floor(this.host.clock.milliseconds());
 	}
 
-	/** True if all activities have ended. */
+	/** True if all watches, jobs and other activities have ended. */
 	get isIdle(): boolean {
 		return this.activities.length === 0;
 	}
@@ -94,8 +95,8 @@ export class Runtime {
 
 	get holdsJob(): boolean {
 		const { activities } = this;
-		// Search from the end, where the leases usually are, because the XS engine is slow to find that the other
-		// activities lack `holdsJob`.
+		// Only leases have `holdsJob`, and they are usually last in the list. Search from the end, because the XS engine is
+		// slow to look up a missing property.
 		for (let at = activities.length - 1; at >= 0; at--) if (activities[at].holdsJob) return true;
 		return false;
 	}
@@ -151,7 +152,7 @@ export class Runtime {
 		this.host.wake();
 	}
 
-	/** Closes all activities, and calls back when each `onStop` has ended. */
+	/** Closes all watches, jobs and other activities. Calls `then` once each `onStop` has ended, or after STOP_MS_MAX. */
 	windDown(then: () => void): void {
 		const endMs = this.nowMs + STOP_MS_MAX;
 		const waiter = {
@@ -170,8 +171,8 @@ export class Runtime {
 	}
 
 	/**
-	 * Gives each activity a turn. It allocates nothing while nothing changes.
-	 * @returns the longest delay until the next turn, in milliseconds
+	 * Runs the due work of each activity, such as a watch or a job. It allocates nothing while nothing changes.
+	 * @returns the longest delay until the next call, in milliseconds
 	 */
 	turn(): number {
 		const { activities, calls, side } = this;

@@ -54,8 +54,8 @@ export interface Side extends Caller {
 	/** @returns true if this board is a member that has not yet applied `revision` */
 	isBehind(revision: number): boolean;
 	/**
-	 * @returns false if this board is a member that has not yet applied `revision`, or whose copy of the store is
-	 * unavailable for another reason than a half-applied change
+	 * @returns false on a member that has not yet applied `revision`, or whose copy of the store is unavailable. A copy
+	 * that is only in the middle of applying a change counts as available
 	 */
 	keepsUp(revision: number): boolean;
 	/** @returns true if this board's copy of the store shows that the lease with this id has ended */
@@ -67,7 +67,7 @@ export interface Side extends Caller {
 	 * @returns the lease ids that an earlier boot has saved with `noteLeases`; undefined while the node does not run yet
 	 */
 	notedLeases(): number[] | undefined;
-	/** Notes an exception of the program for `balsa log`. The arguments are those of EVENT_EXCEPTION. */
+	/** Logs an exception of the program as an event for `balsa log`. EVENT_EXCEPTION explains the arguments. */
 	noteException(callback: number, error: number, count: number): void;
 	/** Puts a client board into deep sleep. A member lacks this call. */
 	sleep?(milliseconds: number): void;

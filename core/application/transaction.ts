@@ -30,7 +30,7 @@ function check(reason: number): void {
 	if (reason !== DONE) throw new ClusterError(reason, "the transaction");
 }
 
-/** A builder that can save an unfinished transaction in one small array, to free its RAM while a call waits. */
+/** A transaction builder that can save its contents in one small array, so that it can be freed while a call waits. */
 class Builder extends TransactionBuilder {
 	save(): Uint16Array {
 		const used = this.bytes.subarray(0, this.ends[HEADER_INTEGERS - 1]);
@@ -75,16 +75,16 @@ export class Draft implements Transaction {
 	}
 
 	/**
-	 * Frees the builder until the draft is changed again. Call this method before waiting, because a builder takes about
-	 * 2 KB on a board.
+	 * Frees the transaction's encoding buffer until the transaction is changed again. Call this method before waiting,
+	 * because the buffer takes about 2 KB on a board.
 	 */
 	shrink(): void {
 		if (this.state instanceof Builder) this.state = this.state.save();
 	}
 
 	/**
-	 * The encoded transaction. It is cached, because retries happen in an outage, when the pending calls leave no RAM to
-	 * encode the transaction again.
+	 * The encoded transaction. It is cached for retries, because during an outage the pending calls may leave no RAM to
+	 * encode it again.
 	 */
 	get program(): ArrayBufferLike {
 		if (this.finished) return this.finished;

@@ -74,8 +74,8 @@ export interface View {
 	 */
 	covers?(key: Uint8Array | undefined): boolean;
 	/**
-	 * A view over the network follows changes only while it listens, because members have few slots for watches. While it
-	 * does not listen, only `reach` updates it.
+	 * Turns the following of changes on or off for a view over the network, because members have few slots for watches.
+	 * While it is off, only `reach` updates the view.
 	 */
 	listen?(isOn: boolean): void;
 	close?(): void;

@@ -22,8 +22,8 @@ import { type Entry, entryAt } from "./view";
 const PAUSE_MS = 250;
 
 /**
- * Pass this as the argument `closings` of a `Wait` that must go on after the `Cluster` is closed, because a planned
- * restart waits for its work.
+ * As the argument `closings` of a `Wait`, this lets the wait go on after the `Cluster` is closed. It is for work that
+ * must finish before a planned restart.
  */
 export const OUTLASTING = 0x7fffffff;
 
@@ -37,7 +37,7 @@ export interface WaitOptions extends CallOptions {
 
 export class Wait {
 	readonly runtime: Runtime;
-	/** True while a write of this call may have been applied. */
+	/** True while it is unknown whether a write of this multi-step call was applied. */
 	declare isInDoubt?: boolean;
 	declare private readonly words?: string;
 	declare private deadlineMs?: number;
@@ -69,7 +69,7 @@ export class Wait {
 		if (endMs < this.endMs) this.deadlineMs = endMs;
 	}
 
-	/** Why the wait has ended: CLOSED, CANCELLED or TIMEOUT. DONE while the wait goes on. */
+	/** Why this multi-step call has ended early: CLOSED, CANCELLED or TIMEOUT. DONE while it may go on. */
 	get reason(): number {
 		if (this.runtime.closings > this.closings) return CLOSED;
 		if (this.signal?.aborted) return CANCELLED;
@@ -211,8 +211,8 @@ export class Wait {
 }
 
 /**
- * One request of a `Wait`. It can retry by itself, by the rules of `Wait.insist`. That saves RAM, because one object
- * serves all attempts, and no attempt allocates an error or a promise.
+ * One request of a multi-step call (`Wait`). It can retry by itself, as `Wait.insist` does. That saves RAM, because one
+ * object serves all attempts, and no attempt allocates an error or a promise.
  */
 export abstract class Step<Result> extends Promised<Result> {
 	protected readonly wait: Wait;
@@ -271,7 +271,7 @@ export abstract class Step<Result> extends Promised<Result> {
 
 	override end(reason: number, call: Call | null): void {
 		super.end(reason, call);
-		// Wake the runtime from a microtask, because `wake` has no effect within a turn.
+		// Wake the runtime for the retry from a microtask, because `wake` has no effect during `Runtime.turn`.
 		if (this.isPaused) void Promise.resolve().then(() => this.runtime.host.wake());
 	}
 
@@ -281,7 +281,7 @@ export abstract class Step<Result> extends Promised<Result> {
 		this.runtime.host.wake();
 	}
 
-	/** How long the next attempt may take. */
+	/** How long the next attempt of this request may take. */
 	protected get timeoutMs(): number {
 		return this.wait.timeoutMs;
 	}

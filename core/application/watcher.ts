@@ -68,8 +68,8 @@ export class Watcher implements Activity, Listener {
 		let end = 0;
 		for (const entry of view.entries(this.prefix)) {
 			if (entry.modRevision <= this.revision || !this.shows(entry)) continue;
-			// The first report may cover the whole store. All its keys are new, so append them without a search for
-			// duplicates.
+			// The watch's first listing may cover the whole store. None of its keys is known yet, so append them without a
+			// search for duplicates.
 			if (this.revision === NO_STATE) end = this.known.append(entry.key, end, end >> 3);
 			else this.known.add(entry.key);
 			this.report(entry.key, entry);

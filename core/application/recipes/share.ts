@@ -42,7 +42,7 @@ type Options = Partial<ShareOptions> & Pick<ShareOptions, "total">;
 class SharedPlace extends Place {
 	private readonly total: number;
 	private amount: number;
-	/** The amount in the last write of this board's waiter key; 0 if that write has failed. */
+	/** The share of the budget that this board last wrote into its entry in the job's queue; 0 if that write failed. */
 	private written = 0;
 
 	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: Options) {
@@ -90,7 +90,10 @@ class SharedPlace extends Place {
 		return this.total - this.amount;
 	}
 
-	/** A waiter of `lead` or of a lock uses the whole budget. So does a waiter whose value is not a number. */
+	/**
+	 * How much of the shared budget an entry in the job's queue uses. An entry made by `lead` or by a lock uses all of
+	 * it, and so does one whose value is not a number.
+	 */
 	protected override amountOf({ key, value }: Entry): number {
 		const text = textOf(value);
 		return isSharing(key) && /^\d+$/.test(text) ? Number(text) : Infinity;

@@ -22,7 +22,7 @@ const PAUSE_MS = 500;
  * The pause after the store had no room to claim an item. It is long, because even a refused write is logged to flash.
  */
 const FULL_PAUSE_MS = 10_000;
-/** A refused write stays listed as a problem for this long after its retry is due. */
+/** A queue's refused write stays in the cluster's list of problems for this long after its retry is due. */
 const ATTEMPT_MS = 5000;
 export const EXPIRED = "has expired";
 
@@ -32,8 +32,8 @@ export class Taker {
 	readonly receipts: Receipts;
 	readonly prefix: Uint8Array;
 	/**
-	 * The item whose backoff this board waits for, and since when. The field outlives a call of `take`, because the call
-	 * may time out before the backoff ends.
+	 * The failed queue item whose backoff this board waits for, with the time at which that wait began. The field
+	 * outlives a call of `take`, because the call may time out before the backoff ends.
 	 */
 	private waiting: { readonly subject: string; readonly sinceMs: number } | undefined;
 
@@ -47,7 +47,7 @@ export class Taker {
 		return textOf(this.prefix).slice(0, -1);
 	}
 
-	/** Lists a refused write as a problem, until the retry after `pauseMs` has had time to finish. */
+	/** Adds a queue's refused write to the cluster's list of problems, until the retry after `pauseMs` can have ended. */
 	noteRefusal(text: string, pauseMs: number): void {
 		const { runtime } = this.receipts;
 		keepSource(
@@ -66,7 +66,8 @@ export class Taker {
 				try {
 					const claim = "item" in found ? await this.claim(wait, found, terms) : await this.drop(wait, found);
 					if (claim instanceof Claim) return claim;
-					// Wait until the view has caught up with the leader, so that the next scan sees the item's new state.
+					// Wait until this board's view of the store has caught up with the leader, so that the next scan of the queue
+					// sees the item's new state.
 					const revision = await wait.revision(this.prefix);
 					await wait.until(() => view.reach(revision) || Boolean(view.refusal));
 				} catch (error) {
@@ -105,7 +106,7 @@ export class Taker {
 		}
 	}
 
-	/** Waits until the board has its lease, and then scans the head of the queue. */
+	/** Waits until the lease for this board's claims on items is alive, and then scans the head of the work queue. */
 	private async look(wait: Wait, view: View, terms: Terms): Promise<Look> {
 		let look = undefined as Look | undefined;
 		await wait.until(() => {
@@ -120,14 +121,18 @@ export class Taker {
 		return look as Look;
 	}
 
-	/** @returns what the board takes now, if anything, and when the item that is in backoff may be claimed */
+	/**
+	 * @returns the queue item to claim now (or a deleted item's leftover key to remove), if any, and the time at which a
+	 * failed item's backoff ends
+	 */
 	private choose({ delayed, found, marks }: Look, terms: Terms): { choice: Offer | Entry | undefined; dueMs: number } {
 		if (!delayed) return { choice: found, dueMs: Infinity };
 		const { clocks, runtime } = this.receipts;
 		const { item, note } = delayed;
 		const busy = marks.map((mark) => letterOf(boardOf(mark)));
 		const { awaits, delayMs, keepsOrder } = delayOf(note, letterOf(runtime.host.id), terms, busy);
-		// If the item is reserved for a busy board, restart the delay when that board becomes free, so it can claim first.
+		// If the queue item's retry is reserved for a board that is busy with another item, restart the backoff when that
+		// board becomes free, so that it can claim the item first.
 		const subject = `${item.createRevision} ${note.takes} ${marks[awaits]}`;
 		if (this.waiting?.subject !== subject) this.waiting = { subject, sinceMs: runtime.nowMs };
 		const dueMs = this.waiting.sinceMs + delayMs;
@@ -137,7 +142,7 @@ export class Taker {
 		return { choice: keepsOrder ? undefined : found, dueMs };
 	}
 
-	/** @returns a claim if the program may have the item now */
+	/** Tries to claim a queue item. @returns the claim if the program may work on the item now, otherwise a boolean */
 	private async claim(wait: Wait, offer: Offer, terms: Terms): Promise<AnyClaim | boolean> {
 		const { prefix, receipts } = this;
 		const { clocks, runtime } = receipts;
@@ -158,7 +163,7 @@ export class Taker {
 			if (!isOwn) return false;
 			if (isSpent) return await this.setAside(wait, claim, offer);
 			if (runtime.nowMs < dueMs) await wait.until(() => claim.isOver, dueMs - runtime.nowMs);
-			// There may have been an outage since the claim. The next renewal shows whether the lease has survived.
+			// An outage may have ended the lease since the item was claimed. Wait until a renewal shows whether it is alive.
 			await wait.until(() => claim.isOver || terms.lease.isAlive);
 			if (claim.isOver || clocks.hasExpired(note, runtime.nowMs)) return false;
 			isOwn = false;
@@ -176,7 +181,8 @@ export class Taker {
 	}
 
 	/**
-	 * Removes an item and its note (the key with its tries and its expiry), unless a board has taken the item meanwhile.
+	 * Removes a queue item and its note (the key with its tries and its expiry), unless a board has taken the item
+	 * meanwhile.
 	 * @param why the reason, which is printed after the item's key. Without a reason, the note is removed only if the
 	 * item is already gone
 	 */

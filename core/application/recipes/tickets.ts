@@ -14,12 +14,15 @@ import { bytesOf, keyOf } from "../../client/recipes/names";
 import type { Entry } from "../view";
 import { ignoring, type Wait } from "../waiting";
 
-/** The first character of a receipt that holds a ticket (a request to write next). A bit mask of key hashes follows. */
+/**
+ * Marks a writer's receipt (its idempotency record) as a ticket, a request to write next. It is the first character of
+ * the value, and a bit mask of the hashes of the keys to write follows.
+ */
 export const TICKET = "?";
 /** How long a board waits for a writer that has asked to go first. That writer may have died. */
 const PATIENCE_MS = 2000;
 const POLL_MS = 50;
-/** How long a write or a conflict counts as recent. */
+/** How long this board's last write, or its last conflict with another writer, counts as recent. */
 const RECENT_MS = 5000;
 
 function maskOf(keys: readonly Uint8Array[]): number {
@@ -84,7 +87,7 @@ export class Tickets {
 		this.wroteMs = runtime.nowMs;
 	}
 
-	/** @returns the revisions of the tickets for these keys, up to the revision `last` */
+	/** @returns the revisions, up to `last`, of the tickets (requests to write next) for these keys */
 	private async find(wait: Wait, keys: readonly Uint8Array[], last: number): Promise<number[]> {
 		const mask = maskOf(keys);
 		const found: number[] = [];

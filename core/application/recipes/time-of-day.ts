@@ -116,7 +116,7 @@ export function timeOfDay(cluster: Cluster, options: TimeOfDayOptions = {}): Tim
 	const zone = new Zone(options.zone ?? "UTC");
 	if (server !== undefined && (server.length > SERVER_LENGTH_MAX || /[^\w.-]/.test(server)))
 		throw new RangeError('the option server must be a name or an IPv4 address without a port, such as "pool.ntp.org"');
-	// All calls of `timeOfDay` share one `Keeper`, so a call in `onStart` or in a timer leaks nothing.
+	// All calls of `timeOfDay` share one clock (`Keeper`), so repeated calls, as in `onStart` or a timer, leak no memory.
 	const known = runtime.activities.find((one) => one instanceof Keeper);
 	const keeper = known ?? runtime.begin(new Keeper(runtime));
 	const note = known ? "" : zoneNote(options.zone ?? "");

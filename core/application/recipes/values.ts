@@ -22,7 +22,9 @@ import type { Draft } from "../transaction";
 import type { Wait } from "../waiting";
 import { Queued, Receipts } from "./receipts";
 
-/** Reads a key, and adds its new value to the draft, on the condition that the key has not changed in between. */
+/**
+ * Reads a key, and adds a write of its new value to the transaction `draft`, conditional on the key being unchanged.
+ */
 export async function planUpdate(
 	wait: Wait,
 	draft: Draft,
@@ -161,11 +163,13 @@ function sumOf(text: string, amount: number): number {
  */
 class Additions extends Change<number> {
 	readonly amount: number;
-	/** The pending calls of this batch. The field is set when a second call joins, or when the batch starts to run. */
+	/**
+	 * The pending `add` calls of this batch. The field is set when a second call joins, or when the batch starts to run.
+	 */
 	declare private calls: Pick<Additions, "amount" | "resolve">[];
-	/** The results of the calls that the present write includes. */
+	/** The counter's value after each `add` call that the current write includes. */
 	declare private sums: number[];
-	/** The counter's value that this batch has written last. */
+	/** The counter's value that this batch of `add` calls has written last. */
 	declare private written?: string;
 
 	constructor(runtime: Runtime, key: Kept, amount: number, options: CallOptions) {
@@ -173,7 +177,10 @@ class Additions extends Change<number> {
 		this.amount = amount;
 	}
 
-	/** A call with a timeout is never batched, because it could not time out without the other calls of its batch. */
+	/**
+	 * Whether another `add` may join this batch. Calls with a timeout are never batched, because one call of a batch
+	 * cannot time out alone.
+	 */
 	mayJoin({ endMs, key }: Additions): boolean {
 		return this.reason === DONE && this.endMs === Infinity && endMs === Infinity && key.join() === this.key.join();
 	}
@@ -220,8 +227,8 @@ class Additions extends Change<number> {
 	}
 
 	private remove(count: number): Additions["calls"] {
-		// Count these calls as pending a moment longer. Their callers may add again at once, and only a board with several
-		// pending calls asks in advance for priority over other writers (tickets.ts).
+		// Count the finished `add` calls as pending a moment longer. Their callers may add again at once, and only a board
+		// with several pending calls asks in advance for priority over other writers (tickets.ts).
 		void Promise.resolve().then(() => this.receipts.dismiss(count));
 		return this.calls.splice(0, count);
 	}

@@ -11,7 +11,7 @@ const REFUSED_PAUSE_MS = 60_000;
 
 export class Worker implements Activity {
 	isOver = false;
-	/** True after `close`. The worker passes itself as the `signal` of its waits, so this field cancels them. */
+	/** True after `close`. The queue worker is its own abort `signal`, so this field cancels its wait for an item. */
 	aborted = false;
 	private hasItem = false;
 	private readonly taker: Taker;
@@ -19,7 +19,10 @@ export class Worker implements Activity {
 	private readonly handle: (item: never) => unknown;
 	private readonly timeoutMs: number;
 
-	/** @param terms the caller has called `Lease.hold` for `terms.lease`. The worker releases that lease when it ends */
+	/**
+	 * @param terms the options for taking items. The caller must `hold` their `lease`, which the worker releases at its
+	 * end
+	 */
 	constructor(taker: Taker, terms: Terms, handle: (item: never) => unknown, timeoutMs: number) {
 		this.taker = taker;
 		this.terms = terms;

@@ -32,7 +32,7 @@ export class RecordedOutput extends RestingOutput {
 		this.writer = writer;
 	}
 
-	/** False for a job with `allowManyHoldersAfterMs`, whose record is only informative and never keeps the pin off. */
+	/** True if the output's stored record can keep the pin off. False for a job with `allowManyHoldersAfterMs`. */
 	get obeysRecord(): boolean {
 		return this.job.options.allowManyHoldersAfterMs === undefined;
 	}
@@ -47,7 +47,9 @@ export class RecordedOutput extends RestingOutput {
 		return this.outputs.runtime.nowMs < this.onUntilMs;
 	}
 
-	/** The state to store in the record. It turns "on" before the pin does, because the pin waits for the stored "on". */
+	/**
+	 * The state to store in the output's record. It is "on" before the pin is, because the pin waits for the stored "on".
+	 */
 	get aim(): OutputState {
 		if (this.isOn || (this.isWanted && this.endMs === 0 && this.outputs.untilMs !== 0)) return "on";
 		return this.restMs > 0 && this.outputs.runtime.nowMs < this.restedMs ? "resting" : "off";
@@ -82,9 +84,9 @@ export class RecordedOutput extends RestingOutput {
 	}
 
 	/**
-	 * Counts the starts and the running time. If the program has hung, the running time counts only up to the pin's
-	 * deadline, when the pin switched off by itself.
-	 * @param untilMs the pin's next deadline
+	 * Counts the output's starts and running time. If the program has hung, the time counts only until the pin switched
+	 * off by itself.
+	 * @param untilMs when the pin will switch off unless it is driven again; 0 if it is off
 	 */
 	private count(untilMs: number): void {
 		const { onUntilMs, writer } = this;

@@ -42,11 +42,12 @@ import { type OutputState, presentState } from "./value";
 import { RecordWatch } from "./watch";
 import { RecordWriter } from "./writer";
 
-/** While an output is on, its running time is written to the record this often. */
+/** While an output is on, its running time is saved in its record in the store this often. */
 const SAVE_MS = 60_000;
 /**
- * Writes of the output's record that are not urgent are limited to a burst of this many, and then one per PAUSE_MS.
- * Urgent writes need no limit: each follows a change of the job's queue, or an earlier write of "off".
+ * Routine writes of an output's record are limited to a burst of this many, and then one per PAUSE_MS. Urgent writes,
+ * such as the "on" that the pin waits for, need no limit of their own: each follows a change of the job's queue, or a
+ * rate-limited write of "off".
  */
 const BURST = 6;
 const PAUSE_MS = 20_000;
@@ -58,7 +59,7 @@ class Recorder implements Activity, OutputMaker {
 	private readonly writer: RecordWriter;
 	private readonly writes = new TokenBucket(PAUSE_MS);
 	private output: RecordedOutput | undefined = undefined;
-	/** The queue position that this board had when it last held the job. */
+	/** This board's position in the job's queue when it last held the job. */
 	private heldAt = 0;
 
 	constructor(runtime: Runtime, watch: RecordWatch) {
@@ -87,7 +88,7 @@ class Recorder implements Activity, OutputMaker {
 		return true;
 	}
 
-	/** True if the record's key holds a value that is not a record. That value must not be overwritten. */
+	/** True if the key for the output's record holds some other value, which must not be overwritten. */
 	private get isTaken(): boolean {
 		return this.watch.modRevision > 0 && !this.watch.value;
 	}
@@ -122,7 +123,8 @@ class Recorder implements Activity, OutputMaker {
 
 	turn(nowMs: number): number {
 		const { output, runtime, watch } = this;
-		// After a change, ask for another turn, because the job may already have run in this turn and missed the change.
+		// If the output's record or the job's queue has changed, run the runtime again, because the job may have run
+		// earlier in this turn and missed the change.
 		if (watch.look(runtime.view(watch.prefix), nowMs)) runtime.host.wake();
 		if (output && runtime.isReady && !this.isOver && !this.isTaken && this.writer.settle()) this.save(output, nowMs);
 		return Infinity;
@@ -142,11 +144,12 @@ class Recorder implements Activity, OutputMaker {
 		if (writer.offer(output.job.place, state, enrols) && !isUrgent) writes.spend(nowMs);
 	}
 
-	/** @returns the state to write into the record; undefined if this board is not entitled to set it */
+	/** @returns the output's state to store in its record; undefined if this board may not change the stored state */
 	private stateToSave(output: RecordedOutput): OutputState | undefined {
 		const { front, value } = this.watch;
 		if (output.isFirst) return value ? output.aim : "unknown";
-		// The last holder records "off" after it has left the queue, because there may be no next holder to do that.
+		// The job's last holder records its output as "off" after leaving the job's queue, because there may be no next
+		// holder to do that.
 		return front === 0 && value?.state === "on" && value.holder === this.heldAt && !output.isPinOn ? "off" : undefined;
 	}
 

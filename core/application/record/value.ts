@@ -11,9 +11,9 @@ export interface RecordValue {
 	readonly state: OutputState;
 	readonly starts: number;
 	readonly seconds: number;
-	/** The queue position of the holder that has written the state. */
+	/** The position, in the job's queue, of the board that has written the output's state. */
 	readonly holder: number;
-	/** All waiters of the job up to this queue position have declared that they keep the record up to date. */
+	/** All waiters for the job up to this queue position have promised to record the output's state in this record. */
 	readonly enrolled: number;
 }
 
@@ -26,7 +26,7 @@ export interface OutputReading {
 
 const COUNT_MAX = 9_999_999_999;
 
-/** @returns undefined for a text that is no record */
+/** @returns the fields of an output's stored record; undefined if the text has another format */
 export function recordOf(text = ""): RecordValue | undefined {
 	const found = /^(on|off|resting|unknown) +(\d+) starts (\d+) s ([\da-f]+) ([\da-f]+)$/.exec(text);
 	if (!found) return undefined;
@@ -50,8 +50,8 @@ export function isOff(state: OutputState | undefined): boolean {
 }
 
 /**
- * The stored state is valid only while the board that wrote it holds the job. "Off" is also valid while no board holds
- * the job.
+ * Returns the output's current state. The stored state is valid only while the board that wrote it holds the job. "Off"
+ * is also valid while no board holds the job.
  * @param front the queue position of the job's oldest waiter; 0 if there is none
  */
 export function presentState(value: RecordValue | undefined, front: number): OutputState {
@@ -59,7 +59,10 @@ export function presentState(value: RecordValue | undefined, front: number): Out
 	return value?.holder === front ? value.state : "unknown";
 }
 
-/** @param front the queue position of the job's oldest waiter; 0 if there is none */
+/**
+ * Turns an output's stored record into the state, hours and starts that are shown to people.
+ * @param front the queue position of the job's oldest waiter; 0 if there is none
+ */
 export function outputReading(text: string | undefined, front = 0): OutputReading {
 	const value = recordOf(text);
 	const state = presentState(value, front);

@@ -18,7 +18,7 @@ export class RecordWatch implements Listener {
 	queue: number[] = [];
 	/** Since when the output is certainly off, by this board's clock; Infinity if it may be on. */
 	offSinceMs = Infinity;
-	/** The store's revision at which the record and the queue were last checked. */
+	/** The store's revision at which the output's record and the job's queue were last checked. */
 	revision = NO_STATE;
 	leaseIdMax = 0;
 	private leaseChanges = 0;
@@ -29,7 +29,7 @@ export class RecordWatch implements Listener {
 		this.prefix = prefix;
 	}
 
-	/** The name of the job. */
+	/** The name of the job that drives the output. */
 	get name(): Uint8Array {
 		return this.prefix.subarray(0, -1);
 	}
@@ -39,7 +39,7 @@ export class RecordWatch implements Listener {
 		return this.queue.length > 0 ? this.queue[0] : 0;
 	}
 
-	/** @returns true if the record or the queue may have changed */
+	/** Catches up with the store. @returns true if the output's record or the job's queue may have changed */
 	look(view: View, nowMs: number): boolean {
 		const { changes, revision } = view;
 		if (revision === NO_STATE) return false;
@@ -60,7 +60,10 @@ export class RecordWatch implements Listener {
 		return true;
 	}
 
-	/** Processes one change of a key, so that even a brief "on" or a brief waiter between two checks is noticed. */
+	/**
+	 * Processes one change of a key, so as not to miss an output that was on, or a board that waited for the job, only
+	 * briefly between two checks.
+	 */
 	onEvent(key: Uint8Array, entry: Entry | undefined): void {
 		const isRecord = compare(key, 0, key.length, this.key, 0, this.key.length) === 0;
 		if (!isRecord && !this.isWaiterKey(key)) return;
@@ -75,8 +78,8 @@ export class RecordWatch implements Listener {
 	}
 
 	/**
-	 * Reads the job's queue. Call it before `readRecord`, because only the old record tells whether the waiters that have
-	 * left had enrolled to keep the record up to date.
+	 * Reads the queue of boards that wait for the job. Call it before `readRecord`, because only the output's previous
+	 * record tells whether the waiters that have left had promised to record the output's state.
 	 */
 	private readQueue(view: View): void {
 		const before = this.queue;
@@ -92,8 +95,8 @@ export class RecordWatch implements Listener {
 	private readRecord(entry: Entry | undefined): void {
 		this.value = entry && recordOf(textOf(entry.value));
 		this.modRevision = entry?.modRevision ?? 0;
-		// Ignore the queue positions in a record that was copied from another cluster, because they could match future
-		// waiters.
+		// An output's record that names a queue position (a revision) no older than the record itself was copied from
+		// another cluster. Ignore its positions, because they could match future waiters for the job.
 		if (this.value && this.value.enrolled >= this.modRevision) this.value = { ...this.value, holder: 0, enrolled: 0 };
 	}
 }

@@ -22,8 +22,8 @@ const REFUSED_MS = 30_000;
 const BLANK: RecordValue = Object.freeze({ state: "unknown", starts: 0, seconds: 0, holder: 0, enrolled: 0 });
 
 /**
- * The running time and the starts to add to one version of the record. Each retry adds the same amounts, and at most
- * one retry is applied.
+ * The running time and the starts to add to one version of an output's record. Each retry of the write adds the same
+ * amounts, and at most one retry is applied.
  */
 interface Addition {
 	readonly base: RecordValue;
@@ -34,14 +34,14 @@ interface Addition {
 }
 
 export class RecordWriter extends BackgroundRequest {
-	/** The running time that is counted, but not yet in the stored record. */
+	/** The output's running time that is counted, but not yet in the stored record. */
 	unsavedMs = 0;
-	/** How often the output was switched on, apart from the times that the stored record has already. */
+	/** How many starts of the output are counted, but not yet in the stored record. */
 	unsavedStarts = 0;
 	readonly watch: RecordWatch;
-	/** The record's revision on which this board's last write was conditional. */
+	/** The modification revision that this board's last write expected the output's record to have. */
 	private triedRevision = 0;
-	/** The record's revision on which this board's last write of "off" was conditional. */
+	/** The modification revision that this board's last write of "off" expected the output's record to have. */
 	private offRevision = 0;
 	/** The store's revision in the answer to this board's last write of the record. */
 	private answered = 0;
@@ -57,18 +57,21 @@ export class RecordWriter extends BackgroundRequest {
 		return `outputRecord("${textOf(this.watch.key)}")`;
 	}
 
-	/** True if the record does not say "off", and no write of this board can still change the record to "off". */
+	/** True if the output's record does not say "off", and no pending write of this board can change it to "off". */
 	get allowsOn(): boolean {
 		const { modRevision, value } = this.watch;
 		return !value || (!isOff(value.state) && modRevision > this.offRevision);
 	}
 
-	/** Infers from the stored record whether the last write was applied. @returns true if the next write may start */
+	/**
+	 * Infers from the output's stored record whether this board's last write of it was applied.
+	 * @returns true if the next write may start
+	 */
 	settle(): boolean {
 		const { addition, watch } = this;
 		if (this.isUnderWay || watch.revision < this.answered) return false;
-		// End the pause after a refused write once the record has changed. If the store was full, another board may have
-		// created the record since.
+		// End the backoff after a refused write once the output's record has changed. A full store refuses to create the
+		// record, but accepts the write if another board has created it since.
 		if (this.refusal !== DONE && watch.modRevision !== this.triedRevision) {
 			this.refusal = DONE;
 			this.dueMs = 0;
@@ -76,8 +79,8 @@ export class RecordWriter extends BackgroundRequest {
 		if (!addition || (addition.mayBeApplied && addition.modRevision === watch.modRevision)) return true;
 		const { base, mayBeApplied, seconds, starts } = addition;
 		const now = watch.value ?? BLANK;
-		// If the counters have grown enough, assume that this write was applied. The growth may come from another board's
-		// write, but counting too little is better than counting twice.
+		// If the stored running time and starts have grown by at least this board's addition, assume that its write was
+		// applied. The growth may come from another board, but counting too little is better than counting twice.
 		if (mayBeApplied && now.seconds >= base.seconds + seconds && now.starts >= base.starts + starts) {
 			this.unsavedMs -= 1000 * seconds;
 			this.unsavedStarts -= starts;
@@ -87,11 +90,12 @@ export class RecordWriter extends BackgroundRequest {
 	}
 
 	/**
-	 * Starts a write of the record.
+	 * Starts a write of the output's record.
+	 * @param place this board's entry in the job's queue
 	 * @param state undefined keeps the stored state. Otherwise `place` must be first in the queue, or the queue must be
 	 * empty
-	 * @param enrols true declares that the waiter `place` keeps the record up to date
-	 * @returns false if the write must be offered again later
+	 * @param enrols true declares that this board will record the output's state while it holds the job
+	 * @returns false if no write was started, so the caller must try again later
 	 */
 	offer(place: Place, state: OutputState | undefined, enrols: boolean): boolean {
 		this.attempt(this.runtime.nowMs);

@@ -48,11 +48,13 @@ export class Keeper extends Request implements Activity {
 	isOver = false;
 	/** The name or address of the SNTP server; "" for none. */
 	server = "pool.ntp.org";
-	/** True once the first request to the leader has ended. */
+	/** True once this board's first request for the leader's time of day has ended, with or without an answer. */
 	hasAsked = false;
-	/** True if the leader had this board's timestamp, or a more recent one, at the last comparison. */
+	/**
+	 * True if, at the last comparison of clocks, the leader had this board's time server reading or a more recent one.
+	 */
 	isShared = false;
-	/** Why the leader refuses this board's timestamp; DONE if it does not. */
+	/** The reason code with which the leader refuses to share the time of day with this board; DONE if it does not. */
 	refusal = DONE;
 	readonly runtime: Runtime;
 	private readonly sntp: Sntp | undefined;
@@ -118,7 +120,7 @@ export class Keeper extends Request implements Activity {
 	private askServer(nowMs: number): number {
 		const { server, sntp } = this;
 		const { host, side } = this.runtime;
-		// A client board asks the leader first. Otherwise it would ask the time server in each wake cycle.
+		// A client board asks the leader for the time first, so that it need not ask the time server after each deep sleep.
 		if (sntp === undefined || server === "" || (!side.isMember && !this.hasAsked)) return Infinity;
 		if (nowMs < this.stampedMs + REFRESH_MS) return this.stampedMs + REFRESH_MS;
 		const { isInVain } = sntp;
@@ -183,12 +185,13 @@ export class Keeper extends Request implements Activity {
 		const ageMs = row.getFloat64(8 * TIME_AGE_MS, true);
 		const middleMs = Math.floor((sentMs + nowMs) / 2);
 		const isKnown = stampMs !== 0 && stampMs + ageMs <= UTC_MS_MAX;
-		// Equal timestamps are the same reading only if their ages agree too, because a program may `set` one value twice.
+		// This board and the leader have the same clock reading only if both its timestamp and its age agree, because a
+		// program may `set` the same time twice.
 		const isSame = stampMs === this.stampMs && Math.abs(this.ageMs - ageMs) <= ANSWER_MS + (DRIFT - 1) * ageMs;
 		this.isShared = isKnown && (isSame || middleMs - ageMs >= this.stampedMs);
 		if (this.isShared) {
-			// If this board and the leader have the same timestamp, correct this board's time only by as much as the round
-			// trip's delay cannot explain.
+			// If this board and the leader count from the same time server reading, correct this board's time only by the
+			// part of the difference that network delay cannot explain.
 			const guessMs = isSame ? this.stampedMs : middleMs - ageMs;
 			this.stampedMs = Math.min(Math.max(guessMs, sentMs - ageMs), nowMs - ageMs);
 			this.stampMs = stampMs;

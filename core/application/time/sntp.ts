@@ -22,10 +22,13 @@ const OFFLINE_MS = 500;
 /** RFC 4330 §10 allows one request in 15 s. */
 const PAUSE_MS_MIN = 15_000;
 const PAUSE_MS_MAX = 120_000;
-/** After a kiss-o'-death, the pause goes on doubling up to a day (RFC 4330 §8). */
+/** After a kiss-o'-death (the server's refusal), the pause between requests doubles up to a day (RFC 4330 §8). */
 const REFUSED_PAUSE_MS_MAX = 86_400_000;
 const KISS_CODE_AT = 12;
-/** "DENY", "RSTR" and "RATE". Other codes, such as "INIT", only say that the server does not know the time yet. */
+/**
+ * The kiss-o'-death codes by which a time server refuses a client: "DENY", "RSTR" and "RATE". Other codes, such as
+ * "INIT", only say that the server does not know the time yet.
+ */
 const REFUSALS: readonly number[] = Object.freeze([0x44454e59, 0x52535452, 0x52415445]);
 
 export class Sntp {
@@ -75,7 +78,11 @@ export class Sntp {
 		this.pauseMs = doubled(this.pauseMs, PAUSE_MS_MIN, this.pauseMsMax);
 	}
 
-	/** Makes the checks of RFC 4330 §5. A router that has just restarted answers too, but does not know the time. */
+	/**
+	 * Validates the server's answer (RFC 4330 §5), because a router that has just restarted answers without knowing the
+	 * time.
+	 * @returns milliseconds since 1970, or 0 for an unusable answer
+	 */
 	private read(): number {
 		const { packet } = this;
 		const head = packet.getUint8(0);
