@@ -22,7 +22,7 @@ import type { Activity, Runtime } from "./runtime";
 import type { Entry } from "./view";
 import { ignoring, OUTLASTING, Wait } from "./waiting";
 
-/** A year. */
+/** The longest time to live of a value: a year. */
 export const TTL_SECONDS_MAX = 31_536_000;
 /** The speeds of two clocks that each drift by up to 1 % differ by less than this factor. */
 export const DRIFT = 1.021;
@@ -45,7 +45,7 @@ const POLL_MS = 500;
  */
 const STEP_MS = 10_000;
 
-/** Delays a sleep or a planned restart from the request for a lease until the lease's id is stored. */
+/** Keeps the board from a deep sleep or a planned restart between requesting a lease and storing the lease's id. */
 class Granting implements Activity {
 	isOver = false;
 
@@ -83,8 +83,8 @@ export class Expiry extends Wait {
 		try {
 			await new Put(this.runtime, key, value, lease).start(this.timeoutMs);
 		} catch (error) {
-			// With many sensors, the answer may be lost and the session evicted. Read the key to see whether the put was
-			// applied.
+			// When many clients write at once, the put's answer may be lost and this client's session evicted. Read the key
+			// to see whether the put was applied.
 			ignoring("OUTCOME_UNKNOWN")(error);
 			const found = await this.read(bytesOfKept(key)).catch(() => undefined);
 			if (found?.lease !== lease || found.value.join() !== bytesOfKept(value).join()) throw error;
@@ -121,7 +121,7 @@ export class Expiry extends Wait {
 	}
 
 	/**
-	 * Announces in `key` that this writer will ask for the next shared lease.
+	 * Announces in `key` that this writer will ask for the next lease that values with a time to live share.
 	 * @param readMs how long the last read of `key` has taken
 	 * @returns false if another writer has changed the key first
 	 */
@@ -150,7 +150,7 @@ export class Expiry extends Wait {
 		).catch(ignoring("LEASE_NOT_FOUND", "FORBIDDEN"));
 	}
 
-	/** Waits for `grant` until the put's deadline. After that deadline, `grant` goes on in the background. */
+	/** Requests a lease for a put, and waits until the put's deadline. The request then goes on in the background. */
 	private awaitGrant(key: Uint8Array, seconds: number): Promise<number> {
 		const granting = this.runtime.begin(new Granting());
 		const lease = this.grant(key, seconds);

@@ -1,6 +1,7 @@
 /**
- * Closes the session of a client board before the board sleeps. A session that has written more than once is as hard to
- * evict as a member's, so if it stayed open, a member's idle session could be evicted instead (core/store/sessions.ts).
+ * Closes the session of a client board before the board sleeps. A full session table first evicts sessions that have
+ * written only once. So a session with more writes, if left open, could get a member's idle session evicted instead
+ * (core/store/sessions.ts).
  */
 import { isGranting } from "./expiry";
 import { promise } from "./promised";

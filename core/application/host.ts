@@ -13,7 +13,7 @@ import type { View } from "./view";
  * (remote/link.ts).
  */
 export interface Route {
-	/** null until the board knows its cluster. */
+	/** The client that sends the program's calls; null until the board knows its cluster. */
 	readonly client: Client | null;
 	/** True if a leader may be reachable, so that it is worth sending a call. */
 	readonly hasLeader: boolean;
@@ -23,10 +23,10 @@ export interface Route {
 	follow?(): void;
 }
 
-/** What a client has instead of a node. */
+/** What the host provides on a client, which runs no Raft node and reaches the cluster over the network. */
 export interface Remote {
 	readonly link: Route;
-	/** The board's client key gives access only to keys that begin with this prefix. */
+	/** The board's credential (its client key) gives access only to store keys that begin with this prefix. */
 	readonly prefix: string;
 	/** The name under which this client appears as a job's holder, unless the job has the option `label`. */
 	readonly label?: string;
@@ -41,7 +41,7 @@ export interface Remote {
  * the node, and within the delay that `Runtime.turn` last returned, even while there is no node.
  */
 export interface Host {
-	/** The id of the node, also before the node runs; 0 on a blank board. */
+	/** The id of the node, also before the node runs; 0 on a board that has not been set up yet. */
 	readonly id: number;
 	/** This board's Raft node; null before the node is created, and after it has stopped. */
 	readonly node: Replica | null;
@@ -50,7 +50,7 @@ export interface Host {
 	readonly limits: Limits;
 	readonly clock: Clock;
 	readonly entropy: Entropy;
-	/** Missing on a platform without updates over the air. */
+	/** Access to the board's firmware images. Missing on a platform without updates over the air. */
 	readonly firmware?: Firmware;
 	/** Missing on a platform without pins. */
 	readonly outputs?: OutputDriver;
@@ -59,7 +59,7 @@ export interface Host {
 	 * method throws. On a host without `note`, the leases of an earlier boot are left to expire.
 	 */
 	readonly note?: { read(): string; write(text: string): void };
-	/** Only on a board: persistent strings other than `note`, each under a key of up to 15 characters. */
+	/** Only on a board: strings that survive a reboot, each under a key of up to 15 characters. */
 	readonly memos?: { read(key: string): string; write(key: string, text: string): void };
 	/**
 	 * Only on a board: the socket for SNTP. `timeOfDay` reads this property once, so it may be a getter that creates the
@@ -75,7 +75,7 @@ export interface Host {
 	lookForProblems?(): void;
 	/** Prints one line for the operator. */
 	print(line: string): void;
-	/** Asks for a turn of the node and of the runtime, soon after the caller has returned. */
+	/** Asks the event loop to run the Raft node and the application runtime once, soon after the caller has returned. */
 	wake(): void;
 }
 

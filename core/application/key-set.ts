@@ -25,7 +25,7 @@ export class KeySet {
 	 * @param end the offset after the last key
 	 * @param spare extra bytes to allocate if the buffer must grow, so that a series of appends does not copy the buffer
 	 * each time. `reallocate` frees them
-	 * @returns the next `end`
+	 * @returns the offset after the added key
 	 */
 	append(key: Uint8Array, end: number, spare: number): number {
 		const next = end + 1 + key.length;

@@ -21,9 +21,7 @@ import { BackgroundRequest } from "./background-request";
 import { isPassing } from "./errors";
 import type { Activity, Runtime } from "./runtime";
 
-/**
- * The board stops relying on a lease this long before the cluster may end it, because the board's turn may come late.
- */
+/** The board stops relying on a lease this long before the cluster may end it, because its event loop may run late. */
 const MARGIN_MS = 1000;
 /** The length of a lease, unless the program chooses another. */
 export const LEASE_SECONDS = 5;
@@ -55,9 +53,7 @@ export class Lease extends BackgroundRequest implements Activity {
 	/** True from the decision to revoke the lease until the lease is gone. */
 	isEnding = false;
 	readonly seconds: number;
-	/**
-	 * The Raft term of the last grant or renewal, or the last term in which `givesWay` has allowed more time to renew.
-	 */
+	/** The Raft term of the lease's last grant or renewal, or of the last election that gave it extra time to renew. */
 	private term = 0;
 	/** Until when the board tries to renew the lease. */
 	private renewsUntilMs = 0;
@@ -96,7 +92,7 @@ export class Lease extends BackgroundRequest implements Activity {
 		return lease;
 	}
 
-	/** Undoes one `hold`. */
+	/** Removes one user of the lease. The lease is revoked once nothing uses it. */
 	release(): void {
 		this.holders--;
 		this.runtime.host.wake();
@@ -122,9 +118,9 @@ export class Lease extends BackgroundRequest implements Activity {
 	}
 
 	/**
-	 * True if a job runs under this lease and the Raft leadership should therefore move away, so that this board's death
-	 * does not also cost an election. A follower's short lease may lapse during an election, so a lease shorter than the
-	 * default asks for the move only with the option `exact`.
+	 * True if a job runs under this lease and the Raft leadership should therefore move to another board, so that this
+	 * board's death does not also cost an election. A follower's short lease may lapse during an election, so a lease
+	 * shorter than the default asks for the move only with the option `exact`.
 	 */
 	get holdsJob(): boolean {
 		return this.jobs > 0 && (this.isExact || this.seconds >= LEASE_SECONDS);
@@ -151,7 +147,7 @@ export class Lease extends BackgroundRequest implements Activity {
 		return this.seconds * 1000 - MARGIN_MS;
 	}
 
-	/** Does nothing, because the lease ends when its last holder has left. */
+	/** Does nothing, because the lease is revoked when its last user on this board calls `release`. */
 	close(): void {}
 
 	turn(nowMs: number): number {
@@ -208,8 +204,8 @@ export class Lease extends BackgroundRequest implements Activity {
 		if (this.id === 0) return grant(client, call, this.seconds + (this.followSeconds ?? 0));
 		const { holdsJob, host, nowMs, side } = this.runtime;
 		if (this.isEnding && this.jobs === 0) {
-			// Skip the check that the session still exists, because the extra round trip would delay the failover. A member
-			// sees in its own store whether its session was evicted.
+			// Revoke without first checking that the client session still exists, because that round trip would delay the
+			// job's failover. A member sees in its own store whether its session was evicted.
 			const { session } = client.attempts;
 			if (side.isMember && this.isWanted && session.offer === 0) session.used(nowMs);
 			return revoke(client, call, this.id);
@@ -229,7 +225,7 @@ export class Lease extends BackgroundRequest implements Activity {
 		if (call.command !== GRANT) return;
 		this.id = call.lease;
 		this.grantRevision = call.revision;
-		// Renew an exact lease at once, because the cluster's minimum lease time applies until the first renewal.
+		// Only a renewal tells the leader to waive its minimum lease time (the option `exact`), so renew at once.
 		if (this.isExact) this.hurry();
 		const { activities, side } = this.runtime;
 		// Save the ids of the leases, so that the next boot can revoke them. Leave out leases that must outlive a reboot,

@@ -36,8 +36,8 @@ export class LoneCampaign extends Campaign {
 	constructor(runtime: Runtime, place: Place, options: Partial<LeadOptions>) {
 		super(runtime, place, options);
 		this.afterMs = options.allowManyHoldersAfterMs ?? 0;
-		// Count from when the board lost its leader, so that a program that calls `lead` again does not wait the whole
-		// delay again.
+		// Count from when the board lost its leader, so that calling `lead` again does not restart the wait of
+		// `allowManyHoldersAfterMs`.
 		this.majorityMs = Math.min(runtime.nowMs, runtime.calls.link.leaderlessSinceMs ?? Infinity);
 	}
 
@@ -54,8 +54,8 @@ export class LoneCampaign extends Campaign {
 	}
 
 	/**
-	 * Only an answer to a lease request proves that the board has a majority, because a board may hear the leader without
-	 * being able to reach it.
+	 * Tracks whether this board can reach a majority of the cluster. Only an answer to a lease request proves that,
+	 * because a board may hear the leader without being able to reach it.
 	 */
 	private followMajority(nowMs: number, hasToken: boolean): void {
 		const { lease } = this.place;

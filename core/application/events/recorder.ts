@@ -38,8 +38,8 @@ import { bytesOfLines, type Edit, lastSerialOf, linesOf, REPEATS, withChange, wi
 import { Takeovers } from "./takeovers";
 
 /**
- * The rate limit: a burst of this many writes, and then one per PAUSE_MS. An event that keeps repeating may use only
- * half the burst.
+ * The rate limit for storing events: a burst of this many writes, and then one per PAUSE_MS. An event that keeps
+ * repeating may use only half the burst.
  */
 const BURST = 48;
 const PAUSE_MS = 600_000;
@@ -65,8 +65,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	private readonly takeovers = new Takeovers();
 	private readonly writes = new TokenBucket(PAUSE_MS);
 	/**
-	 * From level 7 on, alarms that the user's program raises have this separate rate limit, which other events cannot use
-	 * up.
+	 * A separate rate limit for recording the program's own alarms, so that other events cannot crowd them out. It
+	 * applies from cluster feature level 7 on.
 	 */
 	private readonly alarmWrites = new TokenBucket(PAUSE_MS);
 	/** The token bucket that the write under way is charged to. */
@@ -74,7 +74,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	private readonly prefix = bytesOf(EVENTS);
 	/** The store's revision at the last check of the stored events. */
 	private revision = NO_STATE;
-	/** The list of problems that was processed last. */
+	/** The cluster's active problems when the event recorder last compared them with its events. */
 	private problems: readonly Problem[] | undefined = undefined;
 	private lacksMajority = false;
 	/** Since when the board has been in touch with the current Raft leader; Infinity if it is not. */
@@ -86,9 +86,9 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	private missing = -1;
 	/** The earliest time to create a missing key of the list of events. */
 	private createMs = 0;
-	/** The encoded transaction under way. */
+	/** The encoded transaction that is now writing to the stored list of events. */
 	private program: Uint8Array | undefined = undefined;
-	/** The store's revision in the answer to the last transaction. */
+	/** The store's revision in the answer to this board's last write to the list of events. */
 	private answered = 0;
 	/** The event whose line the transaction under way adds to the stored list. */
 	private adding: Notice | undefined = undefined;
@@ -142,15 +142,18 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	}
 
 	/**
-	 * When to check for events next. With many problems that is in the middle of a second, because sending alerts keeps
-	 * the board busy at the start of each second.
+	 * When to check for events next. With many active problems the check moves to the middle of each second, because the
+	 * alert sender keeps the board busy at the start of each second.
 	 */
 	private get lookMs(): number {
 		const { lookedMs } = this;
 		return lookedMs + LOOK_MS + (this.isCrowded ? LOOK_MS / 2 - (lookedMs % LOOK_MS) : 0);
 	}
 
-	/** Processes a change of the stored events, or else of the list of problems. @returns false if neither has changed */
+	/**
+	 * Rereads the stored events if they have changed, or else the cluster's active problems if those have.
+	 * @returns false if neither has changed
+	 */
 	private readNext(view: View | undefined, nowMs: number): boolean {
 		const { revision } = this;
 		this.notices.hasPriorities ||= levelOf(this.runtime.host) >= OPERATIONS_LEVEL;
@@ -229,8 +232,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 
 	private record(notice: Notice, view: View, nowMs: number): void {
 		const { notices } = this;
-		// Find the clock of `timeOfDay` among the activities by its `utcMs` field. Importing its class would add its code
-		// to programs that do not use it.
+		// Find the clock of `timeOfDay` among the runtime's background tasks by its `utcMs` field. Importing its class
+		// would add its code to programs that do not use it.
 		const utcMs = (this.runtime.activities as Keeper[]).find((one) => one.utcMs)?.utcMs();
 		if (utcMs === 0 && nowMs < this.steadyMs + CLOCK_MS) return;
 		const shards = this.shardsIn(view).map((text) => (text === undefined ? text : linesIn(text)));
@@ -240,7 +243,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		const standing = repeats.find(({ end }) => end === STANDING);
 		const serial = 1 + lines.reduce((last, line) => Math.max(last, lastSerialOf(line)), 0);
 		const stamp = stampOf(serial, utcMs ? utcMs - (nowMs - notice.eventMs(this.steadyMs)) : 0);
-		// If a meter's problem ends only because the meter is no longer monitored, an empty text records that.
+		// An empty text marks a problem of a `fairShare` meter that has ended only because its board stopped reading it.
 		const ending = this.list.isUnwatched(notice) ? { end: stamp, text: "" } : { end: stamp };
 		if (standing) return this.write(view, withChange(shards, standing, ending), nowMs);
 		if (notice.isListed) return notices.forget(notice);
@@ -304,9 +307,9 @@ export function beginEvents(cluster: Cluster, restart: string): { close(): void 
 }
 
 /**
- * Keeps a list of the site's last events in the store, for the page and `balsa events`: the begin and end of each problem,
- * takeovers, restarts with their cause, and changes from the boards' page. Call it at the start of the program, on every
- * member. The events have times if the program also calls `timeOfDay`. docs/events.md is the guide.
+ * Keeps a list of the site's last events in the store, for the boards' web page and `balsa events`: the start and end
+ * of each problem, job failovers, restarts with their cause, and changes made on that page. Call it at the start of the
+ * program, on every member. The events have times if the program also calls `timeOfDay`. docs/events.md is the guide.
  * @throws `TypeError` on a client
  * @example
  * import { keepEvents, timeOfDay } from "balsa/recipes";

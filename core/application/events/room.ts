@@ -25,26 +25,25 @@ import {
 	textOfLine,
 } from "./lines";
 
-/** How many repeats of one event are kept when room is short. Older repeats are evicted first. */
+/** How many repeats of one event are kept when the list of events is full. Older repeats are evicted first. */
 export const REPEATS = 3;
 const RECENT_ALARMS = 4;
 /**
- * How many alarms beyond the newest four are kept longer than other past events, in case those four are all one
- * incident. An incident gets several lines that look unrelated if boards raise its alarm late, or record it after an
- * outage.
+ * The list of events always keeps its newest four alarms. This many older alarms are evicted after other past events,
+ * in case those four are all one incident: boards that record an alarm late, as after an outage, each add an entry.
  */
 const SPARE_ALARMS = RECENT_ALARMS - 1;
 const LAST_LINES = 4;
 /**
- * The most bytes that the lines of active problems may take below cluster level 7. At those levels they cannot be
- * evicted, because older firmware would add them again.
+ * The most bytes that active problems may take in the list of events below cluster feature level 7. At those levels
+ * they cannot be evicted, because older firmware would add them again.
  */
 const STANDING_BYTES_MAX = (SHARDS * SHARD_BYTES) / 2;
 
 /** The events in each key (shard) of the stored list; undefined for a key that is not in the store. */
 export type Shards = readonly (readonly Line[] | undefined)[];
 
-/** The new content of one shard. */
+/** The new content of one of the keys (shards) that hold the list of events. */
 export interface Edit {
 	readonly shard: number;
 	readonly lines: readonly Line[];
@@ -62,7 +61,7 @@ export function lastSerialOf({ begin, end }: Line): number {
 	return serialOf(end) || serialOf(begin);
 }
 
-/** @param serialIn gives the serial number by which a line is sorted */
+/** @param serialIn gives the serial number by which a line (one stored event) is sorted */
 function newestFirst(lines: readonly Line[], serialIn: (line: Line) => number): Line[] {
 	const ranked = lines.map((line) => ({ line, serial: serialIn(line) }));
 	return ranked.sort((one, other) => other.serial - one.serial).map(({ line }) => line);
@@ -130,7 +129,10 @@ export function withLine(shards: Shards, added: Line, mayDropActive = false): Ed
 	return undefined;
 }
 
-/** Changes the line of an active problem. @param line must be in one of the shards */
+/**
+ * Changes an active problem's entry in the stored list of events.
+ * @param line the entry, which must be in one of the list's keys (`shards`)
+ */
 export function withChange(shards: Shards, line: Line, change: Partial<Line>): Edit {
 	const shard = shards.findIndex((lines) => lines?.includes(line));
 	return { shard, lines: (shards[shard] ?? []).map((one) => (one === line ? { ...line, ...change } : one)) };

@@ -26,17 +26,20 @@ export interface OutputOptions {
 /** What the cluster remembers of an output. `outputRecord` returns it. */
 export interface OutputRecord {
 	/**
-	 * The output's state. It is "unknown" while this board has no leader, and after the job's holder has left without
-	 * recording "off".
+	 * The output's state; "resting" means within its minimum off time. It is "unknown" while this board has no leader,
+	 * and after the job's holder has left without recording "off".
 	 */
 	readonly state: "on" | "off" | "resting" | "unknown";
-	/** The stored time for which the output has been on, at all boards together. Undefined until there is a record. */
+	/** The hours that the output has been on, at all boards together. Undefined until the cluster has stored them. */
 	readonly hours: number | undefined;
-	/** The stored number of times that the output was switched on. Undefined until there is a record. */
+	/** How many times the output was switched on. Undefined until the cluster has stored a record of the output. */
 	readonly starts: number | undefined;
 }
 
-/** An `OutputRecord` that creates the output which updates it, so that firmware without records omits that code. */
+/**
+ * An output's stored state and counters, plus a factory for the output pin that updates them. With the factory here,
+ * firmware that never calls `outputRecord` omits that pin's class.
+ */
 export interface OutputMaker extends OutputRecord {
 	makeOutput(outputs: Outputs, pin: number, offLevel: number, restMs: number): RestingOutput;
 }
@@ -44,7 +47,8 @@ export interface OutputMaker extends OutputRecord {
 /** A pin that is on only while this board holds a job. `Job.output` returns it. */
 export interface Output {
 	/**
-	 * Says whether the load should be on. The level is remembered, and applies whenever this board holds the job.
+	 * Says whether the device on the pin should be on. The level is remembered, and applies whenever this board holds the
+	 * job.
 	 * @param level 1 or `true` for on, and 0 or `false` for off, also if the pin is active low
 	 */
 	write(level: number | boolean): void;
@@ -66,7 +70,7 @@ class JobOutput implements Output {
 	}
 
 	write(level: number | boolean): void {
-		// The values of keys are strings, and "0" or "off" must not switch a load on.
+		// The values of keys are strings, and "0" or "off" must not switch the pin on.
 		if (typeof level !== "number" && typeof level !== "boolean")
 			throw new TypeError(`the level of pin ${this.pin} must be 0, 1, false or true, and not of type ${typeof level}`);
 		this.isWanted = Boolean(level);
@@ -86,7 +90,7 @@ class JobOutput implements Output {
 		return this.outputs.untilMs !== 0 && this.outputs.runtime.nowMs < this.restedMs;
 	}
 
-	/** True if the pin is on, provided that the board runs the job. */
+	/** True if the pin is switched on. Meaningful only while this board runs the pin's job. */
 	get isDriven(): boolean {
 		return this.isWanted;
 	}

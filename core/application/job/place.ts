@@ -53,22 +53,25 @@ interface PlaceOptions {
 export class Place extends BackgroundRequest {
 	readonly name: Uint8Array;
 	readonly lease: Lease;
-	/** This board's key in the queue. Until the board has a lease, it is the name of the job. */
+	/** This board's key in the job's queue. Until the board has a lease, the field holds the job's name instead. */
 	key: Uint8Array;
 	/**
-	 * The create revision of `key`, which is both its queue position and the fencing token. 0 while the key must still be
-	 * written.
+	 * The create revision of this board's key in the job's queue, which is both its queue position and the fencing token.
+	 * 0 while the key must still be written.
 	 */
 	position = 0;
 	isClosed = false;
 	private readonly options: PlaceOptions;
 	private state = WAITING;
 	private rank = BEHIND_OTHER_KIND;
-	/** A view of the waiters that this board now checks: the exclusive ones or the sharing ones, depending on `rank`. */
+	/**
+	 * A view of the part of the job's queue that this board now watches: either the boards that want the job exclusively
+	 * or those that would share it.
+	 */
 	private view: View;
-	/** The id of the lease to which `key` is attached. */
+	/** The id of the lease to which this board's key in the job's queue is attached. */
 	private keyLease = 0;
-	/** The view's change counter when the queue was last checked; 0 forces another check. */
+	/** The store view's change counter when the job's queue was last checked; 0 forces another check. */
 	private lookedAt = 0;
 
 	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: PlaceOptions) {
@@ -97,12 +100,12 @@ export class Place extends BackgroundRequest {
 		return this.options.label ?? this.runtime.side.label;
 	}
 
-	/** True if the key must be written again, because its label has changed. */
+	/** True if this board's key in the job's queue must be written again, because its value (`label`) has changed. */
 	protected get isOutdated(): boolean {
 		return false;
 	}
 
-	/** The letter in the key that says whether this waiter excludes the others or shares with them. */
+	/** The letter in this board's queue key that says whether it wants the job exclusively or would share it. */
 	protected get kind(): string {
 		return EXCLUDING;
 	}
@@ -126,8 +129,8 @@ export class Place extends BackgroundRequest {
 	}
 
 	/**
-	 * True if the view has reached the revision of the lease's last renewal. An older view could mislead, because after
-	 * an outage the lease may have survived while this board's key has not.
+	 * True if this board's view of the job's queue has reached the revision of the lease's last renewal. An older view
+	 * could mislead, because after an outage the lease may have survived while this board's key has not.
 	 */
 	get isCurrent(): boolean {
 		return this.position > 0 && this.view.reach(this.lease.revision);
@@ -173,11 +176,11 @@ export class Place extends BackgroundRequest {
 		this.view.close?.();
 	}
 
-	/** Updates this board's rank from its lease and the job's queue. Call it at the start of each turn. */
+	/** Checks if this board is now first in the job's queue, or has lost its place. Call it first in each turn. */
 	look(): void {
 		if (this.keyLease !== this.lease.id) this.forget();
 		this.moveUp();
-		// A view over the network catches up only when `reach` asks it to.
+		// A client's view of the job's queue fetches newer revisions only when `reach` asks for them.
 		if (this.position > 0) this.view.reach(this.lease.revision);
 		this.view.listen?.(this.lookedAt !== 0 && this.rank !== FIRST);
 	}
@@ -227,7 +230,7 @@ export class Place extends BackgroundRequest {
 		this.view = this.runtime.view(range[0], range[1]);
 	}
 
-	/** Moves up in the queue as far as the view allows, and checks that this board's key is still there. */
+	/** Checks whether older waiters in the job's queue still block this board, and that its own key is still there. */
 	private moveUp(): void {
 		const { position, view } = this;
 		if (position === 0 || !view.reach(position) || view.changes === this.lookedAt) return;
@@ -269,7 +272,10 @@ export class Place extends BackgroundRequest {
 		return client.put(call, key, 0, key.length, label, 0, label.length, this.keyLease);
 	}
 
-	/** A put with an unknown outcome needs no handling, because repeating the put keeps the key's create revision. */
+	/**
+	 * Handles the result of a put or delete of this board's key in the job's queue. A put with an unknown outcome is
+	 * simply repeated, which keeps the key's create revision and so its queue position.
+	 */
 	protected ended(reason: number, call: Call | null): void {
 		if (call === null || (reason !== DONE && reason !== KEY_NOT_FOUND)) return;
 		if (call.command === DELETE) this.keyLease = 0;

@@ -49,7 +49,7 @@ export class Copy implements View {
 	 * falls below this floor while the node rebuilds its state.
 	 */
 	floor = UNASKED;
-	/** The store at the last `look`, if the program may see it. */
+	/** The node's store as of the last `look`; null while it is missing, outdated or in the middle of a change. */
 	protected store: Store | null = null;
 
 	constructor(host: Host) {
@@ -75,7 +75,7 @@ export class Copy implements View {
 		calls.add(new FirstRead(this), nowMs + TIMEOUT_MS);
 	}
 
-	/** Updates `store` and `floor` from the node's state, after a turn of the node. */
+	/** After the node has run, decides whether the program may see its store, and records the revision seen. */
 	protected look(): void {
 		const store = committedOf(this.host, this.store);
 		this.store = null;
@@ -86,7 +86,7 @@ export class Copy implements View {
 	}
 
 	/**
-	 * As `look`, but first lets the node finish a change that is half done. Never call it within a turn of the node.
+	 * Runs the node until no change to the store is half applied, and then calls `look`. Never call it from the node.
 	 * @returns the store, or null if the program may not see it now
 	 */
 	protected finish(): Store | null {
@@ -139,7 +139,7 @@ export class Copy implements View {
 			yield [key, valueIn(this.store as Store, asBytes)];
 	}
 
-	/** @returns the next key that is not hidden from programs */
+	/** @returns the next key, skipping Balsa's internal keys */
 	private nextShown(listing: Listing): string | undefined {
 		const store = this.finish();
 		while (store !== null && listing.next(store, false)) {

@@ -17,7 +17,10 @@ import { spelledLease } from "../../client/keys";
 export const JOB_WELL = 0;
 /** `onStart` has failed, and has not succeeded since. */
 export const JOB_FAILED = 1;
-/** `onStart` has failed, but the firmware is not blamed: the job has `keepOnError`, or an outage has caused the error. */
+/**
+ * A job's `onStart` has failed, but that does not count against a firmware update: the job has `keepOnError`, or an
+ * outage has caused the error.
+ */
 const JOB_EXCUSED = 2;
 
 /**

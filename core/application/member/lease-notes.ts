@@ -25,8 +25,8 @@ export function notedLeases({ node, note }: Host): number[] {
 	if (!journal || owner === "") return [];
 	if (owner === ownerOf(journal) && Number(boot) < journal.bootEpoch)
 		return ids.map(Number).filter((id) => Number.isSafeInteger(id) && id > 0);
-	// Erase the note, because a new journal with the same identity would eventually exceed the note's boot number, and
-	// the note would then look valid.
+	// Erase the saved lease ids. A new Raft journal with the same identity counts boots from the start, and once it
+	// passed the boot number saved with the ids, they would look valid.
 	note?.write("");
 	return [];
 }

@@ -29,7 +29,7 @@ export class Link implements Network {
 	sourceAddress = 0;
 	sourcePort = 0;
 	leaderlessSinceMs = 0;
-	/** null until the node has run. */
+	/** The client that sends the program's calls; null until this board's node has run. */
 	client: Client | null = null;
 	/** The network driver. The host sets this field before it creates the node. */
 	network!: Network;
@@ -76,10 +76,11 @@ export class Link implements Network {
 		const keys = node?.status.sealed?.keys;
 		if (keys !== undefined) {
 			this.key = { id: 0, user: 0, bytes: keys.clients[CURRENT] };
-			// The seal needs no retransmission buffer: when a node asks for a datagram again, the client resends its calls.
+			// The seal (authentication layer) needs no retransmission buffer: when a node asks for a datagram again, the
+			// client resends its calls.
 			this.seal = new ClientSeal(keys.cipher, entropy, this.key, 0);
 		}
-		// The client knows one member, the leader, and `receive` looks up its address.
+		// The client needs room for only one member, the leader, whose address is read from the node at each send.
 		const room = { members: 1, writes: 1, reads: 2, requestBytes: limits.commandBytes - COMMAND_OVERHEAD_BYTES };
 		const random = () => entropy.random32();
 		const client = new Client(room, journal.clusterHigh, journal.clusterLow, random(), random(), random());
@@ -98,7 +99,7 @@ export class Link implements Network {
 
 	/**
 	 * Sends the client's pending datagrams, until one is for this board's own node. That datagram stays in `buffer`.
-	 * @returns that datagram's length, -1 if it could not be sealed, or 0 if no datagram is for this node
+	 * @returns that datagram's length, -1 if there was no memory to authenticate it, or 0 if no datagram is for this node
 	 */
 	private sendRequests(client: Client, member: Member, buffer: Uint8Array): number {
 		while (client.nextDatagram()) {
@@ -152,7 +153,7 @@ export class Link implements Network {
 	}
 
 	/**
-	 * Writes the client's datagram to `target`, sealed with the node's current key.
+	 * Writes the client's datagram to `target`, sealed (authenticated) with the node's current key.
 	 * @returns its length, or 0 if there was no memory to seal it
 	 */
 	private wrap({ datagram, datagramLength }: Client, target: Uint8Array): number {

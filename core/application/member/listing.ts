@@ -17,7 +17,7 @@ export class Listing {
 	/** The remaining keys are those in `Keys.sorted` from this index up to `end`. */
 	private index = 0;
 	private end = 0;
-	/** The store's revision when `index` and `end` were computed. They are valid while it and `size` stay the same. */
+	/** The store's revision when the cursor's position was computed. The position is stale once the store changes. */
 	private revision = -1;
 	private size = 0;
 
@@ -34,7 +34,7 @@ export class Listing {
 	}
 
 	/**
-	 * Fills `found` of the store's view with the next key.
+	 * Advances to the next key of the range, and leaves it in `store.view.found`.
 	 * @param mayPause true to pause when skipping deleted keys has used up one turn's budget of work
 	 * @returns false at the end of the range, and at a pause
 	 */

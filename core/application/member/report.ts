@@ -1,6 +1,6 @@
 /**
- * What the recipes need from a member's answer to METRICS (core/wire/records.ts): its clock, and the free space in its
- * store.
+ * What "balsa/recipes" needs from a member's answer to METRICS (core/wire/records.ts): its uptime, and the free space
+ * in its store.
  */
 import { readIntegers } from "../../bytes";
 import type { Call } from "../../client/call";
@@ -26,9 +26,9 @@ export interface Report {
 	readonly keys: number;
 	/** How many more keys the store can hold; Infinity if the requester does not know the cluster's limits. */
 	readonly freeKeys: number;
-	/** How many more bytes the store can hold; Infinity if the limits are unknown. */
+	/** How many more bytes the store can hold; Infinity if the cluster's size limits are unknown. */
 	readonly freeBytes: number;
-	/** The maximum length of a key; Infinity if the limits are unknown. */
+	/** The maximum length of a key; Infinity if the cluster's size limits are unknown. */
 	readonly keyBytes: number;
 }
 
@@ -52,7 +52,8 @@ export function reportOf({ answer, answerLength, answerOffset, sentMs }: Call, o
 	}
 	const profiles = [own, PROFILE_A, PROFILE_M, PROFILE_F, PROFILE_L, PROFILE_S];
 	const limits = profiles.find((profile) => limitsFingerprint(profile) === fingerprint);
-	// Put a part of the cluster's id into the clock's name, because a restored cluster uses the same boot numbers again.
+	// Put a part of the cluster's id into the string that identifies the member's boot, because a restored cluster uses
+	// the same boot numbers again.
 	const cluster = answer[2] * 256 + answer[3];
 	return {
 		clock: [cluster, status[STATUS_ID], status[STATUS_INCARNATION], status[STATUS_BOOT_EPOCH]].join("."),

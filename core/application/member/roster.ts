@@ -14,7 +14,7 @@ export function clusterKeysOf(host: Host): Keys | undefined {
 	return host.node?.status.sealed?.keys;
 }
 
-/** @returns the cluster level; 0 while the node does not run, or waits to be added and so does not know the level */
+/** @returns the cluster level (which features are enabled); 0 while the node does not run, or waits to be added */
 export function levelOf(host: Host): number {
 	const raft = host.node?.member?.raft;
 	return raft === undefined || raft.isBlank ? 0 : raft.configuration.level;
@@ -27,7 +27,7 @@ export function incarnationOf(host: Host): number {
 	return host.node?.member?.journal.incarnation ?? 0;
 }
 
-/** @returns true if the node runs, and is not in the latest configuration that it knows */
+/** @returns true if the node runs, and is not a member in the latest Raft configuration that it knows */
 export function isOutside(host: Host): boolean {
 	const member = host.node?.member;
 	return member?.raft.configuration.slotOfIncarnation(member.journal.id, member.journal.incarnation) === NOBODY;
@@ -43,13 +43,19 @@ export function memberIdsOf(host: Host): number[] {
 	return configuration ? Array.from(configuration.ids.subarray(0, configuration.count)).filter((id) => id !== 0) : [];
 }
 
-/** @returns the most bytes of each problem report that the leader relays while so many members have problems */
+/**
+ * @param troubled how many members have problems; all by default
+ * @returns the most bytes that the leader relays of each member's report of its problems
+ */
 export function relayedBytes(host: Host, troubled?: number): number {
 	const count = host.node?.member?.raft.configuration.count || 1;
 	return Math.floor((PAGE_BYTES - count * MEMBER_HEAD_BYTES) / (troubled ?? count));
 }
 
-/** @returns the size up to which a report of problems is certainly not truncated, if no name is longer than `nameBytes` */
+/**
+ * @param nameBytes the length of the longest name of a problem
+ * @returns the size up to which a member's report of its problems is certainly not truncated
+ */
 export function wholeReportBytes(host: Host, nameBytes: number): number {
 	return Math.min(RELAYED_BYTES_MAX - nameBytes - 3, relayedBytes(host) - 1);
 }

@@ -13,7 +13,7 @@ import { type Entry, entryAt } from "../view";
 import { committedOf, isUnchangedIn } from "./copy";
 import { rangeOf } from "./listing";
 
-/** Changes within this time share one snapshot. */
+/** How long a snapshot is delayed after a key changes, so that further changes share that snapshot. */
 const GATHER_MS = 20_000;
 /**
  * Each snapshot erases flash sectors, so their rate is limited: a burst of this many, and then one per
@@ -23,13 +23,13 @@ const SNAPSHOTS_AT_ONCE = 16;
 const SNAPSHOT_PAUSE_MS = 900_000;
 
 export class SavedKeys {
-	/** True if the value of a saved key has changed since the first `look`. */
+	/** True if a key that is kept for the next boot has changed its value since this boot first read it. */
 	hasChanged = false;
 	private readonly host: Host;
 	private readonly range: Range;
-	/** The revision of the store at the last `look`. */
+	/** The store's revision at the last check for changed keys. */
 	private lookedAt = -1;
-	/** The highest modification revision among the saved keys at the last `look`. */
+	/** The highest modification revision among the keys kept for the next boot, at the last check for changes. */
 	private latest = 0;
 	/** The checksum of the saved keys and their values. A put that repeats a value does not alter it. */
 	private checksum = -1;
@@ -51,7 +51,7 @@ export class SavedKeys {
 	}
 
 	/**
-	 * Schedules a snapshot if the value of a saved key has changed.
+	 * Schedules a snapshot if a key that is kept for the next boot has changed its value.
 	 * @returns true if such a key was put or deleted since the last call
 	 */
 	look(nowMs: number): boolean {
@@ -80,7 +80,7 @@ export class SavedKeys {
 
 	/**
 	 * Begins a planned snapshot at once, whatever the rate limit says.
-	 * @returns true if all changes that `look` has seen are on flash
+	 * @returns true if all changes detected so far are on flash
 	 */
 	saveNow(nowMs: number): boolean {
 		if (this.saveMs < Infinity) this.saveMs = nowMs;
