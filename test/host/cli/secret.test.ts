@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { mock } from "node:test";
 import { readBackup } from "../../../host/admin/backup/file";
+import { BalsaClient } from "../../../platform/node/client/client";
 import { readSecretFile } from "../../../platform/node/files/secret-file";
 import { HostCluster } from "./host-cluster";
 import { runCommand } from "./in-process";
@@ -194,19 +196,41 @@ describe("a cluster with a key", () => {
 });
 
 describe("the retirement of a key", () => {
+	let cluster: HostCluster;
+	afterEach(() => {
+		mock.restoreAll();
+		cluster.stop();
+	});
+
+	/** Starts members without a program, sets a URL and rotates the key. @returns the words of the retirement */
+	async function rotateWithUrl(members: number): Promise<string[]> {
+		cluster = await HostCluster.start(members, 0, undefined, [{ id: 1, bytes: new Uint8Array(32).fill(0xa5) }]);
+		const [old, next] = ["old", "next"].map((name) => join(cluster.folder, name));
+		writeFileSync(old, "a5".repeat(32));
+		await cluster.settle(readSecretFile(old));
+		const url = ["--alive-url", "https://phone.invalid/farm", "--timeout", "3000"];
+		assert.match((await cluster.balsa("alerts", ...url, "--secret-file", old)).error, /NO_SENDER/);
+		assert.equal((await cluster.balsa("secret", "rotate", next, "--secret-file", old)).code, 0);
+		return ["secret", "retire", "--secret-file", next];
+	}
+
 	it("warns of a URL that no program has encrypted again, and still ends the key", async () => {
-		const cluster = await HostCluster.start(1, 0, undefined, [{ id: 1, bytes: new Uint8Array(32).fill(0xa5) }]);
-		try {
-			const [old, next] = ["old", "next"].map((name) => join(cluster.folder, name));
-			writeFileSync(old, "a5".repeat(32));
-			const url = ["--alive-url", "https://phone.invalid/farm", "--timeout", "3000"];
-			assert.match((await cluster.balsa("alerts", ...url, "--secret-file", old)).error, /NO_SENDER/);
-			assert.equal((await cluster.balsa("secret", "rotate", next, "--secret-file", old)).code, 0);
-			const { code, error, out } = await cluster.balsa("secret", "retire", "--secret-file", next);
-			assert.deepEqual([code, out], [0, "key 1 no longer works\n"]);
-			assert.match(error, /still encrypted with the old key/);
-		} finally {
-			await cluster.stop();
-		}
+		const retire = await rotateWithUrl(1);
+		const { code, error, out } = await cluster.balsa(...retire);
+		assert.deepEqual([code, out], [0, "key 1 no longer works\n"]);
+		assert.match(error, /still encrypted with the old key/);
+	});
+
+	it("warns if the majority is lost while it waits for the URLs, and still ends the key", async () => {
+		const retire = await rotateWithUrl(2);
+		// The command needs a leader for the list of members, so member 2 fails only at the first read of a URL.
+		const { get } = BalsaClient.prototype;
+		mock.method(BalsaClient.prototype, "get", function (this: BalsaClient, ...given: Parameters<typeof get>) {
+			cluster.crash(2);
+			return get.apply(this, given);
+		});
+		const { code, error, out } = await cluster.balsa(...retire, "--without", "2");
+		assert.deepEqual([code, out], [0, "key 1 no longer works\n"]);
+		assert.match(error, /no leader answers, so a URL/);
 	});
 });
