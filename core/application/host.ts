@@ -75,7 +75,7 @@ export interface Host {
 	lookForProblems?(): void;
 	/** Prints one line for the operator. */
 	print(line: string): void;
-	/** Asks the event loop to run the Raft node and the application runtime once, soon after the caller has returned. */
+	/** Asks the main loop to run the Raft node and the application runtime once, soon after the caller has returned. */
 	wake(): void;
 }
 

@@ -21,7 +21,7 @@ import { BackgroundRequest } from "./background-request";
 import { isPassing } from "./errors";
 import type { Activity, Runtime } from "./runtime";
 
-/** The board stops relying on a lease this long before the cluster may end it, because its event loop may run late. */
+/** The board stops relying on a lease this long before the cluster may end it, because its main loop may run late. */
 const MARGIN_MS = 1000;
 /** The length of a lease, unless the program chooses another. */
 export const LEASE_SECONDS = 5;

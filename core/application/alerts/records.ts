@@ -21,7 +21,7 @@ export const TRIAL = "balsa/alerts/trial";
 export const POSTED = "balsa/alerts/posted";
 
 const SEALED_FOR = "alerts";
-/** The longest URL that, once encrypted, fits into a stored value under every size profile of the cluster. */
+/** The longest URL that, once encrypted, fits into a stored value in every memory profile. */
 export const URL_BYTES_MAX = 256 - NOTE_OVERHEAD_BYTES;
 
 /**

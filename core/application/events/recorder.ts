@@ -66,7 +66,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	private readonly writes = new TokenBucket(PAUSE_MS);
 	/**
 	 * A separate rate limit for recording the program's own alarms, so that other events cannot crowd them out. It
-	 * applies from cluster feature level 7 on.
+	 * applies from cluster level 7 on.
 	 */
 	private readonly alarmWrites = new TokenBucket(PAUSE_MS);
 	/** The token bucket that the write under way is charged to. */

@@ -35,7 +35,7 @@ const RECENT_ALARMS = 4;
 const SPARE_ALARMS = RECENT_ALARMS - 1;
 const LAST_LINES = 4;
 /**
- * The most bytes that active problems may take in the list of events below cluster feature level 7. At those levels
+ * The most bytes that active problems may take in the list of events below cluster level 7. At those levels
  * they cannot be evicted, because older firmware would add them again.
  */
 const STANDING_BYTES_MAX = (SHARDS * SHARD_BYTES) / 2;

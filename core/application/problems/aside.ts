@@ -9,7 +9,7 @@ import type { Runtime } from "../runtime";
 import { NO_STATE } from "../view";
 import type { ProblemSource } from "./sources";
 
-/** A queue's dead-letter items are counted only up to this number, so that counting does not block the event loop. */
+/** A queue's dead-letter items are counted only up to this number, so that counting does not block the main loop. */
 const COUNT_MAX = 32;
 
 export class AsideItems implements ProblemSource {

@@ -3,7 +3,7 @@
  * an outage ends the try, the board undoes that count once the cluster answers again, even if the program still works.
  *
  * A work function that blocks the board also makes it lose the lease, and that does count as a failure. The board can
- * tell blocking from an outage, because its event loop keeps running during an outage.
+ * tell blocking from an outage, because its main loop keeps running during an outage.
  */
 import { noteOf, noteText } from "../../client/keys";
 import { bytesOf } from "../../client/recipes/names";
@@ -37,7 +37,7 @@ export class Attempt implements Activity {
 		this.startMs = this.aliveMs = receipts.runtime.nowMs;
 	}
 
-	/** A board whose event loop stalls for this long counts as blocked. A shorter stall cannot cost it the lease. */
+	/** A board whose main loop stalls for this long counts as blocked. A shorter stall cannot cost it the lease. */
 	private get blockedMs(): number {
 		return this.lease.seconds * 500;
 	}

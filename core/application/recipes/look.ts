@@ -1,6 +1,6 @@
 /**
  * One pass over the head of a queue, up to the first item that this board may claim. The pass may be spread over
- * several turns of the event loop.
+ * several turns of the main loop.
  */
 import { CLAIM, isItem, isNote, NOTE, noteOf, spellingOf } from "../../client/keys";
 import { endOf, keyOf, SORTABLE_BYTES } from "../../client/recipes/names";
