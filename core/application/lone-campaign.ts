@@ -17,7 +17,7 @@ import type { Place } from "./job/place";
 import { LEASE_SECONDS } from "./lease";
 import type { Runtime } from "./runtime";
 
-/** A margin for the next board in the job's queue to learn that the lease of the board ahead of it has expired. */
+/** The time allowed for the next board in the job's queue to take over after the holder's lease has expired. */
 const HANDOVER_MS = 1500;
 /** How often the board extends the deadline at which the job's output pins switch off by themselves. */
 const TURN_MS = 250;
@@ -47,8 +47,8 @@ export class LoneCampaign extends Campaign {
 		place.look();
 		const hasToken = this.tokenAt(nowMs) > 0;
 		this.followMajority(nowMs, hasToken);
-		// If `allowManyHoldersAfterMs` elapses before the lease does, a holder that loses its majority keeps running the
-		// job without a gap.
+		// If `allowManyHoldersAfterMs` is no longer than the lease lasts, a holder that loses its majority keeps running
+		// the job without a gap.
 		const goesOn = this.isAlone || (hasToken && afterMs <= reliedMs);
 		return Math.min(this.run(nowMs, goesOn ? nowMs + reliedMs : place.firstUntilMs, this.isAlone), nowMs + TURN_MS);
 	}

@@ -24,10 +24,11 @@ export interface ClusterOptions {
 	 * Give this if your program manages Wi-Fi or Ethernet itself, and start the network before you make the `Cluster`.
 	 * Keep `address` set to the board's IPv4 address in dotted form, or to "" while the board has no address.
 	 *
-	 * The console's commands `wifi` and `ip` then have no effect. Node.js and emulated boards ignore the option. After
-	 * five crashes, a board cannot start without its program (safe mode) if that program gives `radio` or `machine`,
-	 * because the member needs them. The program's next exception ends its jobs instead, and the board stays on for five
-	 * minutes.
+	 * The console's commands `wifi` and `ip` then have no effect. Node.js and emulated boards ignore the option.
+	 *
+	 * After five crashes, a board normally starts without its program (safe mode). It cannot if the program gives `radio`
+	 * or `machine`, because the member needs them. The program's next exception then ends its jobs, and the board stays
+	 * on for five minutes.
 	 */
 	readonly radio?: { readonly address: string | undefined };
 	/**

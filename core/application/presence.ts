@@ -26,7 +26,7 @@ const PAUSE_MS_MAX = 60_000;
 export interface Wish {
 	readonly key: Uint8Array;
 	readonly value: Uint8Array;
-	/** False if a deleted key is written again only after the lease to which it was attached has ended. */
+	/** True to write a deleted key again while its lease is still alive; false to do so only with a new lease. */
 	readonly restore: boolean;
 	/**
 	 * The latest revision that the board knew when the program called `put`. A value that another writer has put after

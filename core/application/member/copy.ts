@@ -44,9 +44,9 @@ export function committedOf(host: Host, known: Store | null = null): Store | nul
 export class Copy implements View {
 	protected readonly host: Host;
 	/**
-	 * The lowest revision that the program may see: first the revision that the leader reports, and then the highest that
-	 * the program has seen. It is UNASKED after a boot, and Infinity until the leader has answered. The store's revision
-	 * falls below this floor while the node rebuilds its state.
+	 * The lowest revision that the program may see, so that its reads never go back in time, even while the node rebuilds
+	 * its store. It is UNASKED after a boot, Infinity while the leader is asked, then the leader's revision, and from
+	 * then on the highest revision that the program has seen.
 	 */
 	floor = UNASKED;
 	/** The node's store as of the last `look`; null while it is missing, outdated or in the middle of a change. */
@@ -75,7 +75,9 @@ export class Copy implements View {
 		calls.add(new FirstRead(this), nowMs + TIMEOUT_MS);
 	}
 
-	/** After the node has run, decides whether the program may see its store, and records the revision seen. */
+	/**
+	 * After the node has run, sets `store` if the program may see the node's store, and raises `floor` to its revision.
+	 */
 	protected look(): void {
 		const store = committedOf(this.host, this.store);
 		this.store = null;

@@ -25,8 +25,8 @@ export function notedLeases({ node, note }: Host): number[] {
 	if (!journal || owner === "") return [];
 	if (owner === ownerOf(journal) && Number(boot) < journal.bootEpoch)
 		return ids.map(Number).filter((id) => Number.isSafeInteger(id) && id > 0);
-	// Erase the saved lease ids. A new Raft journal with the same identity counts boots from the start, and once it
-	// passed the boot number saved with the ids, they would look valid.
+	// Erase the invalid note, or it could look valid later: a new Raft journal with the same identity restarts its boot
+	// count, which would in time exceed the note's BOOT.
 	note?.write("");
 	return [];
 }

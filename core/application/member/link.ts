@@ -125,8 +125,8 @@ export class Link implements Network {
 	 */
 	receive(buffer: Uint8Array): number {
 		const { client, member, network } = this;
-		// A node that has lost its Raft state has no `member`. It acts as a client itself to rejoin, so answers must go to
-		// the node, and not to the program's client.
+		// `member` is null while the node has lost its Raft state. The node then sends client requests itself to rejoin, so
+		// answers must go to the node, and not to the program's client.
 		const isOn = client !== null && member !== null;
 		const ownLength = isOn ? this.sendRequests(client, member, buffer) : 0;
 		if (ownLength !== 0) return ownLength;

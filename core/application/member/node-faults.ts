@@ -11,8 +11,8 @@ import type { Host } from "../host";
 /** How long a fault of the node must last to be reported. A node repairs most faults by itself in much less time. */
 const LASTING_MS = 60_000;
 /**
- * The delay before a full store is reported as a problem. It is short, because it starts again at each restart, and the
- * problem goes unreported meanwhile.
+ * The delay before a full store is reported as a problem. It is short, because each restart of the board hides the
+ * problem for this long.
  */
 const BRIEF_MS = 10_000;
 /** How long a radio fault must last to be reported. Restarting a router or changing all boards' channel takes less time. */

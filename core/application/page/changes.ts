@@ -1,7 +1,7 @@
 /**
- * Retries a failed program when the value of one of the page's controls changes, whichever board has written it. Each
- * try restarts the board, which may cost the healthy boards their majority. So the tries back off, unless a person has
- * made the change on the boards' page.
+ * Retries a failed program when a key that the web page can set gets a new value, from any writer. Each retry restarts
+ * the board, which may cost the cluster its majority. So the retries back off, unless a person made the change on the
+ * page.
  */
 import { crc32c } from "../../bytes";
 import { bytesOf } from "../../client/recipes/names";
@@ -12,9 +12,8 @@ const STEP_MS = 50;
 /** How long the board's restart is delayed, so that the HTTP reply to the user's change goes out first. */
 const REPLY_MS = 3000;
 /**
- * The least uptime before a failed program is restarted, indexed by the number of failed retries. Further retries are
- * left to the supervisor. Even the first retry waits, so that the page stays usable if the program itself changes a
- * control.
+ * The least uptime before the first and the second retry of a failed program. Even the first retry waits, so that a
+ * program that writes the page's keys itself does not cause a restart right after each boot.
  */
 const WAITS_MS = Object.freeze([20_000, 80_000]);
 
@@ -64,7 +63,8 @@ export class Changes implements Activity {
 	}
 
 	/**
-	 * True if a person has changed a value on the web page since the program failed. The page then rewrites LINKS_KEY.
+	 * True if a person has changed a value on the web page since the program failed. The page marks such a change by
+	 * rewriting LINKS_KEY.
 	 */
 	private get isByPerson(): boolean {
 		const { side } = this.runtime;

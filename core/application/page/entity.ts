@@ -6,7 +6,7 @@ export type Entity = {
 	readonly name: string;
 	/** The value that the program assumes while the key does not exist. */
 	readonly default?: string;
-	/** The name of the `lead` job that acts on the key. Some board should always run that job. */
+	/** The name of the job (see `Cluster.lead`) that acts on the key. The page shows which board holds that job. */
 	readonly job?: string;
 	readonly unit?: string;
 	readonly icon?: string;

@@ -1,6 +1,6 @@
 /**
- * Answers the requests of the web page that the boards serve (protocol.ts). Of the program's keys, it reads and writes
- * only those that are declared as entities.
+ * Answers the requests of the web page that the boards serve (protocol.ts). The page can read and write only the keys
+ * that the program declares as entities (docs/entities.md).
  */
 
 import { bytesOf } from "../../client/recipes/names";
@@ -250,8 +250,8 @@ export class Overview implements Site {
 			checkCommand(this.entity(key), value);
 			const bytes = bytesOf(key);
 			const draft = new Draft(limits).expect(bytesOf(LINKS_KEY), TARGET_VALUE, salt).expect(bytes, TARGET_LEASE, 0);
-			// The user's program has failed. Rewriting LINKS_KEY tells the boards that a person made this change, so they
-			// restart the program sooner (changes.ts).
+			// If the program has failed, rewrite LINKS_KEY with the same value. Its new revision tells the boards that a
+			// person made this change, so they retry the program sooner (changes.ts).
 			if (this.list.problems?.some(({ code }) => code === "PROGRAM_LEFT_OUT" || code === "PROGRAM_CRASHED"))
 				draft.set(bytesOf(LINKS_KEY), salt);
 			return new Uint8Array(draft.set(bytes, valueFrom(value, limits)).program);

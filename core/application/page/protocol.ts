@@ -32,13 +32,12 @@ export interface State {
 	/** True if the site's owner will get a reminder alert for at least one of the active problems. */
 	readonly reminds?: boolean;
 	readonly problems: readonly Problem[];
-	/**
-	 * The entities with their values. `holder` labels the board that holds the entity's job, and `front` is the fencing
-	 * token of that job's holder.
-	 */
+	/** The entities with their values. */
 	readonly entities: readonly (Entity & {
 		readonly value?: string;
+		/** The label of the board that holds the job named by the entity's `job`. */
 		readonly holder?: string;
+		/** For an "output" entity, the fencing token of the board that holds its job; 0 if no board does. */
 		readonly front?: number;
 	})[];
 	/** The event log, in the format of ../events/lines.ts. It is present only if the program calls `keepEvents`. */
@@ -48,7 +47,7 @@ export interface State {
 /** The state that a board reports while it has no leader, and so cannot ask the other boards. */
 export interface LoneState {
 	readonly board: { readonly id: number; readonly name?: string };
-	/** The board's own problems, and those of the whole site. */
+	/** The board's own problems, and the site-wide problems that belong to no single board. */
 	readonly problems: readonly Problem[];
 	/** The jobs that the board runs. `title` is the display name of the first entity that is declared for the job. */
 	readonly jobs: readonly {

@@ -16,7 +16,7 @@ export const ENDED = -2;
 export const TAKEN = -1;
 
 const STEP_MS = 10;
-/** An idle server polls for clients at most this often, when Raft's heartbeats wake the board anyway. */
+/** The shortest interval at which an idle server polls for clients, however often the board wakes. */
 const IDLE_MS_MIN = 50;
 /** An idle server wakes the board itself if it has not polled for this long. */
 const IDLE_MS_MAX = 200;

@@ -14,7 +14,7 @@ export const NAME_BYTES_MAX = ALARM_BYTES_MAX;
 /** The length of the suffix of a shortened name: a tilde and eight hexadecimal digits. */
 const CHECKSUM_BYTES = 9;
 const TEXT_LENGTH_MAX = 120;
-/** Limits both the cached alarm names and the alarms that wait for room in the list of problems, to bound the RAM. */
+/** The most cached alarm names, and also the most alarms that wait for room in the list of problems. It bounds RAM. */
 const KEPT_MAX = 48;
 
 /**

@@ -9,9 +9,7 @@ import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { indexOfSource, keepSource, type ProblemSource, sourcesOf } from "./sources";
 
-/**
- * A failed job counts as running again once a board has held it for as long as the failed start took, plus this margin.
- */
+/** A failed job counts as recovered once a board has held it this much longer than it ran before its last failure. */
 const RUNS_MS = 10_000;
 /**
  * A job is reported as failing only after this many failures, because a program may throw once on purpose, to leave the
@@ -28,8 +26,8 @@ function errorText(thrown: unknown): string {
 }
 
 /**
- * Tracks a job that has failed on this board. The board's count of failures is reset only when the job starts
- * successfully here, so this class disregards the past failures once any board has run the job for a while.
+ * Reports a job that keeps failing on this board. Past failures are disregarded once any board has run the job for a
+ * while, because the job may never return to this board to succeed here.
  */
 class FailedJob implements ProblemSource {
 	readonly code = "JOB_FAILS";

@@ -44,8 +44,8 @@ export function noteLasting(runtime: Runtime, code: ProblemCode, name: string, t
 }
 
 /**
- * @returns the name of the marker that tells other boards of a fault that is still being debounced. The marker is a
- * SITE_CLEARED entry in the problem report, so that boards on release 0.6.0 ignore it
+ * @returns the name of the entry in a problem report that tells other boards of a fault that is still being debounced.
+ * The entry borrows the code SITE_CLEARED, so that boards on release 0.6.0 do not list it as a problem
  */
 export function pendingName(code: string): string {
 	return `\t${code}`;

@@ -43,9 +43,7 @@ export interface Reminders {
 	readonly hasUrl: boolean;
 	/** True if the site's owner will get a reminder alert for at least one active problem. */
 	readonly areOn: boolean;
-	/**
-	 * False from when the site's owner acknowledges the problems until that is in the store, where other boards see it.
-	 */
+	/** False while the owner's acknowledgement of the problems is not yet in the store, where other boards see it. */
 	readonly areShared: boolean;
 	/** Ends the reminders of the problems that were already active when the board's uptime was `seenMs`. */
 	end(seenMs: number): void;
@@ -204,8 +202,8 @@ export class ProblemList implements Reader {
 	}
 
 	/**
-	 * @returns true if the problem is about the meter of a `fairShare` (METER_CODES), and its board has left that
-	 * `fairShare` and so no longer reads the meter
+	 * @returns true if the problem is about the meter of a `fairShare` (METER_CODES), and its board no longer takes part
+	 * in that `fairShare`, and so does not read the meter
 	 */
 	isUnwatched({ board, code, name }: Omit<Problem, "text">): boolean {
 		const view = this.runtime.side.local();
@@ -229,8 +227,8 @@ export class ProblemList implements Reader {
 	}
 
 	/**
-	 * Encodes this board's problem report. Texts are shortened so that the leader need not cut off the last problems. The
-	 * other boards must learn of each raised site-wide alarm, so if need be a summary (summary.ts) is added.
+	 * Encodes this board's problem report, and shortens its texts to fit the size that the leader relays. If a report
+	 * with raised site-wide alarms still does not fit, a summary of those alarms (summary.ts) is added.
 	 */
 	encode(own: readonly Finding[]): Uint8Array {
 		if (own[0]?.code !== "SITE_RAISED") {
@@ -245,8 +243,8 @@ export class ProblemList implements Reader {
 	}
 
 	/**
-	 * @returns true if the given problem of this board is relayed to the other boards. It may not be, because a long
-	 * report is truncated
+	 * @returns true if the leader relays this board's problem to the other boards; false if, for example, it was cut off
+	 * a long report
 	 */
 	isShared({ name }: Problem): boolean {
 		return this.sharedNames.includes(name);
@@ -314,7 +312,7 @@ export class ProblemList implements Reader {
 		if (this.doubtMs !== undefined && !this.mayHideDeath(nowMs - this.doubtMs)) delete this.doubtMs;
 	}
 
-	/** A new leader needs UNHEARD_MS to distinguish a dead member from a member that has not reported yet. */
+	/** @returns true if a member may be dead, but a new leader cannot tell yet, because that takes UNHEARD_MS */
 	private mayHideDeath(waitedMs: number): boolean {
 		const isUnsure = this.parts.some(({ at }) => this.answer[at + 1] === MEMBER_UNSURE);
 		return isUnsure && (waitedMs < UNHEARD_MS || this.silences !== undefined);
@@ -381,16 +379,16 @@ export class ProblemList implements Reader {
 		const list = (this.site?.problems() ?? [])
 			.concat(alarms, others, full, offline, brokenPaths(misses))
 			.map((one) => this.ranked(one));
-		// A list without faults says that all is well, which only a leader and the store can confirm. While the cluster
-		// level is unknown (0), as on a joining board, the list also lacks the site-wide alarms.
+		// Publish a list without faults only if it is complete. That takes a leader's answer, a known cluster level (not 0)
+		// and the state of the site-wide alarms, which is in the store.
 		const isComplete = this.hasMajority && this.level > 0 && site?.isKnown !== false;
 		if (!isComplete && !list.some(isFault)) this.problems = undefined;
 		else if (!this.problems || !isSame(list, this.problems)) this.problems = Object.freeze(list);
 	}
 
 	private ranked(problem: Problem): Problem {
-		// If no board has Wi-Fi, no alert gets out. So NO_WIFI is then a fault that opens the fault contacts, and not a
-		// mere warning.
+		// If no board has Wi-Fi, no alert can be posted. So NO_WIFI is then a fault, which the `faultContact` pins signal,
+		// and not a mere warning.
 		if (problem.code === "NO_WIFI" && problem.board === THE_SITE && this.hasUrl) return problem;
 		const isWarning = this.level >= OPERATIONS_LEVEL && priorityOf(problem) === "warning";
 		return isWarning ? Object.freeze({ ...problem, isWarning }) : problem;
