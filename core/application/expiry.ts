@@ -70,7 +70,8 @@ export class Expiry extends Wait {
 	override async insist<Result>(request: () => Promise<Result>): Promise<Result> {
 		this.check();
 		return request().catch((error) => {
-			// Try once more, because many sensors that write at once may have evicted this client's session.
+			// Retry once after OUTCOME_UNKNOWN, which can mean that a burst of other clients has evicted this client's
+			// session.
 			ignoring("OUTCOME_UNKNOWN")(error);
 			this.check();
 			return request();
@@ -129,8 +130,8 @@ export class Expiry extends Wait {
 		const { runtime } = this;
 		const { calls, nowMs: askedMs, side } = runtime;
 		if (await this.replace(key, found, bytesOf(GRANTING))) {
-			// A client process may exit as soon as its put fails, which would leave a granted lease unrecorded. So without
-			// time for two more round trips, it asks for no lease, and lets the put time out.
+			// A client process may exit when its put times out, and so leave a new lease that no writer can find. If there is
+			// no time to get the lease and store its id (two round trips), let the put time out without asking.
 			const roundTripMs = Math.min(readMs, runtime.nowMs - askedMs);
 			if (!side.isMember && side.hasViews && runtime.nowMs + 2 * roundTripMs > this.endMs) await this.pause(Infinity);
 			return true;
@@ -150,7 +151,7 @@ export class Expiry extends Wait {
 		).catch(ignoring("LEASE_NOT_FOUND", "FORBIDDEN"));
 	}
 
-	/** Requests a lease for a put, and waits until the put's deadline. The request then goes on in the background. */
+	/** Requests a lease for a put. If the put's deadline passes first, the request goes on in the background. */
 	private awaitGrant(key: Uint8Array, seconds: number): Promise<number> {
 		const granting = this.runtime.begin(new Granting());
 		const lease = this.grant(key, seconds);

@@ -53,7 +53,7 @@ export class Lease extends BackgroundRequest implements Activity {
 	/** True from the decision to revoke the lease until the lease is gone. */
 	isEnding = false;
 	readonly seconds: number;
-	/** The Raft term of the lease's last grant or renewal, or of the last election that gave it extra time to renew. */
+	/** The Raft term of the lease's last grant or renewal, or a later term in which `givesWay` allowed another try. */
 	private term = 0;
 	/** Until when the board tries to renew the lease. */
 	private renewsUntilMs = 0;
@@ -118,9 +118,9 @@ export class Lease extends BackgroundRequest implements Activity {
 	}
 
 	/**
-	 * True if a job runs under this lease and the Raft leadership should therefore move to another board, so that this
-	 * board's death does not also cost an election. A follower's short lease may lapse during an election, so a lease
-	 * shorter than the default asks for the move only with the option `exact`.
+	 * True if this board should hand over the Raft leadership because it runs a job under this lease. The job's failover
+	 * then need not wait for an election. A lease shorter than the default counts only with the option `exact`, because
+	 * on a follower it may lapse during an election.
 	 */
 	get holdsJob(): boolean {
 		return this.jobs > 0 && (this.isExact || this.seconds >= LEASE_SECONDS);
@@ -182,7 +182,7 @@ export class Lease extends BackgroundRequest implements Activity {
 		this.isEnding = true;
 		this.untilMs = 0;
 		this.dueMs = 0;
-		// Jobs that have already had their turn need another turn to notice that the lease is given up.
+		// Run the main loop again, so that jobs that ran earlier in this pass notice that the lease is given up.
 		this.runtime.host.wake();
 	}
 
@@ -204,8 +204,8 @@ export class Lease extends BackgroundRequest implements Activity {
 		if (this.id === 0) return grant(client, call, this.seconds + (this.followSeconds ?? 0));
 		const { holdsJob, host, nowMs, side } = this.runtime;
 		if (this.isEnding && this.jobs === 0) {
-			// Revoke without first checking that the client session still exists, because that round trip would delay the
-			// job's failover. A member sees in its own store whether its session was evicted.
+			// Mark the client session as just used, so that no round trip to check it delays the revocation and the job's
+			// failover. A member sees in its own store whether its session was evicted.
 			const { session } = client.attempts;
 			if (side.isMember && this.isWanted && session.offer === 0) session.used(nowMs);
 			return revoke(client, call, this.id);
@@ -225,7 +225,7 @@ export class Lease extends BackgroundRequest implements Activity {
 		if (call.command !== GRANT) return;
 		this.id = call.lease;
 		this.grantRevision = call.revision;
-		// Only a renewal tells the leader to waive its minimum lease time (the option `exact`), so renew at once.
+		// The option `exact`, which waives the cluster's minimum lease time, is sent only with renewals, so renew at once.
 		if (this.isExact) this.hurry();
 		const { activities, side } = this.runtime;
 		// Save the ids of the leases, so that the next boot can revoke them. Leave out leases that must outlive a reboot,
@@ -252,7 +252,7 @@ export class LastBoot implements Activity {
 		const ids = this.isOver ? undefined : runtime.side.notedLeases();
 		if (ids === undefined) return Infinity;
 		this.isOver = true;
-		// A `Lease` without holders revokes itself. No new holder will share these leases, because their `seconds` is 0.
+		// A `Lease` that nothing uses revokes itself. With a length of 0 seconds, `Lease.hold` never picks it for reuse.
 		for (const id of ids) runtime.begin(new Lease(runtime, 0)).id = id;
 		return Infinity;
 	}

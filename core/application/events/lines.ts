@@ -7,11 +7,11 @@
  *   11    2      a.0        -------------                         an active problem, with room for its end
  *   R     1      b.tnq5a0                             1           a restart, by its position in RESETS, or BY_CRASH
  *   T     1      c.tnq5a9                  sump                   a takeover
- *   C     3      d.tnq600                  sump/mode  off         a change from the page
+ *   C     3      d.tnq600                  sump/mode  off         a value changed on the boards' web page
  *
- * From level 7 on, a problem that several boards have from one cause has a single line, with board 0.
+ * From cluster level 7 on, a problem that several boards have from one cause has a single line, with board 0.
  *
- * A stamp has a serial number and the seconds since 1970, or 0 for an unknown time, both in base 36.
+ * `begin` and `end` are stamps: a serial number, a dot, and the seconds since 1970 (0 if unknown), both in base 36.
  */
 
 import { OWN_ALARM } from "../problems/reporting";

@@ -15,8 +15,8 @@ const NOTICES_MAX = 12;
 /** The most bytes of an event's encoded name and text together. The longest name fits. */
 const WORDS_BYTES_MAX = 72;
 /**
- * A problem counts as ended once it has been gone for this long. During an election, a board that does not answer can
- * go unreported for up to 35 s.
+ * A problem counts as ended once it has gone unreported for this long. An election can interrupt the reports of a
+ * lasting NO_ANSWER problem (a board does not answer) for up to 35 s.
  */
 const END_MS = 40_000;
 /**
@@ -78,8 +78,8 @@ export class Notice implements Cause {
 	}
 
 	/**
-	 * @param steadyMs since when the board has had a leader. The end of a site-wide problem or of another board's problem
-	 * is never dated earlier
+	 * @param steadyMs since when this board has had a leader; the earliest end time that it records for a site-wide
+	 * problem or another board's problem
 	 * @returns the time to record next: the start of the event, or its end if the start is recorded
 	 */
 	eventMs(steadyMs: number): number {
@@ -101,7 +101,7 @@ export class Notices {
 	 */
 	hasPriorities = false;
 	private readonly id: number;
-	/** The serial number of the latest end of a site-wide alarm that the board has read in the stored list of events. */
+	/** The highest serial number among the end stamps of site-wide alarms, when the stored events were last read. */
 	private endSerial = Infinity;
 
 	constructor(id: number) {
@@ -149,7 +149,7 @@ export class Notices {
 	 * active.
 	 */
 	readLines(lines: readonly Line[], members: readonly number[], nowMs: number): void {
-		// Any board may record the end of a removed board's problems, unless a new member has taken over its id.
+		// Any board may record a problem of the whole site or of a removed board, and that a board does not answer.
 		const isShared = ({ board, kind }: Cause) => !members.includes(board) || kind === kindOf("NO_ANSWER");
 		const mayRecord = (cause: Cause) => cause.board === this.id || isShared(cause);
 		const standing = lines.filter((line) => line.end === STANDING && mayRecord(line));
@@ -200,8 +200,8 @@ export class Notices {
 			);
 		}
 		for (const one of this.all) one.goneMs = active.includes(one) ? Infinity : Math.min(one.goneMs, nowMs);
-		// Drop a site-wide problem, or another board's, that has ended before this board recorded it, because another board
-		// may have recorded it.
+		// Drop a site-wide problem, or another board's, that ended before this board wrote it. Writing it now could
+		// duplicate another board's entry.
 		this.all = this.all.filter(
 			(one) => one.isListed || one.goneMs >= (one.isShared ? Infinity : this.bootDelayMsOf(one)),
 		);

@@ -49,7 +49,7 @@ const NO_ROOM_MS = 60_000;
  * How long unwritten events wait for the clock to be set, once the board has a leader. Then they get no time of day.
  */
 const CLOCK_MS = 10_000;
-/** A board whose checks for events have stalled for this long may have missed an outage of the cluster. */
+/** After a gap this long between checks for events, the board no longer assumes that it had a leader all along. */
 const HELD_UP_MS = 5000;
 /**
  * With more active problems than this, the check for events is spread over several turns, so that no turn takes too
@@ -243,7 +243,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		const standing = repeats.find(({ end }) => end === STANDING);
 		const serial = 1 + lines.reduce((last, line) => Math.max(last, lastSerialOf(line)), 0);
 		const stamp = stampOf(serial, utcMs ? utcMs - (nowMs - notice.eventMs(this.steadyMs)) : 0);
-		// An empty text marks a problem of a `fairShare` meter that has ended only because its board stopped reading it.
+		// If a `fairShare` meter's problem ended only because its board stopped reading the meter, mark that by clearing
+		// the event's text.
 		const ending = this.list.isUnwatched(notice) ? { end: stamp, text: "" } : { end: stamp };
 		if (standing) return this.write(view, withChange(shards, standing, ending), nowMs);
 		if (notice.isListed) return notices.forget(notice);
@@ -286,8 +287,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		if (this.adding && reason === DONE && call?.holds) this.notices.noteStored(this.adding);
 		this.adding = undefined;
 		if (this.refusal === DONE) return;
-		// Do not report a refused write as a problem, because the program works without the list of events. Use the list's
-		// existing keys, and create missing ones later.
+		// Do not report a refused write as a problem, because the program works without the list of events. The store may
+		// be full, so wait longer before creating a missing key than before overwriting an existing one.
 		this.refusal = DONE;
 		this.createMs = nowMs + 2 * PAUSE_MS;
 		this.dueMs = nowMs + NO_ROOM_MS;

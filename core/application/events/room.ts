@@ -29,14 +29,14 @@ import {
 export const REPEATS = 3;
 const RECENT_ALARMS = 4;
 /**
- * The list of events always keeps its newest four alarms. This many older alarms are evicted after other past events,
- * in case those four are all one incident: boards that record an alarm late, as after an outage, each add an entry.
+ * How many older alarms, beyond the newest four, outlast other past events in a full list. The newest four may all
+ * describe one incident, because after an outage each board may record it separately.
  */
 const SPARE_ALARMS = RECENT_ALARMS - 1;
 const LAST_LINES = 4;
 /**
- * The most bytes that active problems may take in the list of events below cluster level 7. At those levels
- * they cannot be evicted, because older firmware would add them again.
+ * The most bytes that active problems may take in the list of events below cluster level 7. At those levels they are
+ * never evicted, because boards with older firmware would write an evicted problem again.
  */
 const STANDING_BYTES_MAX = (SHARDS * SHARD_BYTES) / 2;
 

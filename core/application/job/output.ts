@@ -27,7 +27,7 @@ export interface OutputOptions {
 export interface OutputRecord {
 	/**
 	 * The output's state; "resting" means within its minimum off time. It is "unknown" while this board has no leader,
-	 * and after the job's holder has left without recording "off".
+	 * and after a board has lost or given up the job without recording "off".
 	 */
 	readonly state: "on" | "off" | "resting" | "unknown";
 	/** The hours that the output has been on, at all boards together. Undefined until the cluster has stored them. */

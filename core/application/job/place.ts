@@ -1,6 +1,6 @@
 /**
  * A board's place in the queue of a job. Each waiter is a key that is attached to its board's lease, and the keys are
- * ordered by create revision (core/client/keys.ts). A place writes its key, follows the older waiters, and deletes the
+ * ordered by create revision (core/client/keys.ts). A place writes its key, watches the older waiters, and deletes the
  * key again. Whether the job runs is decided in ../campaign.ts.
  */
 import { compare } from "../../bytes";
@@ -111,8 +111,8 @@ export class Place extends BackgroundRequest {
 	}
 
 	/**
-	 * How much of a shared capacity the older waiters may use in total while this board holds the job; 0 for an exclusive
-	 * job.
+	 * This board may hold the job once the older waiters together use at most this much of the job's shared capacity; 0
+	 * for an exclusive job.
 	 */
 	protected get room(): number {
 		return 0;
@@ -169,7 +169,7 @@ export class Place extends BackgroundRequest {
 		this.state = this.state === HELD || this.state === RESIGNED ? RESIGNED : LEAVING;
 	}
 
-	/** Releases the lease, and closes the view of the job's queue. A board that then leaves the queue stays out. */
+	/** Releases the lease, and closes the view of the job's queue. After this, `withdraw` does not rejoin the queue. */
 	close(): void {
 		if (!this.isClosed) this.lease.release();
 		this.isClosed = true;
@@ -246,8 +246,8 @@ export class Place extends BackgroundRequest {
 	}
 
 	/**
-	 * @returns how much of the job's capacity the older waiters in the view use in total. It is Infinity if this board
-	 * should be among the waiters and is not, because a list that lacks one waiter may lack others too
+	 * @returns how much of the job's capacity the older waiters in the view use in total; Infinity if the view should
+	 * contain this board's key but does not, because it may then lack other waiters too
 	 */
 	private usedAhead(): number {
 		let used = 0;
@@ -282,9 +282,9 @@ export class Place extends BackgroundRequest {
 		else if (call.createRevision !== this.position && this.keyLease === this.lease.id) {
 			this.position = 0;
 			this.follow(BEHIND_OTHER_KIND);
-			// A key that was created before its lease was granted came from another writer. With that old create revision,
-			// this board would overtake the job's holder, so it leaves the queue instead. A board that still holds the job
-			// stops first, and then gets the same answer again.
+			// A key that is older than its lease was left by another writer. Its queue position could be ahead of the job's
+			// holder, so this board leaves the queue instead. If this board runs the job, it stops the job first, and leaves
+			// after its next put.
 			if (call.createRevision > this.lease.grantRevision) this.position = call.createRevision;
 			else if (this.state === WAITING) this.state = LEAVING;
 		}
