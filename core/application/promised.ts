@@ -58,8 +58,8 @@ export abstract class Promised<Result> extends Request implements Activity {
 	 */
 	protected resolve!: (outcome: Promise<Result>) => void;
 	/**
-	 * The call's result, and the store's revision in the leader's answer. The promise resolves only when this board's
-	 * copy of the store has reached that revision, so that `get` shows what `put` has written.
+	 * The leader's answer, kept until this board's copy of the store has reached its revision. Only then does the promise
+	 * resolve, so that `get` shows what `put` has written.
 	 */
 	declare protected answer?: { readonly result: Result; readonly revision: number } | undefined;
 	declare protected isClosed?: boolean;
@@ -186,7 +186,10 @@ export class Read extends KeyCall<string | Uint8Array | undefined> {
 	}
 }
 
-/** Stops restoring these keys if they were ephemeral, because a call has changed them or may have. */
+/**
+ * Stops the board from rewriting these keys, as it does for ephemeral keys after a lost lease, because a later call may
+ * have changed them.
+ */
 function forget({ activities }: Runtime, keys: readonly Uint8Array[]): void {
 	for (const one of activities) if (one instanceof Presence) for (const key of keys) one.forget(key);
 }

@@ -45,7 +45,10 @@ function upToLevel(found: readonly Finding[], level: number): Finding[] {
 	return found.filter(({ code }) => PROBLEMS[code].level <= level);
 }
 
-/** Adds a marker for each fault that is still being debounced, so that other boards do not take it for cleared. */
+/**
+ * Adds a marker to the board's problems for each fault that is still being debounced, so that other boards do not
+ * conclude that the fault has ended.
+ */
 export function withPending(runtime: Runtime, own: readonly Finding[]): readonly Finding[] {
 	const sources = (runtime.problemSources ?? NONE) as readonly ProblemSource[];
 	let found = own;

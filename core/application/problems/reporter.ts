@@ -5,8 +5,8 @@
  *     ── my report ──────────────────────────▶
  *     ◀─ each member's state and report ──────
  *
- * A reporter exists only while the member has a problem, or its program follows the list. So a healthy cluster that
- * follows no list sends nothing. Nothing is written to flash.
+ * A reporter exists only while the member has a problem, or its program watches the cluster's list of problems. So
+ * a healthy cluster in which no program watches sends nothing. Nothing is written to flash.
  */
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
@@ -49,7 +49,7 @@ export function isSame(one: readonly Partial<Problem>[], other: readonly Partial
 /** A request that gives the leader this board's report to relay, and fetches the other members' reports. */
 export abstract class RelayRequest extends Request {
 	protected readonly runtime: Runtime;
-	/** Lets the leader tell this board from an earlier one with its id. */
+	/** Lets the leader tell this board from one that it has replaced, which had the same member id. */
 	private readonly incarnation = new Uint8Array(2);
 
 	constructor(runtime: Runtime) {
@@ -104,8 +104,8 @@ export class Reporter extends RelayRequest implements Activity {
 	}
 
 	problemReport(): Uint8Array {
-		// Omit the markers of faults that are still being debounced. They are SITE_CLEARED entries, which a computer that
-		// reads this report would show as alarms that are about to end.
+		// Omit the markers of faults that are still being debounced. They reuse the code SITE_CLEARED, so a computer that
+		// reads this report would show them as cleared alarms.
 		const shown = this.own.filter((one) => !isPendingMarker(one));
 		return encodeReport(shown, RECORD_BYTES_MAX);
 	}

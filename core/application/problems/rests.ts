@@ -34,9 +34,7 @@ class RestWatch {
 	private startedMs = 0;
 	/** When the job last moved to another board, or started or stopped on this board. */
 	private changedMs: number;
-	/**
-	 * When the output may last have been past its minimum off time on some board. Its wait to switch on counts from then.
-	 */
+	/** The start of the output's wait to switch on: the last time at which some board may have been free to run it. */
 	private freeMs: number;
 	private savedSteps: number;
 

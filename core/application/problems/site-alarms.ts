@@ -39,7 +39,10 @@ class SiteAlarm {
 	word: "SITE_RAISED" | "SITE_CLEARED" | undefined = undefined;
 	/** When the program last called `alarm` with this name. */
 	wordMs = 0;
-	/** The other boards' verdict on this alarm: SITE_RAISED if any reports that, else SITE_CLEARED, else SITE_HELD. */
+	/**
+	 * What the other boards report of this alarm. SITE_RAISED overrides SITE_CLEARED, which overrides SITE_HELD (active,
+	 * but neither raised nor cleared by that board).
+	 */
 	heard: string | undefined = undefined;
 	/** The modification revision of the alarm's key; 0 if the alarm is not stored. */
 	revision = 0;
@@ -118,8 +121,8 @@ export class SiteAlarms {
 			alarm.clearedMs = Infinity;
 		} else if (text === null) alarm.word = undefined;
 		else if (this.arePlain) this.forget(alarm);
-		// Until the board has loaded the store, the program reads undefined for every key. So a call that clears the alarm
-		// then does not prove that the alarm's cause is gone.
+		// Ignore a first call that clears the alarm before the store is loaded. The program then reads undefined for every
+		// key, so it may wrongly conclude that the cause is gone.
 		else if (isReady || alarm.word !== undefined) alarm.word = "SITE_CLEARED";
 		return true;
 	}
@@ -166,9 +169,9 @@ export class SiteAlarms {
 	private lookAtEach(own: readonly Finding[], isSure: boolean): Finding[] {
 		const { arePlain } = this;
 		if (!arePlain) this.advance(isSure, this.runtime.nowMs);
-		// A long report is truncated, so the entries that can raise or end an alarm come first. A cleared alarm that has a
-		// key comes last, because this board can end it alone by deleting the key. The rate limit can delay the deletion
-		// for hours, and meanwhile the entry must not displace the board's own problems.
+		// A long report is truncated, so order it by importance: raised alarms, cleared alarms that are not stored, the
+		// board's own problems, and the rest. A cleared alarm that is stored needs no report, because this board can end it
+		// by deleting its key.
 		const raised: Finding[] = [];
 		const cleared: Finding[] = [];
 		const rest: Finding[] = [];
@@ -196,8 +199,8 @@ export class SiteAlarms {
 		const { heard } = alarm;
 		const isRaised = alarm.word === "SITE_RAISED" || heard === "SITE_RAISED";
 		if (isRaised) alarm.isUnstored = alarm.revision === 0;
-		// This board cleared the alarm long ago, and another board still raises it. If the old clearing still counted, a
-		// restart of the other board would end the alarm.
+		// Forget that this board cleared the alarm, if that was long ago and another board still raises it. Otherwise the
+		// alarm would end as soon as that board restarts and its report disappears.
 		if (isRaised && isSure && alarm.word === "SITE_CLEARED" && nowMs >= alarm.wordMs + END_MS) alarm.word = undefined;
 		const isCleared = !isRaised && (alarm.word === "SITE_CLEARED" || heard === "SITE_CLEARED");
 		alarm.clearedMs = isCleared && isSure ? Math.min(alarm.clearedMs, nowMs) : Infinity;

@@ -7,8 +7,7 @@ import { BackgroundRequest } from "../background-request";
 import { Draft } from "../transaction";
 
 /**
- * The extra pause after a refused write. Even a refused write is a log entry that wears the flash, and any change to
- * the store would otherwise trigger a retry.
+ * The extra pause before a refused write is retried, because even a refused write is a log entry that wears the flash.
  */
 const REFUSED_MS = 10_000;
 

@@ -20,11 +20,11 @@ export class Attempt implements Activity {
 	private readonly lease: Lease;
 	private readonly leaseId: number;
 	private readonly noteKey: Uint8Array;
-	/** The time of the last event-loop turn in which the board could rely on its lease. */
+	/** The time of the last turn of the main loop in which the board could rely on its lease. */
 	private aliveMs: number;
 	/**
-	 * The time from the last event-loop turn with a valid lease to the next turn, which shows whether the program hung;
-	 * -1 while the lease is valid.
+	 * How long the main loop paused just before the lease was found lost; -1 while the lease is valid. A long pause means
+	 * that the program hung.
 	 */
 	private gapMs = -1;
 

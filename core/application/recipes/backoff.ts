@@ -13,8 +13,8 @@ import type { Note } from "../../client/keys";
 /** A queue item's first backoff, which doubles with each further failure. */
 const BACKOFF_MS_MIN = 1000;
 /**
- * The longest backoff. It exceeds the 5 minutes of uptime that reset a board's crash count, so an item that crashes a
- * board cannot keep it in safe mode.
+ * The longest backoff. It exceeds the 5 minutes of uptime that reset a board's crash count, so a queue item that
+ * crashes a board on each try cannot keep that board in safe mode.
  */
 const BACKOFF_MS_MAX = 320_000;
 /** On a board where a queue item has not failed, the item's backoff stops growing after this many failures. */
@@ -32,8 +32,8 @@ const HEAD_START_MS = 500;
  */
 const BUSY_MS_MAX = 3_600_000;
 /**
- * How long the board that made an item's last try has to report that an outage ended the try. After that, another board
- * sets the item aside as a dead letter.
+ * When an item has used up its tries, other boards wait this long before they set it aside as a dead letter. The board
+ * that tried last can meanwhile undo its failure, if an outage caused it.
  */
 const GRACE_MS = 30_000;
 
@@ -91,8 +91,8 @@ export function isFreeFor({ boards, failures }: Note, letter: string, { backoffF
  */
 export function delayOf({ boards, failures }: Note, letter: string, patience: Patience, busy: readonly string[]) {
 	if (failures >= patience.tries) return { delayMs: GRACE_MS, keepsOrder: false, awaits: -1 };
-	// A broken board fails fast and could use up an item's tries. So after half of them, wait for a busy board on which
-	// the item has not failed.
+	// A broken board fails fast and could use up an item's tries. So once half are used, leave the item to a board that
+	// has not failed it, even if that board is still busy with another item.
 	const awaits = 2 * failures < patience.tries ? -1 : busy.findIndex((other) => !boards.includes(other));
 	if (awaits >= 0) return { delayMs: BUSY_MS_MAX, keepsOrder: false, awaits };
 	const place = boards.includes(letter) ? boards.indexOf(letter) : boards.length;

@@ -16,8 +16,8 @@ import { adding, planUpdate } from "./values";
 /**
  * Changes that `Item.finish` makes in the same transaction in which it removes the item.
  *
- * There is room for four operations in profile A, and for twelve in M, F and L. A put takes one operation, and a
- * counter takes two.
+ * There is room for four operations in memory profile A, and for twelve in M, F and L. A put takes one operation, and
+ * a counter takes two.
  */
 export interface ItemChanges {
 	/** Counters to change: for each key, the whole number to add. */
@@ -73,7 +73,7 @@ export interface Terms extends Patience {
 	 * are forgotten.
 	 */
 	readonly usedMs: number;
-	/** How often the `Cluster` may have been closed. One more `close` cancels the requests for a taken queue item. */
+	/** Requests for a taken item are cancelled once the count of `Cluster.close` calls exceeds this number. */
 	readonly closings: number;
 }
 
@@ -141,7 +141,7 @@ export class Claim<Value> implements Item<Value> {
 			// RAM until the item is released.
 			const spare = await this.#receipts.spare(wait);
 			if (spare) holds = await this.#send(wait, note, spare).catch(ignoring("NO_SPACE"));
-			// A crash or an outage would lose a try that is counted only in RAM.
+			// If `tries` is a strict limit, fail instead, because a crash or an outage would lose a count kept in RAM.
 			if (holds === undefined && boundsDeliveries(this.#terms)) throw wait.error(NO_SPACE);
 			if (holds === undefined) this.#unstored = note;
 			holds ??= await this.#send(wait, { ...note, takes: 0 }, spare);
@@ -150,7 +150,8 @@ export class Claim<Value> implements Item<Value> {
 		wait.isInDoubt = false;
 		if (!isOwn) return false;
 		this.#attempt = new Attempt(this.#receipts, this.#terms.lease, this.#leaseId, this.#key(NOTE));
-		// With `countOutages`, end the `Attempt` now, because it would undo the count of a try that an outage interrupts.
+		// With `countOutages`, a try that an outage interrupts must stay counted. So disable the `Attempt`, which would
+		// undo that count.
 		if (this.#terms.countsOutages) this.#attempt.isOver = true;
 		else runtime.begin(this.#attempt);
 		return true;
@@ -248,14 +249,13 @@ export class Claim<Value> implements Item<Value> {
 		this.#leaseId = 0;
 	}
 
-	/** Moves the item to another key. That also works in a store that has no free key. */
+	/** Moves the item to another key, such as a dead letter's. That works even if all the store's key slots are used. */
 	async moveTo(wait: Wait, key: Uint8Array): Promise<void> {
 		const { item } = this.#offer;
 		const move = async (draft: Draft) => this.#receipts.tidy(wait, draft.remove(item.key).set(key, item.value));
 		const fenced = this.#draft().expect(this.#key(CLAIM), TARGET_LEASE, this.#leaseId);
-		// With the longest keys and values, the condition that this board still holds the claim does not fit into the
-		// request. Without that condition, a board that has lost its claim in an outage may set aside an item that another
-		// board has finished.
+		// If the request is too large, omit the check that this board still holds the claim. The risk is that, after an
+		// outage, it sets aside an item that another board has finished.
 		await move(fenced).catch((error) => ignoring("REQUEST_TOO_LARGE")(error) ?? move(this.#draft()));
 		this.abandon({ ...this.#offer.note, takes: 0 });
 	}
@@ -271,7 +271,7 @@ export class Claim<Value> implements Item<Value> {
 		return claim?.value.join() === this.#mark.join();
 	}
 
-	/** Adds the write of the item's note (its tries and expiry) to a draft, or its deletion if it has neither. */
+	/** Adds to a transaction the write of the item's note (tries and expiry), or its deletion if the note is empty. */
 	#noting(draft: Draft, note: Note): Draft {
 		if (note.takes === 0 && note.clock === "") return draft.remove(this.#key(NOTE));
 		return draft.set(this.#key(NOTE), bytesOf(noteText(note)));

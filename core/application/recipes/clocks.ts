@@ -12,7 +12,7 @@ import { type Report, reportOf } from "../member/report";
 import type { Runtime } from "../runtime";
 import { KeyRequest, Wait } from "../waiting";
 
-/** How many leaders' clocks a board remembers. */
+/** How many leaders' clock readings a board keeps, to tell when queue items expire. */
 const CLOCKS_MAX = 3;
 /** The timeout for reading the leader's clock. It is short, because the request goes to one member, which may have died. */
 const ANSWER_MS = 2000;
@@ -61,7 +61,7 @@ class Question extends KeyRequest<Reading | undefined> {
 
 export class Clocks {
 	private reports: Report[] = [];
-	/** The id of the leader's clock that was last requested for an item's expiry, so that each is requested only once. */
+	/** The id of the clock that `meet` last tried to read, so that a failed read is not repeated. */
 	private met = "";
 
 	/**
@@ -77,8 +77,8 @@ export class Clocks {
 	}
 
 	/**
-	 * Reads the clock by which an item expires, in the background. It is the leader's clock at the push, so it can no
-	 * longer be read once another member leads.
+	 * Reads the leader's clock in the background, if an item's expiry time refers to a clock that this board does not
+	 * know. That helps only while the leader is the same as at the item's push.
 	 */
 	meet({ clock }: Note, runtime: Runtime, key: Uint8Array): void {
 		if (clock === "" || clock === this.met || this.reports.some((one) => one.clock === clock)) return;

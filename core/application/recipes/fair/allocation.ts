@@ -44,8 +44,8 @@ export class Allocation {
 
 	/**
 	 * Divides the budget among the boards again, after the store has changed.
-	 * @returns an amount to which the board must first reduce its load, because the budget's capacity may have dipped
-	 * since the last call
+	 * @returns the amount to which the load must drop before it may rise again, in case the budget's capacity was lower
+	 * at some time since the last call; Infinity if it need not drop
 	 */
 	review(view: View, { name, position }: ClaimPlace, limits: readonly Limit[], totals: Totals): number {
 		const claims = readClaims(view, name, position, limits);

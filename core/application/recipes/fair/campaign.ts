@@ -102,7 +102,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	most: number;
 	private isLeaving = false;
 	private isReplaced: boolean;
-	/** Until when the board may use more than its safe amount, which is what it may use without a majority. */
+	/** Until when the load may draw more than its safe amount (the amount allowed even without a Raft majority). */
 	private trustedUntilMs = 0;
 	/** True while this share keeps the board's lease from being revoked, because its load relies on a reserved amount. */
 	private needsLease = false;
@@ -145,8 +145,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	override problem(): Finding | undefined {
 		if (this.terms.tolerance !== undefined && this.isOpen) this.watchMeter();
 		const found = this.totals.problem(this.allocation.freshUntilMs);
-		// Report a refused write rather than a stale capacity (STALE_TOTAL). A cluster with members of an older release
-		// (below SITE_LEVEL) does not list STALE_TOTAL, so it would show neither problem.
+		// Prefer a refused write to a stale capacity (STALE_TOTAL). Only one problem is returned, and cluster levels below
+		// SITE_LEVEL drop STALE_TOTAL, which would hide both.
 		return found?.code === "SHARE_TOTAL" ? found : (super.problem() ?? found);
 	}
 
@@ -195,7 +195,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		return amount;
 	}
 
-	/** The amount that this board's load may use without a majority. */
+	/** How much of the shared budget this board's load may draw even without a Raft majority. */
 	private get floor(): number {
 		if (!this.earlier?.isStopping) this.earlier = undefined;
 		return this.earlier ? 0 : Math.min(this.safeAmount, this.most);
@@ -213,8 +213,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		const { load, place } = this;
 		this.follow(nowMs);
 		if (this.outputs && this.startedMs > 0 && nowMs >= this.outputs.restedMs) load.rise(nowMs);
-		// Reset the delay for restarts only after the load has obeyed a lower limit or has run for long, because even a
-		// faulty load starts without an error.
+		// Reset the backoff for restarting a failed share only once the load has obeyed a lower limit or has run for long.
+		// A successful start proves nothing, because a faulty load starts too.
 		const isProven = load.settle(nowMs) || (this.startedMs > 0 && nowMs >= this.startedMs + PROVEN_MS);
 		if (isProven) this.succeed();
 		if (this.excess && nowMs >= this.excess.overflowsMs) this.bar(this.excess, nowMs);
@@ -233,7 +233,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	private follow(nowMs: number): void {
 		const { allocation, place } = this;
 		const { lease } = place;
-		// Never move the end of the reservation into the past, because the load's time to ramp down counts from it.
+		// If the board stops relying on its reserved amount, that takes effect now and not earlier, because the load's time
+		// to ramp down counts from that moment.
 		const endedMs = Math.min(this.trustedUntilMs, nowMs);
 		if (nowMs >= place.firstUntilMs) {
 			this.trustedUntilMs = endedMs;
@@ -247,7 +248,9 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		if (hasNews) this.lowerTo(bound, nowMs);
 	}
 
-	/** @returns `timeMs`, but at most `trustedUntilMs` if the load has more than it may use without a majority */
+	/**
+	 * @returns `timeMs`, capped at when the board's reservation ends, if the load's amount depends on that reservation
+	 */
 	private reliedUntilMs(timeMs: number): number {
 		return this.amount > this.safeAmount ? Math.min(timeMs, this.trustedUntilMs) : timeMs;
 	}

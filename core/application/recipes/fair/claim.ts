@@ -19,8 +19,8 @@ import type { Entry, View } from "../../view";
 import type { Claims, Limit, Waiter } from "./division";
 
 /**
- * A board may write its reserved amount this many times in a row, and then once in WRITE_MS. A late write is safe,
- * because it only makes a load wait longer for more.
+ * A board may write its reserved amount to the store this many times in a row, and then once per WRITE_MS. A late write
+ * is safe, because it only delays an increase of some load's amount.
  */
 const WRITES_AT_ONCE = 10;
 const WRITE_MS = 20_000;
@@ -60,7 +60,7 @@ interface Claimant {
 }
 
 export class ClaimPlace extends Place {
-	/** The `fairShare` whose reservation this queue key stores. Its constructor sets this field. */
+	/** The `fairShare` whose reservation this queue key stores. The constructor of `FairCampaign` sets this field. */
 	declare claimant: Claimant;
 	/** The revision of the last write of this board's reserved amount; Infinity until that write has succeeded. */
 	writtenRevision = Infinity;
