@@ -113,7 +113,7 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 
 	close(): void {
 		const { runtime } = this;
-		// Skip the final snapshot if no setting has changed, because a program may open and close `lastKnown` often.
+		// If only `lastKnown` closes, not the `Cluster`, and no setting has changed, skip the snapshot to spare the flash.
 		if (runtime.closings === this.closings && !this.saved.hasChanged) this.isOver = true;
 		this.endMs = Math.min(this.endMs, runtime.nowMs + CLOSING_MS);
 		runtime.host.wake();

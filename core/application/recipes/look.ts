@@ -22,7 +22,7 @@ export class Look {
 	found: Offer | Entry | undefined = undefined;
 	/** Of the items that the scan has passed because they are in backoff, the one with the fewest failures. */
 	delayed: Offer | undefined = undefined;
-	/** The values of the keys that mark items as taken, as far as the queue is scanned. Each names the item's board. */
+	/** The values of the claims that the scan has passed. Each names a board that is busy with an item. */
 	readonly marks: string[] = [];
 	/** The result of the scan depends on no key after this one. */
 	lastKey: Uint8Array | undefined = undefined;
@@ -42,7 +42,7 @@ export class Look {
 		this.rest = (view.scan?.(prefix) ?? view.entries(prefix))[Symbol.iterator]();
 	}
 
-	/** @returns false if the scan has used up this turn's work budget, and must continue in the next turn */
+	/** @returns false if the scan has paused to keep this turn of the main loop short, and must be continued */
 	advance(): boolean {
 		for (let step = this.rest.next(); !step.done; step = this.rest.next()) {
 			const entry = step.value;
@@ -72,8 +72,8 @@ export class Look {
 		const stored = this.view.get(keyOf(item.key, NOTE));
 		// Ignore a try counter that is older than the item, because an earlier item with the same key has left it.
 		let note = noteOf(stored && stored.modRevision >= item.createRevision ? stored.value : undefined);
-		// Count every delivery of the item as a failed try, because a board without the option `countOutages` does not
-		// count a try that an outage has interrupted.
+		// This board's option `countOutages` limits an item's deliveries. The stored `failures` may lack tries that an
+		// outage interrupted on boards without the option, so use the number of deliveries (`takes`) instead.
 		if (boundsDeliveries(this.patience)) note = { ...note, failures: note.takes };
 		const offer = { item, note, noteRevision: stored?.modRevision ?? 0 };
 		if (isFreeFor(note, letterOf(this.receipts.runtime.host.id), this.patience)) this.found = offer;

@@ -90,8 +90,8 @@ class Gatherer implements Activity, PulseCounter {
 	}
 
 	/**
-	 * Asks for a write of all pulses so far. A write that is under way may lack the latest pulses, so another must
-	 * follow.
+	 * Asks for a write of all pulses so far. A write that is already under way may lack some, so it does not count.
+	 * @returns the value that `writes` will have when the requested write has ended
 	 */
 	private hurry(): number {
 		this.wantedWrites = this.writes + (this.dueMs === Infinity ? 2 : 1);

@@ -51,14 +51,14 @@ const KEY_BYTES = 48;
  */
 const TIGHT_ITEMS = 16;
 /**
- * A push into a nearly full store requires that no concurrent push has created an item key within this many revisions
- * of its own. With three keys for each item, that range stays below the 256 keys that one command may compare in
- * profile F.
+ * Item keys are named after revisions. A push into a nearly full store checks the keys within this many revisions of
+ * its own for a concurrent push. At three keys per item, that stays below the 256 keys that one command may compare in
+ * memory profile F.
  */
 const GUARD_REVISIONS = 40;
 /**
- * The most bytes of keys and values that fit into a push that is conditional on no concurrent push, in profile A with
- * revisions of 48 bits.
+ * The most bytes of keys and values in a push that also checks for concurrent pushes. It is what fits into one request
+ * in memory profile A, with revisions of 48 bits.
  */
 const GUARDED_BYTES_MAX = 397;
 /** The most bytes that an item's expiry time adds to the request of a push, besides a copy of the item's key. */
@@ -78,7 +78,7 @@ export interface QueueOptions {
 	/**
 	 * How long it takes until the item of a dead board returns to the queue: 3 to 300, by default 5.
 	 *
-	 * A queue has no option `exact`, so the item returns after 4.8 s at the earliest.
+	 * Even with 3 or 4, the item returns after 4.8 s at the earliest.
 	 */
 	readonly seconds?: number;
 	/**
@@ -108,7 +108,9 @@ export interface WorkOptions {
 	readonly timeoutMs?: number;
 }
 
-/** Holds the lease of `take` until the `Cluster` is closed, because a new lease for each item would cost two more writes. */
+/**
+ * Keeps one lease for the calls of `take` until the `Cluster` is closed. A lease per item would cost two more writes.
+ */
 class LeaseHolder implements Activity {
 	isOver = false;
 	readonly lease: Lease;
@@ -184,7 +186,7 @@ class Push extends Queued<void> {
 			const key = keyOf(prefix, sortable(revision));
 			if (key.length + CLAIM.length > report.keyBytes) throw this.error(KEY_TOO_LARGE);
 			const room = Math.min(report.freeKeys / keys, report.freeBytes / size);
-			// A store with fewer keys than the capacity cannot have a full queue.
+			// The queue cannot be full if the whole store has fewer keys in use than the queue may have items.
 			const isSmall = report.freeKeys < Infinity && report.keys - report.freeKeys < this.capacity;
 			if ((room < 1 || !isSmall) && !(await this.hasRoom(revision, room >= 1))) continue;
 			if (expires) draft.set(keyOf(key, NOTE), bytesOf(noteText(expiringNote(report, expiresMs - runtime.nowMs))));
@@ -206,14 +208,14 @@ class Push extends Queued<void> {
 	 * would download them all.
 	 * @param revision any revision that the store has had before this call
 	 * @param fits true if the store has room for the new item
-	 * @returns false if it has first removed an expired item, and must be called again
+	 * @returns false if there was no room and an expired item was removed, so the caller must check again
 	 * @throws ClusterError NO_SPACE
 	 */
 	private async hasRoom(revision: number, fits: boolean): Promise<boolean> {
 		const { prefix, receipts } = this.taker;
 		const { clocks } = receipts;
-		// The key count includes bookkeeping keys. The listing subtracts each one that it finds, and stops as soon as the
-		// remainder is below the capacity.
+		// `itemsMax` is an upper bound for the number of items. It starts as the count of all the queue's keys, and the
+		// listing below subtracts those that are not items.
 		let itemsMax = fits && !this.runtime.side.isMember ? await this.count(prefix) : Infinity;
 		const isBelow = () => itemsMax < this.capacity;
 		let items = 0;

@@ -36,10 +36,9 @@ const SWEEPABLE = "~";
 /** The upper bound of the random backoff after repeated conflicts. */
 const BACKOFF_MS = 250;
 /**
- * The kinds of writers, told apart by the suffix of their receipts' keys: members, client boards, and processes on
- * computers, whose ids are long. The receipts of one kind under one prefix may take the fraction `part` of the store's
- * keys. That is generous, because a writer that has ended cannot be told from one that still needs its receipt to
- * settle a lost answer.
+ * The kinds of writers: members, client boards, and processes on computers. `pattern` matches the id at the end of
+ * their receipts' keys. `part` is the fraction of the store's keys that their receipts may take under one prefix. It is
+ * generous, because deleting the receipt of a live writer can leave the outcome of its write unknown.
  */
 const KINDS = Object.freeze([
 	Object.freeze({ pattern: "/\\d+$", part: 0 }),
@@ -47,8 +46,8 @@ const KINDS = Object.freeze([
 	Object.freeze({ pattern: "/c\\d{6,}$", part: 1 / 4 }),
 ]);
 /**
- * How many receipts (idempotency records) each kind of writer may always keep. This is also the maximum while the store
- * has at most this many free keys.
+ * The least quota of receipts (idempotency records) for each kind of writer, such as client boards. A nearly full
+ * store, with at most this many free keys, allows only this quota.
  */
 const RECEIPTS_MIN = 8;
 /** The most receipts (idempotency records) that client boards, or processes on computers, keep in any store. */
@@ -149,7 +148,7 @@ export class Receipts {
 		this.runtime.host.wake();
 	}
 
-	/** Runs a function after the board's earlier writes. */
+	/** Runs `act` once this board's earlier writes have ended. */
 	async inTurn<Result>(wait: Wait, act: () => Promise<Result>): Promise<Result> {
 		try {
 			await this.enter(wait);
@@ -185,9 +184,8 @@ export class Receipts {
 				await this.sweep(wait);
 				receipt = (await this.mark(wait, receipt, SWEEPABLE)) ?? (await wait.read(key));
 			}
-			// In a full store, this board's receipt (idempotency record) may not exist until this write frees room. The write
-			// then requires that the receipt is missing. Deleting the receipt would let a duplicate succeed, so do not mark
-			// it as deletable.
+			// A full store may have had no room to create this board's receipt (idempotency record). Only the condition that
+			// the receipt is missing then stops a duplicate of this write, so other writers must not delete the receipt.
 			const text = receipt || holdsOnce ? SWEEPABLE + stamp : stamp;
 			if (!holdsOnce) draft.expect(key, TARGET_MOD_REVISION, receipt?.modRevision ?? 0);
 			draft.set(key, bytesOf(text));
@@ -205,7 +203,7 @@ export class Receipts {
 			}
 			if (wait.isInDoubt || !receipt || !isContested) receipt = await this.reread(wait, receipt, stamp);
 			tickets.lostMs = runtime.nowMs;
-			// A second conflict means that the other writer does not take turns, so back off for a random time.
+			// A second conflict shows that the other writer ignores this board's request to go first, so back off randomly.
 			if (++losses > 1) await wait.pause(entropy.random32() % BACKOFF_MS).catch(() => {});
 		}
 		return result;

@@ -8,10 +8,7 @@
  * the error of an age stays below 10 %.
  */
 const GAP_SHARE = 0.075;
-/**
- * How many samples of the store's revision the table holds. Old samples are thinned out until every two span at least
- * GAP_SHARE of their age, which leaves at most 480 after ten years.
- */
+/** How many samples of the store's revision the table holds. After thinning, ten years need at most 480 samples. */
 const MARKS = 512;
 /** The unit of the stored times. A 32-bit count of this unit overflows after 34 years. */
 const UNIT_MS = 250;

@@ -131,8 +131,8 @@ export class Taker {
 		const { item, note } = delayed;
 		const busy = marks.map((mark) => letterOf(boardOf(mark)));
 		const { awaits, delayMs, keepsOrder } = delayOf(note, letterOf(runtime.host.id), terms, busy);
-		// If the queue item's retry is reserved for a board that is busy with another item, restart the backoff when that
-		// board becomes free, so that it can claim the item first.
+		// `subject` includes the claim of the busy board, if any, for which this item waits. When that board finishes its
+		// other item, `subject` changes and this board's backoff restarts, so that board can claim first.
 		const subject = `${item.createRevision} ${note.takes} ${marks[awaits]}`;
 		if (this.waiting?.subject !== subject) this.waiting = { subject, sinceMs: runtime.nowMs };
 		const dueMs = this.waiting.sinceMs + delayMs;
@@ -142,7 +142,10 @@ export class Taker {
 		return { choice: keepsOrder ? undefined : found, dueMs };
 	}
 
-	/** Tries to claim a queue item. @returns the claim if the program may work on the item now, otherwise a boolean */
+	/**
+	 * Tries to claim a queue item.
+	 * @returns the claim if the program may work on the item now; otherwise true or false, which both mean no item
+	 */
 	private async claim(wait: Wait, offer: Offer, terms: Terms): Promise<AnyClaim | boolean> {
 		const { prefix, receipts } = this;
 		const { clocks, runtime } = receipts;

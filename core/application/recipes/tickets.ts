@@ -34,9 +34,9 @@ export function ticketFor(keys: readonly Uint8Array[]): string {
 }
 
 /**
- * Lists the prefixes under which other writers of a key may keep their receipts, and so their tickets. A client that is
- * limited to a prefix keeps its receipt there. That prefix is unknown, but it must begin the key. So for `a/b/count`,
- * the list has `a/receipt/` and `a/b/receipt/`, besides the prefixes of the members, of unlimited clients and of this board.
+ * Lists the prefixes to search for tickets (requests to write next) for a key. A client that is limited to a prefix
+ * keeps its ticket there, and that prefix must begin the key. So `a/b/count` gives `a/receipt/` and `a/b/receipt/`,
+ * besides the prefixes that members, unlimited clients and this board use.
  */
 function foldersOf(key: Uint8Array, ownPrefix: string): Uint8Array[] {
 	const prefixes = [...new Set([ownPrefix, OWN_PREFIX, ""])].map((prefix) => bytesOf(prefix));
@@ -56,7 +56,7 @@ export class Tickets {
 		return nowMs < this.lostMs + RECENT_MS;
 	}
 
-	/** If this board has recently lost a write conflict, treats the conflict as if it had happened just now. */
+	/** If this board has recently lost a write conflict, restarts the time for which that loss counts as recent. */
 	prolong(nowMs: number): void {
 		if (this.hasLost(nowMs)) this.lostMs = nowMs;
 	}

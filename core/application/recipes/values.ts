@@ -227,8 +227,8 @@ class Additions extends Change<number> {
 	}
 
 	private remove(count: number): Additions["calls"] {
-		// Count the finished `add` calls as pending a moment longer. Their callers may add again at once, and only a board
-		// with several pending calls asks in advance for priority over other writers (tickets.ts).
+		// Count the finished `add` calls as pending until their callers have had the chance to add again. A board with only
+		// one pending call must lose a conflict before it asks to write first (tickets.ts).
 		void Promise.resolve().then(() => this.receipts.dismiss(count));
 		return this.calls.splice(0, count);
 	}

@@ -3,7 +3,7 @@
 /** By member id: the part of the shared budget that the board may always use, even without a majority. */
 export type SafeAmounts = Readonly<Record<number, number>>;
 
-/** One thing that can be overloaded, such as a phase. */
+/** One part of a shared budget that can be overloaded, such as one phase of a mains supply. */
 export interface Limit {
 	/** The limit's name in the option `limits`, such as "L1"; "" for a budget without that option. */
 	readonly name: string;
@@ -29,9 +29,7 @@ export interface Waiter {
 export interface Claims {
 	/** The boards that ask for a part of the budget with `fairShare`, in the order in which they asked. */
 	readonly waiters: readonly Waiter[];
-	/**
-	 * How much of the budget older calls of `share` (not `fairShare`) hold; Infinity if a key's value cannot be parsed.
-	 */
+	/** The part of the budget that earlier callers of the plain `share` hold; Infinity if an amount is unreadable. */
 	readonly foreign: number;
 }
 
@@ -73,8 +71,8 @@ export class Division {
 	}
 
 	/**
-	 * @returns a limit's capacity minus what the other boards have reserved in the queue. The amounts in the option
-	 * `safe`, and values that cannot be parsed, are not subtracted
+	 * @returns the capacity of a limit, such as a phase, minus the other boards' reservations. It ignores unreadable
+	 * reservations, and the amounts that the option `safe` guarantees
 	 */
 	roomOf(own: Waiter, limit: Limit): number {
 		const { foreign, waiters } = this.claims;

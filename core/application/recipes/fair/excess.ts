@@ -21,7 +21,7 @@ export class Excess implements ProblemSource, Finding {
 	readonly code = "LOAD_EXCEEDS";
 	readonly name: string;
 	text = "";
-	/** When the problem LOAD_EXCEEDS clears, and the length of the load's lockout is reset. */
+	/** When the problem LOAD_EXCEEDS clears. A load that draws too much after that gets the shortest lockout again. */
 	untilMs = 0;
 	/** When the load will have drawn too much for too long; Infinity while it stays within its limit. */
 	overflowsMs = Infinity;

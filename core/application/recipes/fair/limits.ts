@@ -19,7 +19,7 @@ interface SiteOptions extends LimitOptions {
 	readonly limits?: Readonly<Record<string, LimitOptions>>;
 }
 
-/** @returns the words that name a limit in an error */
+/** @returns a phrase for an error message, such as " on L1"; "" if the limit has no name */
 function where(name: string): string {
 	return name && ` on ${name}`;
 }

@@ -41,15 +41,15 @@ export class Load {
 		return this.steps.length > 0;
 	}
 
-	/** The most that the load may be using. */
+	/** The most that the load may be drawing: its allowed draw before any unconfirmed reductions. */
 	get used(): number {
 		return this.isFalling ? this.steps[0].from : this.amount;
 	}
 
 	/**
-	 * Checks the measured consumption against the amount that the load may use, plus the tolerance. Just after that
-	 * amount was reduced, three tolerances are allowed: the reading that confirmed the reduction may have been one too
-	 * high, and the meter may have read one too low then, and one too high now.
+	 * Compares the last reading with the load's allowed draw plus `tolerance`, the meter's error. Just after a reduction
+	 * the margin is tripled: the reading that confirmed it may have used the margin, and the meter may have erred low
+	 * then and high now.
 	 * @returns true if the reading is too high, or is no number
 	 */
 	readsTooHigh(nowMs: number): boolean {
@@ -72,7 +72,7 @@ export class Load {
 		this.measured = Infinity;
 	}
 
-	/** Notes that the load may begin to draw more, because its amount has risen or its contactor closes. */
+	/** Notes that the load may begin to draw more, because its allowed draw has risen or its contactor closes. */
 	rise(nowMs: number): void {
 		this.risesUntilMs = nowMs + this.followMs - CONFIRMING_MS;
 	}

@@ -99,7 +99,7 @@ export interface FairShare extends Pick<Job, "output"> {
 	confirm(used: number): void;
 	/** Changes the most that this board asks for, as when a car is nearly full. */
 	ask(most: number): void;
-	/** Lowers the amount to 0, and leaves the queue when that is confirmed, or after `followSeconds`. */
+	/** Lowers the amount to 0. The board gives up its share once `confirm` reports 0, or after `followSeconds`. */
 	close(): void;
 }
 

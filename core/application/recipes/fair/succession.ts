@@ -26,8 +26,8 @@ export function isReplaced({ memos, node }: Host, before: boolean): boolean {
 	const { configuration } = raft;
 	const slot = configuration.slotOf(journal.id);
 	const hasSuccessor = slot !== NOBODY && configuration.incarnations[slot] > journal.incarnation;
-	// If the board that replaces this one is a voter, an earlier configuration has added it as a learner, and that
-	// configuration must be committed.
+	// The replacement counts only once it is committed. A successor that is already a voter proves that, because it is
+	// promoted only after the configuration that added it as a learner is committed.
 	const isProven = hasSuccessor && (before || configuration.isVoter(slot) || raft.commitIndex >= configuration.index);
 	if (isProven !== before) memos?.write(SETTING, isProven ? "1" : "");
 	return isProven;

@@ -77,7 +77,7 @@ export class Totals {
 		return changed.map(({ modRevision }) => this.totalsOf(keysAt(modRevision)));
 	}
 
-	/** When the first of the capacities that limit this board, as last read from the store, exceeds `maxAgeMs` in age. */
+	/** The earliest time at which a stored capacity that applies to this board becomes older than `maxAgeMs`. */
 	get freshUntilMs(): number {
 		const { limits, uses } = this.terms;
 		return Math.min(...uses.map((limit) => this.expiryOf(limit, this.seen[limits.indexOf(limit)].modRevision)));
@@ -93,9 +93,9 @@ export class Totals {
 	}
 
 	/**
-	 * Finds a stored capacity that is too old. It reads the store, because the cached values are not updated while this
-	 * board is outside the budget's queue.
-	 * @param sinceMs when the board began to track ages. The meter gets `maxAgeMs` from then for its first write
+	 * Finds a stored capacity, such as a meter's value, that is too old. It reads the store, because `seen` is updated
+	 * only while this board asks for a share.
+	 * @param sinceMs when the board began to track ages. No problem is reported until `maxAgeMs` after that
 	 */
 	private staleness(sinceMs: number): Finding | undefined {
 		const { nowMs, side } = this.runtime;
@@ -103,7 +103,8 @@ export class Totals {
 			const key = totalKey(this.name, limit.name);
 			const revision = side.local()?.find(key)?.modRevision ?? 0;
 			if (nowMs < this.expiryOf(limit, revision)) continue;
-			// Restart the delay of STALE_TOTAL, so that this problem does not count as cleared before the meter writes again.
+			// Mark the problem STALE_TOTAL as undecided, so that it does not count as cleared before the key is written
+			// again.
 			noteLasting(this.runtime, "STALE_TOTAL", "", "", Infinity);
 			if (nowMs < sinceMs + limit.maxAgeMs) continue;
 			return { code: "STALE_TOTAL", name: textOf(this.name), text: `no fresh value in ${textOf(key)}` };
