@@ -36,7 +36,7 @@ export abstract class BackgroundRequest extends Request {
 	private changes = 0;
 	/** Why the last request was refused; DONE if it was not. */
 	refusal = DONE;
-	/** Only on a client: the backoff before this request is repeated. */
+	/** The backoff before a refused request is repeated. Only a client board, which is not a member, uses it. */
 	declare private backoffMs?: number;
 
 	constructor(runtime: Runtime) {
@@ -68,8 +68,8 @@ export abstract class BackgroundRequest extends Request {
 		if (nowMs < this.dueMs) return this.dueMs;
 		const changes = side.changes === NO_STATE ? this.changes : side.changes;
 		const isInVain = side.isMember && this.refusal !== DONE && changes === this.changes;
-		// Retry a refused request after a while even if the store has not changed. The session table may have been full,
-		// and idle sessions become evictable as the Raft log grows, even without a change to the store.
+		// Retry a refused request after a minute even if the store has not changed, because a full session table can gain
+		// room without such a change.
 		if (isInVain && nowMs < this.dueMs + REFUSED_PAUSE_MS_MAX) return Infinity;
 		this.changes = changes;
 		this.isUnderWay = true;

@@ -10,8 +10,8 @@ import { BUSY, DONE, NO_LEADER, SESSION_LIMIT } from "../reasons";
 import type { Route } from "./host";
 
 /**
- * The pause before another attempt to open a session while the cluster's session table is full. It can be short,
- * because each refusal is a log entry, and idle sessions become evictable as the log grows (core/store/sessions.ts).
+ * The pause before another attempt to open a session while the cluster's session table is full. Frequent attempts help:
+ * each adds a log entry, and idle sessions become evictable as the log grows (core/store/sessions.ts).
  */
 const SESSION_PAUSE_MS = 50;
 

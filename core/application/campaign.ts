@@ -302,8 +302,8 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	}
 
 	/**
-	 * Calls `onStart`, and records its success or failure, unless the job has stopped or has got another fencing token in
-	 * the meantime.
+	 * Calls `onStart` and records its success or failure. The result is ignored if the job has stopped or has got another
+	 * fencing token in the meantime.
 	 */
 	protected announce(token: number): void {
 		const onEnd = (hasSucceeded: boolean, error?: unknown) => {

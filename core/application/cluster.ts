@@ -40,7 +40,8 @@ export interface PutOptions extends CallOptions {
 	/** Lets the key live only as long as this board. */
 	readonly ephemeral?: boolean;
 	/**
-	 * With `false`, an ephemeral key that somebody has deleted returns only after an outage has ended the board's lease.
+	 * With `false`, the board does not write an ephemeral key again when somebody deletes it. It still does so after an
+	 * outage has ended the board's lease.
 	 */
 	readonly restore?: boolean;
 	/**

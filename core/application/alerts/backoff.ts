@@ -1,9 +1,9 @@
 /**
- * Paces a board's posts while they fail. Each post gets its first try at once, because the server may be back, or may only
- * dislike another post. Of the posts that have failed, one is retried after each pause.
+ * Paces a board's posts while they fail. A new post is tried at once, because the server may be back, or may have
+ * refused only the earlier posts. Of the posts that have failed, one is retried after each pause.
  *
- * Boards that reach a failing server take turns, because it may notify the owner of each try despite the error. They
- * need no message for that: all of them count the pauses from the moment at which their group has last changed.
+ * Boards that reach a failing server take turns at retrying, because it may notify the owner of each try despite the
+ * error. To stay in step without messages, they all restart their backoff when the number of such boards changes.
  */
 import { doubled } from "../background-request";
 

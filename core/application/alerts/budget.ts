@@ -1,5 +1,5 @@
 /**
- * Limits the delivered posts of the whole site, because ntfy.sh refuses all after 250 a day. A post may go if one of these
+ * Limits the delivered posts of the whole site, because ntfy.sh accepts only 250 a day. A post may go if one of these
  * token buckets has a token for it:
  *
  *   bucket    tokens     gains one every   is for
@@ -8,8 +8,8 @@
  *   quotas    3 × 12     40 minutes        the begins, reminders and ends of the program's alarms
  *
  * A begin is the first post about a problem, and it is news if no board has posted that code and name (its subject).
- * The first two buckets allow 212 posts a day. A quota adds no tokens, but lets a post borrow from the common bucket.
- * While the store records no posts, each member may send its own copy, so the quotas gain more slowly.
+ * The first two buckets allow 212 posts a day. A post that only its quota allows puts the common bucket into debt.
+ * While the store records no posts, each member may send its own copy, so the quotas refill more slowly.
  */
 import { crc32c } from "../../bytes";
 import { countedBytes } from "../../text/problem-report";
@@ -23,11 +23,11 @@ const RESERVE_PAUSE_MS = 7_200_000;
 const QUOTA = 12;
 const QUOTA_PAUSE_MS = 2_400_000;
 /**
- * The largest factor by which the refill of the alarms' token buckets is slowed. Each bucket then gains twelve tokens a
- * day, enough for ten alarms.
+ * While each member may send its own copy of a post, the token buckets of the program's alarms refill more slowly, but
+ * by at most this factor. Each bucket then still gains twelve tokens a day.
  */
 const SLOWDOWN_MAX = 3;
-/** How many problems a cut-off board must be able to post: its 16 alarms, and its lack of a majority. */
+/** How many problems a cut-off board must be able to post: the maximum of 16 alarms, plus NO_MAJORITY. */
 const OWN_PROBLEMS = 17;
 
 /**
@@ -66,7 +66,10 @@ export class Budget {
 	 * because each member may then send its own copy.
 	 */
 	cost = 1;
-	/** The number of delivered posts that the store has not recorded yet, and that have cost only one token each. */
+	/**
+	 * How many delivered posts the store has not recorded yet. Each has cost one token, and `raiseCost` charges it again
+	 * for the copies that other members may send.
+	 */
 	unrecorded = 0;
 
 	get saved(): SavedBudget {
@@ -130,8 +133,8 @@ export class Budget {
 	}
 
 	/**
-	 * @param hasQuota true if alarms have token buckets of their own. A returning alarm then counts as a new problem
-	 * while its bucket has tokens. Without such buckets, it does so only if `isFirstReturn`
+	 * @param hasQuota true if the program's alarms have token buckets of their own
+	 * @param isFirstReturn true gives the post the priority of a new problem; ignored with `hasQuota`
 	 * @returns the earliest time at which an alarm that has ended and returned can be posted again
 	 */
 	recurrenceMs(hasQuota: boolean, isFirstReturn: boolean): number {

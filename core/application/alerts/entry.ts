@@ -8,9 +8,9 @@
  *    │                │         close             ▼
  *    UNCERTAIN ───────┘ ◀── from each state ──  SEEN
  *
- * In the state UNCERTAIN, the owner's last message may be a begin or an end. So the begin is due if the problem is active,
- * and otherwise the end. The store has that state before an end is posted, so SENT never hides a problem that has returned
- * after its sender has died.
+ * In the state UNCERTAIN, the owner's last message may be a begin or an end. So a begin is due if the problem is
+ * active, and otherwise an end. A board stores UNCERTAIN before it posts an end. If it dies right after that post, the
+ * other boards therefore still post the problem when it returns.
  */
 import type { Problem } from "../../wire/problems";
 
@@ -133,9 +133,9 @@ export class Entry {
 	}
 
 	/**
-	 * Forgets a sent reminder that the store has not recorded, because the problem may have ended and returned during an
-	 * outage, and then needs a new reminder. Call it when the store's record of posts has changed, but not for this
-	 * problem.
+	 * Makes a reminder due again if the store has not recorded it within RECORDING_MS. This board was then probably cut
+	 * off, and may have missed that the problem ended and returned. Call it when the store's record of posts has changed,
+	 * but not for this problem.
 	 */
 	dropOutdatedReminder(nowMs: number): void {
 		const { recorded, sentMs = 0, state } = this;

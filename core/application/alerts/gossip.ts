@@ -1,7 +1,7 @@
 /**
  * Tells the other boards of posts that the store cannot record, so that they do not each send a copy. The leader passes
- * the news on as it does the problems, from cluster level 7 on. Each post is one line of text in the format of
- * shards.ts, newest first, and "-" says that a problem's end has been posted:
+ * these reports on, from cluster level 7 on. A report has one line of text per post, newest first, in the format of
+ * shards.ts. In addition, "-" says that a problem's end has been posted:
  *
  *   -2 ALARM cellar
  *   +3 NO_ANSWER
@@ -23,11 +23,11 @@ import type { Ledger } from "./ledger";
 
 const ENDED = "-";
 /**
- * How long a board keeps reporting a post to the leader, which may pass it on for 12 s more. Together that is less than
- * a problem needs to count as ended (END_MS), so the report is never applied to the problem's next occurrence.
+ * How long a board keeps reporting a post to the leader. Together with the 12 s for which the leader relays a report,
+ * it must stay below END_MS, or the report could be applied to the problem's next occurrence.
  */
 const LINE_MS = 10_000;
-/** The most posts that a board keeps to report, which is more than fit into its request to the leader. */
+/** The most posts that a board keeps to report. One request to the leader cannot carry that many anyway. */
 const LINES_MAX = 30;
 
 interface Line {
@@ -73,8 +73,8 @@ export class Gossip extends RelayRequest {
 	}
 
 	/**
-	 * True if this board has posts to report to the others. While a post costs only one rate-limit token, the store is
-	 * recording posts, so no report is needed.
+	 * True if this board has posts to report to the others because the store cannot record them. A `budget.cost` above 1
+	 * indicates that state of the store.
 	 */
 	private get hasNews(): boolean {
 		return this.own.length > 0 && this.ledger.budget.cost > 1;

@@ -1,13 +1,13 @@
 /**
- * Compares the active problems with those that have been posted, and says which post is due. There is no sender that could
- * die: all boards keep a ledger, and share it through the store (shards.ts), or through the leader if the store is full
- * (gossip.ts). These rules hold:
+ * Compares the active problems with those that have been posted, and says which post is due. Every board keeps this
+ * ledger, so that any board can post. The boards share it through the store (shards.ts), or through the leader if the
+ * store is full (gossip.ts). These rules hold:
  *
- * 1. An occurrence has a begin, an end, and perhaps an acknowledgement, whether or not its posts are delivered (entry.ts).
- *    Only a problem that flaps faster than the budget allows, and that nobody has seen, stays one occurrence.
- * 2. Only delivered posts take tokens (budget.ts). Failed ones are paced by the backoff, which one success ends (backoff.ts).
+ * 1. A problem that ends and returns is a new occurrence, whether or not its posts were delivered (entry.ts). It stays
+ *    one occurrence only if it flaps faster than the rate limit allows, and the owner has not acknowledged it.
+ * 2. Only delivered posts take rate-limit tokens (budget.ts). Failed posts back off until one succeeds (backoff.ts).
  * 3. The last tokens are kept for a problem's first post, and the reserve bucket for problems that no board has posted.
- * 4. From level 7 on, the program's alarms have quotas that Balsa's own problems cannot use.
+ * 4. From cluster level 7 on, the program's alarms have token buckets that Balsa's own problems cannot use.
  */
 import { type Problem, THE_SITE } from "../../wire/problems";
 import { Backoff } from "./backoff";
@@ -96,7 +96,7 @@ export class Ledger {
 		}
 	}
 
-	/** Takes over another board's report of what it has posted about a problem (gossip.ts). */
+	/** Applies another board's report of what it has posted about a problem (gossip.ts). */
 	hear(id: string, state: State, nowMs: number): void {
 		this.adopt(this.entryOf(id), state, false, nowMs);
 	}
@@ -155,8 +155,8 @@ export class Ledger {
 	}
 
 	/**
-	 * Marks the problems that have just ended or returned, so that they are posted again. Call it when this board has
-	 * lost contact with the majority, which may then post a problem's end without knowing that it has returned.
+	 * Makes the posted problems that have just ended or returned due for another post. Call it when this board is cut off
+	 * from the majority, because the other boards may then announce the end of a problem that is active again.
 	 */
 	closeUnconfirmed(id: number, nowMs: number): void {
 		for (const entry of this.entries) {
@@ -181,8 +181,8 @@ export class Ledger {
 	}
 
 	/**
-	 * @returns when the rate limit allows the entry's post. Retries are exempt while the board has raised its "cannot
-	 * post" alarm, because only a delivered post clears that alarm
+	 * @returns when the rate limit allows the entry's post. Once posts keep failing, retries are exempt, so that a
+	 * successful retry can clear the board's "cannot post" alarm
 	 */
 	private freeMs(entry: Entry, rank: number): number {
 		return entry.failed && this.backoff.isFailing ? 0 : this.budget.freeMs(rank, this.hasQuota(entry));
@@ -258,8 +258,8 @@ export class Ledger {
 		const { budget } = this;
 		this.current = undefined;
 		if (!mayHaveArrived(outcome)) this.unanswered = undefined;
-		// If no URL is set, a problem's first post waits for one, while reminders and ends count as delivered. They still
-		// take tokens, because every post that counts as delivered is recorded in the store, which wears the flash.
+		// Without a URL, a problem's first post fails and is retried, but a reminder or an end counts as delivered. Such a
+		// post is still rate-limited, because recording it in the store wears the flash.
 		if (!isDelivered(outcome) && (outcome !== NO_URL || kind === "begin"))
 			return this.fail(entry, kind, outcome, nowMs);
 		const needsLine = isDelivered(outcome) && entry.recorded === UNSENT;

@@ -1,13 +1,13 @@
 /**
  * The keys through which the boards and `balsa alerts` work together.
  *
- *   balsa/alerts/url/problems   a sealed URL (core/secure/sealed-note.ts)
- *   balsa/alerts/url/alive      the same for the sign of life
- *   balsa/alerts/trial          "problems" or "alive" asks for a trial message; "2 200" says that board 2 got status 200
+ *   balsa/alerts/url/problems   the encrypted URL for problems (core/secure/sealed-note.ts)
+ *   balsa/alerts/url/alive      the encrypted URL for heartbeats
+ *   balsa/alerts/trial          "problems" or "alive" asks for a test message; "2 200" says that board 2 got status 200
  *   balsa/alerts/posted         the problems that have been posted (shards.ts)
  *   balsa/alerts/site/NAME      the text of an alarm of the site (../problems/site-alarms.ts)
  *
- * The store brings the URLs to each member, also to one that joins later. Only a holder of the cluster key can open them.
+ * The store brings the URLs to each member, also to one that joins later. Decrypting them takes the cluster key.
  */
 
 import { textFrom } from "../../bytes";

@@ -15,7 +15,10 @@ const CLOCK_MS = 60_000;
 const ENTRIES_MAX = 12;
 const EMPTY = "[[0,0,[],1],[]]";
 
-/** The alert state that survives a restart, as JSON. `sentMs` is 0 for a post that the store has not recorded. */
+/**
+ * The alert state that survives a restart, as JSON. An entry's `sentMs` is the time of the problem's last post, or 0 if
+ * the store has not recorded the problem.
+ */
 type Saved = [budget: SavedBudget, entries: [id: string, sentMs: number][], ...Partial<Unanswered>];
 
 export class SavedAlertState {

@@ -1,6 +1,6 @@
 /**
- * Posts the problems of the site, and a sign of life. Each member runs a sender, and they take turns: a board leaves each
- * post for a while to every living member with a lower id. The board that posts it notes that in the store (shards.ts).
+ * Posts the problems of the site, and a heartbeat. Every member runs a sender. To avoid duplicates, a board waits for
+ * the living members with lower ids to post first, and each post is recorded in the store (shards.ts).
  */
 import { bytesOf } from "../../client/recipes/names";
 import { OPERATIONS_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
@@ -175,8 +175,8 @@ class Sender implements Activity, Reminders {
 
 	turn(uptimeMs: number): number {
 		if (this.isOver || uptimeMs < this.lookMs) return this.lookMs;
-		// With many problems, updating their list has already taken long in this pass of the main loop, so do the alert
-		// sender's work in a later pass.
+		// With many problems, updating the list of problems has already taken long in this pass of the main loop, so
+		// postpone the alert sender's work.
 		const isCrowded = this.lookMs % LOOK_MS === 0 && (this.list.problems?.length ?? 0) > CROWD;
 		const hasMore = isCrowded || (!this.list.isRemoved && this.step(this.nowMs));
 		const pauseMs = this.onOutcome ? POLL_MS : LOOK_MS;
@@ -221,8 +221,7 @@ class Sender implements Activity, Reminders {
 
 	/**
 	 * Makes a post cost one rate-limit token per member while the store cannot record posts, as each member may send a
-	 * copy. The cost returns to 1 only when all posts are recorded, because a board that has just restarted does not know
-	 * whether the store still refuses writes.
+	 * copy. The cost returns to 1 only when all posts are recorded, which proves that the store accepts writes again.
 	 */
 	private followCost(nowMs: number): void {
 		const { budget, entries } = this.ledger;
@@ -311,8 +310,8 @@ class Sender implements Activity, Reminders {
 	/** @returns when this board sends a post, unless a board with a lower id has sent it by then */
 	turnMs({ problem, status, statusMs }: Entry, dueMs: number): number {
 		const isOwn = problem.board === this.runtime.host.id;
-		// Some problems are not posted in the first seconds after a boot. Another board's boot time is unknown, so use
-		// the time when its problem appeared.
+		// Some problems are posted only some seconds after their board has booted. For another board, whose boot time is
+		// unknown, count those seconds from when the problem appeared.
 		const bootMs = isOwn ? this.savedState.bootMs : statusMs;
 		const readyMs = this.ledger.hasPriorities ? Math.max(dueMs, bootMs + bootDelayMsOf(problem.code)) : dueMs;
 		// Below this cluster level, a board knows only its own problems, so it need not wait for others to post.
@@ -328,14 +327,14 @@ class Sender implements Activity, Reminders {
 	 */
 	private beginNext(nowMs: number): boolean {
 		const { ledger, trial } = this;
-		// A board that cannot decrypt the URL posts no problems. Without a URL, it would record a problem's end as posted,
-		// and then no other board would post that end.
+		// A board that cannot decrypt the URL posts no problems. It would act as if no URL were set, and record a problem's
+		// end as posted without sending it. No other board would then post that end.
 		const entry = this.problemsUrl.isUnreadable ? undefined : ledger.due(nowMs, this);
 		if (trial && !trial.answer && nowMs >= trial.sinceMs + this.waitMs) this.postTrial(trial);
 		// The store must record that the problem has ended before the end is posted.
 		else if (entry?.next === "end" && isSent(entry.recorded)) entry.close();
 		else if (entry?.next) this.postProblem(entry, entry.next);
-		// Each board posts its own "All is well", because agreeing on one sender would need a store write for each one.
+		// Each board posts its own heartbeat, because agreeing on one sender would need a store write per heartbeat.
 		else if (nowMs >= this.aliveMs && this.list.isWell && this.isCalm(nowMs)) this.postAlive();
 		return this.onOutcome !== undefined;
 	}

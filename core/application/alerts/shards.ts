@@ -4,8 +4,8 @@
  *   +2 ALARM cellar
  *   ?3 NO_ANSWER
  *
- * The first key is never deleted, and the others exist only during many problems. A line that the store refuses stays
- * in RAM. The boards then share it through the leader (gossip.ts), but below level 7 each of them posts the problem.
+ * The first key is never deleted, and the others hold the lines that do not fit into it. A line that the store refuses
+ * stays in RAM, and is shared through the leader (gossip.ts). Below cluster level 7, each board then posts the problem.
  */
 import { bytesOf } from "../../client/recipes/names";
 import { textOf } from "../data";

@@ -13,8 +13,8 @@ export class Url {
 	revision = 0;
 	private sealed: Uint8Array | undefined = undefined;
 	/**
-	 * The id of the last cluster key with which this board has found the URL correctly encrypted. The board encrypts the
-	 * URL again only when it switches keys. Otherwise boards would undo each other's writes during a key rotation.
+	 * The id of this board's cluster key when the board last found the URL encrypted with it. The board does not encrypt
+	 * the URL with that key again, or boards with different keys would undo each other's writes during a key rotation.
 	 */
 	private settledKeyId = 0;
 
@@ -43,8 +43,8 @@ export class Url {
 	}
 
 	/**
-	 * Decrypts the URL. Once the board has switched to a new cluster key, it encrypts the URL with that key, because a
-	 * member that joins during a key rotation has no other. The other members have the new key by then.
+	 * Decrypts the URL. After this board has switched to a new cluster key, it also encrypts the URL with that key,
+	 * because a member that joins during a key rotation gets only the new key.
 	 * @returns the newly encrypted URL if it must be stored
 	 */
 	follow(keys: Keys | undefined, entropy: Entropy): Uint8Array | undefined {
