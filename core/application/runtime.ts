@@ -1,4 +1,4 @@
-/** Runs everything that a program has started. The program's callbacks run only here, between two turns of the node. */
+/** Runs a program's watches, jobs and calls. Its callbacks run only here, between two turns of the Raft node. */
 
 import type { Network } from "../ports";
 import type { Finding } from "../wire/problems";
@@ -30,8 +30,8 @@ export interface Activity {
 	 */
 	readonly outlivesProgram?: boolean;
 	/**
-	 * True if this activity is the lease of a running job, and that lease asks to move the Raft leadership to another
-	 * board (core/replica/placement).
+	 * True if this activity is the lease of a running job, and this board should therefore hand the Raft leadership to a
+	 * board without jobs (core/replica/placement).
 	 */
 	readonly holdsJob?: boolean;
 	/**

@@ -14,8 +14,8 @@ export class TokenBucket {
 	}
 
 	/**
-	 * Takes tokens, even from an empty bucket.
-	 * @param debtMax the most tokens that may be missing from a full bucket
+	 * Takes tokens, even from an empty bucket, whose level then goes negative.
+	 * @param debtMax the level drops to at most this many tokens below full
 	 */
 	spend(nowMs: number, count = 1, debtMax = Infinity): void {
 		this.paidMs = Math.min(Math.max(this.paidMs, nowMs) + count * this.pauseMs, nowMs + debtMax * this.pauseMs);

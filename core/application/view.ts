@@ -61,11 +61,14 @@ export interface View {
 	 * @returns false if the view does not remember all of those changes. Then it reports none
 	 */
 	replay(prefix: Uint8Array, revision: number, listener: Listener): boolean;
-	/** @returns true if the lease exists. `id` must come from the name of one of the view's keys (core/client/keys.ts) */
+	/**
+	 * @param id a lease id that is spelled in the name of a key of this view, as in a waiter's key (core/client/keys.ts)
+	 * @returns true if the lease exists
+	 */
 	hasLease(id: number): boolean;
 	/**
-	 * Lets a view over the network read only its first few keys, until `covers` asks for more. Call it before `reach`.
-	 * @param endOfGap returns, for a key that the caller does not need, the key at which the view goes on reading
+	 * Makes a client's view load its keys lazily: a few at first, and more when `covers` asks. Call it before `reach`.
+	 * @param endOfGap returns, for a key that the caller does not need, the later key to skip ahead to
 	 */
 	skim?(endOfGap: (key: Uint8Array) => Uint8Array | undefined): void;
 	/**
@@ -74,8 +77,8 @@ export interface View {
 	 */
 	covers?(key: Uint8Array | undefined): boolean;
 	/**
-	 * Turns the following of changes on or off for a view over the network, because members have few slots for watches.
-	 * While it is off, only `reach` updates the view.
+	 * Starts or stops the watch that keeps a client's view up to date. Stopping frees one of the member's few watch
+	 * slots, and then only `reach` updates the view.
 	 */
 	listen?(isOn: boolean): void;
 	close?(): void;
@@ -86,9 +89,7 @@ export function entryAt(bytes: Uint8Array, at: Located): Entry {
 	return entryOf(copyOf(bytes, at.keyOffset, at.keyLength), copyOf(bytes, at.valueOffset, at.valueLength), at);
 }
 
-/**
- * Makes an entry. It is separate from its caller, because the build cannot optimize a function with an object literal.
- */
+/** Makes an entry. It is separate from `entryAt`, which the build could not optimize if it held this object literal. */
 function entryOf(
 	key: Uint8Array,
 	value: Uint8Array,

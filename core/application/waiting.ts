@@ -155,7 +155,7 @@ export class Wait {
 
 	/**
 	 * Sets a key unless the key has changed since `old` was read (compare-and-swap).
-	 * @param refusal a reason besides CONFLICT for which the result is undefined instead of an error
+	 * @param refusal a further error code to treat like CONFLICT: the result is then undefined
 	 * @returns undefined if the key has changed, perhaps through an unanswered attempt of this same call
 	 */
 	replace(key: Uint8Array, old: Entry | undefined, value: Uint8Array, refusal = CONFLICT): Promise<Entry | undefined> {
@@ -211,7 +211,7 @@ export class Wait {
 }
 
 /**
- * One request of a multi-step call (`Wait`). It can retry by itself, as `Wait.insist` does. That saves RAM, because one
+ * One request of a multi-step call (`Wait`). Its own `insist` retries with less RAM than `Wait.insist`, because one
  * object serves all attempts, and no attempt allocates an error or a promise.
  */
 export abstract class Step<Result> extends Promised<Result> {

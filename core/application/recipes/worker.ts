@@ -11,7 +11,7 @@ const REFUSED_PAUSE_MS = 60_000;
 
 export class Worker implements Activity {
 	isOver = false;
-	/** True after `close`. The queue worker is its own abort `signal`, so this field cancels its wait for an item. */
+	/** True after `close`. The worker passes itself as the abort `signal` of its wait for an item, which this cancels. */
 	aborted = false;
 	private hasItem = false;
 	private readonly taker: Taker;
@@ -20,8 +20,8 @@ export class Worker implements Activity {
 	private readonly timeoutMs: number;
 
 	/**
-	 * @param terms the options for taking items. The caller must `hold` their `lease`, which the worker releases at its
-	 * end
+	 * @param terms the options for taking items. The caller must have called `terms.lease.hold()`. The worker calls
+	 * `release()` when it ends
 	 */
 	constructor(taker: Taker, terms: Terms, handle: (item: never) => unknown, timeoutMs: number) {
 		this.taker = taker;

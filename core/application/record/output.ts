@@ -32,7 +32,7 @@ export class RecordedOutput extends RestingOutput {
 		this.writer = writer;
 	}
 
-	/** True if the output's stored record can keep the pin off. False for a job with `allowManyHoldersAfterMs`. */
+	/** True if the pin must stay off while the stored record says "off". False with `allowManyHoldersAfterMs`. */
 	get obeysRecord(): boolean {
 		return this.job.options.allowManyHoldersAfterMs === undefined;
 	}
@@ -47,9 +47,7 @@ export class RecordedOutput extends RestingOutput {
 		return this.outputs.runtime.nowMs < this.onUntilMs;
 	}
 
-	/**
-	 * The state to store in the output's record. It is "on" before the pin is, because the pin waits for the stored "on".
-	 */
+	/** The state to store in the output's record. It becomes "on" first, and the pin rises once that is stored. */
 	get aim(): OutputState {
 		if (this.isOn || (this.isWanted && this.endMs === 0 && this.outputs.untilMs !== 0)) return "on";
 		return this.restMs > 0 && this.outputs.runtime.nowMs < this.restedMs ? "resting" : "off";
@@ -64,7 +62,9 @@ export class RecordedOutput extends RestingOutput {
 		return !this.obeysRecord || (!this.isRetired && this.isFirst && this.writer.allowsOn);
 	}
 
-	/** Keeps this output from starting again, because its job is closed and a new output has taken over the record. */
+	/**
+	 * Keeps this output from switching on again. Called when its job is closed and a new output takes over the record.
+	 */
 	retire(): void {
 		this.isRetired = true;
 	}

@@ -15,8 +15,8 @@
  *    record is never created as "off" (430e).
  * 2. A board writes "off" only while its pin is low. The write is applied only while that board is first in the queue
  *    (431), or the queue is empty (431b). All earlier holders have stopped by then (../campaign.ts).
- * 3. A waiter enrols to say that it follows these rules. It does so only after all older waiters (432), and no older one
- *    can appear later. So one queue position, `enrolled`, names all enrolled waiters.
+ * 3. A waiter (a board in the job's queue) enrols in the record to promise that it follows these rules. Waiters enrol
+ *    in queue order (432), and join only at the queue's end. So one queue position, `enrolled`, names all that have.
  *
  * A board counts a rest from the time at which it saw "off" itself, by its own clock. So a lagging copy of the store
  * only lengthens a rest, and after a boot the board waits for a whole rest (433). The board restarts the rest whenever
@@ -45,9 +45,9 @@ import { RecordWriter } from "./writer";
 /** While an output is on, its running time is saved in its record in the store this often. */
 const SAVE_MS = 60_000;
 /**
- * Routine writes of an output's record are limited to a burst of this many, and then one per PAUSE_MS. Urgent writes,
- * such as the "on" that the pin waits for, need no limit of their own: each follows a change of the job's queue, or a
- * rate-limited write of "off".
+ * The burst size of the token bucket that limits routine writes of an output's record. It gains a token per PAUSE_MS.
+ * Urgent writes, such as the "on" that the pin waits for, bypass the limit. They stay rare, because each needs a change
+ * of the job's queue or a routine write of "off" before it.
  */
 const BURST = 6;
 const PAUSE_MS = 20_000;
@@ -123,8 +123,8 @@ class Recorder implements Activity, OutputMaker {
 
 	turn(nowMs: number): number {
 		const { output, runtime, watch } = this;
-		// If the output's record or the job's queue has changed, run the runtime again, because the job may have run
-		// earlier in this turn and missed the change.
+		// If the output's record or the job's queue has changed, ask for another turn of the runtime. The job's code may
+		// have run earlier in this turn, before the change was read.
 		if (watch.look(runtime.view(watch.prefix), nowMs)) runtime.host.wake();
 		if (output && runtime.isReady && !this.isOver && !this.isTaken && this.writer.settle()) this.save(output, nowMs);
 		return Infinity;

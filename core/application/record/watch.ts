@@ -44,8 +44,8 @@ export class RecordWatch implements Listener {
 		const { changes, revision } = view;
 		if (revision === NO_STATE) return false;
 		this.leaseIdMax = view.leaseIdMax;
-		// Read the queue again when leases change. Overwriting a waiter's key can detach it from its lease, and the waiter
-		// then leaves the queue at the lease's end without a delete event.
+		// Read the job's queue again when leases change. A waiter leaves the queue when its lease ends, and no delete event
+		// reports that if an overwrite has detached the waiter's key from the lease.
 		this.isOutdated = changes - revision !== this.leaseChanges;
 		if (revision !== this.revision && !view.replay(this.prefix, this.revision, this)) {
 			this.offSinceMs = Infinity;
@@ -61,8 +61,8 @@ export class RecordWatch implements Listener {
 	}
 
 	/**
-	 * Processes one change of a key, so as not to miss an output that was on, or a board that waited for the job, only
-	 * briefly between two checks.
+	 * Handles one change of a key. This catches what `look` would miss in the current state alone: an output that was
+	 * briefly on, or a board that was briefly in the job's queue.
 	 */
 	onEvent(key: Uint8Array, entry: Entry | undefined): void {
 		const isRecord = compare(key, 0, key.length, this.key, 0, this.key.length) === 0;
@@ -78,8 +78,8 @@ export class RecordWatch implements Listener {
 	}
 
 	/**
-	 * Reads the queue of boards that wait for the job. Call it before `readRecord`, because only the output's previous
-	 * record tells whether the waiters that have left had promised to record the output's state.
+	 * Reads the queue of boards that wait for the job. Call it before `readRecord`, because it needs the previous
+	 * record's `enrolled`: a departed waiter that had not enrolled may have switched the output on unrecorded.
 	 */
 	private readQueue(view: View): void {
 		const before = this.queue;
@@ -95,8 +95,8 @@ export class RecordWatch implements Listener {
 	private readRecord(entry: Entry | undefined): void {
 		this.value = entry && recordOf(textOf(entry.value));
 		this.modRevision = entry?.modRevision ?? 0;
-		// An output's record that names a queue position (a revision) no older than the record itself was copied from
-		// another cluster. Ignore its positions, because they could match future waiters for the job.
+		// Queue positions are store revisions, so a record can only name positions below its own revision. Any other record
+		// was copied from another cluster. Ignore its positions, which could match future waiters for the job.
 		if (this.value && this.value.enrolled >= this.modRevision) this.value = { ...this.value, holder: 0, enrolled: 0 };
 	}
 }

@@ -22,8 +22,8 @@ const REFUSED_MS = 30_000;
 const BLANK: RecordValue = Object.freeze({ state: "unknown", starts: 0, seconds: 0, holder: 0, enrolled: 0 });
 
 /**
- * The running time and the starts to add to one version of an output's record. Each retry of the write adds the same
- * amounts, and at most one retry is applied.
+ * The running time and the starts to add to one version of an output's record. All attempts of the write add the same
+ * amounts and expect that version, so at most one is applied.
  */
 interface Addition {
 	readonly base: RecordValue;
@@ -70,8 +70,8 @@ export class RecordWriter extends BackgroundRequest {
 	settle(): boolean {
 		const { addition, watch } = this;
 		if (this.isUnderWay || watch.revision < this.answered) return false;
-		// End the backoff after a refused write once the output's record has changed. A full store refuses to create the
-		// record, but accepts the write if another board has created it since.
+		// A refused write starts a backoff. End it early if the output's record has changed: a full store refuses to create
+		// the record, but accepts an overwrite once another board has created it.
 		if (this.refusal !== DONE && watch.modRevision !== this.triedRevision) {
 			this.refusal = DONE;
 			this.dueMs = 0;

@@ -38,8 +38,8 @@ const ANSWER_MS = 2000;
  */
 const STANDSTILL_MS_MAX = 60_000;
 /**
- * The most answers of the leader that are discarded in a row because their request was retried. There is a limit,
- * because on a slow link every request is retried.
+ * A board discards the leader's answer to a retried time request, whose round trip is unknown. It does so at most this
+ * many times in a row, because on a slow link every request is retried.
  */
 const DISCARDS_MAX = 3;
 const INTEGER_BYTES_MAX = 9;
@@ -51,7 +51,8 @@ export class Keeper extends Request implements Activity {
 	/** True once this board's first request for the leader's time of day has ended, with or without an answer. */
 	hasAsked = false;
 	/**
-	 * True if, at the last comparison of clocks, the leader had this board's time server reading or a more recent one.
+	 * True if, at the last comparison, the leader's time came from the same time server reading as this board's, or from
+	 * a newer one.
 	 */
 	isShared = false;
 	/** The reason code with which the leader refuses to share the time of day with this board; DONE if it does not. */
@@ -151,8 +152,8 @@ export class Keeper extends Request implements Activity {
 		const { nowMs } = this.runtime;
 		const wasOffer = this.offerLength > 0;
 		this.offerLength = 0;
-		// Discard the answer to a retried request, because its round-trip time is unknown (Karn's algorithm). The resulting
-		// clock error would add up from leader to leader.
+		// Discard the answer to a retried request, because its round-trip time is unknown (Karn's algorithm). The clock
+		// error would accumulate, as each new leader passes its time on.
 		if (reason === DONE && call?.attempts !== 1 && this.discards++ < DISCARDS_MAX) {
 			this.dueMs = nowMs;
 			return;
@@ -161,8 +162,8 @@ export class Keeper extends Request implements Activity {
 		this.hasAsked = true;
 		this.dueMs = nowMs + RETRY_MS;
 		if (isLasting(reason) || reason === LEVEL_NOT_SPOKEN) {
-			// A leader with older firmware does not know this operation and gives other reasons, so treat any refusal of a
-			// plain time query as LEVEL_NOT_SPOKEN.
+			// A leader with older firmware refuses the unknown time query with varying codes. Report them all as
+			// LEVEL_NOT_SPOKEN (cluster level too low). Only a refused offer of this board's time keeps its code.
 			this.refusal = wasOffer ? reason : LEVEL_NOT_SPOKEN;
 			this.dueMs = nowMs + COMPARE_MS;
 			if (!wasOffer) this.warnOfLevel();
@@ -185,18 +186,18 @@ export class Keeper extends Request implements Activity {
 		const ageMs = row.getFloat64(8 * TIME_AGE_MS, true);
 		const middleMs = Math.floor((sentMs + nowMs) / 2);
 		const isKnown = stampMs !== 0 && stampMs + ageMs <= UTC_MS_MAX;
-		// This board and the leader have the same clock reading only if both its timestamp and its age agree, because a
-		// program may `set` the same time twice.
+		// This board and the leader count from the same timestamp only if its value and its age both agree. The value alone
+		// is not enough, because a program may `set` the same time of day twice.
 		const isSame = stampMs === this.stampMs && Math.abs(this.ageMs - ageMs) <= ANSWER_MS + (DRIFT - 1) * ageMs;
 		this.isShared = isKnown && (isSame || middleMs - ageMs >= this.stampedMs);
 		if (this.isShared) {
-			// If this board and the leader count from the same time server reading, correct this board's time only by the
-			// part of the difference that network delay cannot explain.
+			// If this board and the leader count from the same time server reading, keep this board's time, and only clamp it
+			// to the range that the leader's answer and the round trip allow.
 			const guessMs = isSame ? this.stampedMs : middleMs - ageMs;
 			this.stampedMs = Math.min(Math.max(guessMs, sentMs - ageMs), nowMs - ageMs);
 			this.stampMs = stampMs;
 		} else if (this.stampedMs > middleMs) {
-			// This board got its time during the request, so that time cannot be compared with the leader's. Ask again.
+			// This board's clock was set during the request, so it cannot be compared with the leader's answer. Ask again.
 			this.dueMs = nowMs;
 		} else if (this.stampMs !== 0) {
 			row.setFloat64(8 * TIME_STAMP_MS, this.stampMs, true);

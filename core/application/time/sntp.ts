@@ -79,8 +79,8 @@ export class Sntp {
 	}
 
 	/**
-	 * Validates the server's answer (RFC 4330 §5), because a router that has just restarted answers without knowing the
-	 * time.
+	 * Reads the server's answer and validates it (RFC 4330 §5). For example, a router that acts as time server may answer
+	 * after a restart without knowing the time.
 	 * @returns milliseconds since 1970, or 0 for an unusable answer
 	 */
 	private read(): number {
