@@ -70,7 +70,7 @@ export class Look {
 		const claim = this.view.get(keyOf(item.key, CLAIM));
 		if (claim) return void this.marks.push(spellingOf(claim.value));
 		const stored = this.view.get(keyOf(item.key, NOTE));
-		// Ignore a try counter that is older than the item, because an earlier item with the same key has left it.
+		// Ignore a try counter that is older than the item, because it belongs to an earlier item with the same key.
 		let note = noteOf(stored && stored.modRevision >= item.createRevision ? stored.value : undefined);
 		// This board's option `countOutages` limits an item's deliveries. The stored `failures` may lack tries that an
 		// outage interrupted on boards without the option, so use the number of deliveries (`takes`) instead.

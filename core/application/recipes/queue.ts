@@ -85,8 +85,8 @@ export interface QueueOptions {
 	 * The number of items at which `push` rejects with `NO_SPACE`, by default 32. Items that are set aside count too.
 	 *
 	 * Boards that push at the same moment may each exceed it by one. Once the queue has this many keys, a client must
-	 * download items in order to count them. An item with `ttlSeconds` has two keys, so give a long queue of such items
-	 * twice the capacity.
+	 * download items in order to count them. An item with `ttlSeconds` has two keys, so to avoid that download, give a
+	 * long queue of such items twice the capacity.
 	 */
 	readonly capacity?: number;
 }
@@ -348,9 +348,9 @@ export class Queue {
 	 *
 	 * A try also fails if the function blocks the board until its lease ends. The backoff begins at a second, and
 	 * doubles. Meanwhile one board waits for the item, and the others go on. A board that has not failed the item waits
-	 * at most 4 s. Once half of the tries are spent, the item waits up to an hour for such a board that is busy, so one
-	 * broken board cannot spend all tries. If the board of the last try is gone, another board sets the item aside after
-	 * 30 s.
+	 * at most 4 s. Once half of the tries are spent, the item waits up to an hour for a busy board that has not failed
+	 * it, so one broken board cannot spend all tries. If the board of the last try is gone, another board sets the item
+	 * aside after 30 s.
 	 *
 	 * A planned restart waits up to 10 s for the present item.
 	 * @returns an object whose `close()` ends the worker after its present item

@@ -42,7 +42,7 @@ type Options = Partial<ShareOptions> & Pick<ShareOptions, "total">;
 class SharedPlace extends Place {
 	private readonly total: number;
 	private amount: number;
-	/** The share of the budget that this board last wrote into its entry in the job's queue; 0 if that write failed. */
+	/** The amount that this board last wrote into its entry in the budget's queue of waiters; 0 if that write failed. */
 	private written = 0;
 
 	constructor(runtime: Runtime, name: Uint8Array, seconds: number, options: Options) {
@@ -91,8 +91,8 @@ class SharedPlace extends Place {
 	}
 
 	/**
-	 * How much of the shared budget an entry in the job's queue uses. An entry made by `lead` or by a lock uses all of
-	 * it, and so does one whose value is not a number.
+	 * How much of the shared budget an entry in its queue of waiters uses. An entry made by `lead` or by a lock uses all
+	 * of it, and so does one whose value is not a number.
 	 */
 	protected override amountOf({ key, value }: Entry): number {
 		const text = textOf(value);

@@ -131,8 +131,8 @@ export class Taker {
 		const { item, note } = delayed;
 		const busy = marks.map((mark) => letterOf(boardOf(mark)));
 		const { awaits, delayMs, keepsOrder } = delayOf(note, letterOf(runtime.host.id), terms, busy);
-		// `subject` includes the claim of the busy board, if any, for which this item waits. When that board finishes its
-		// other item, `subject` changes and this board's backoff restarts, so that board can claim first.
+		// The item may be left to a board that is busy with another item. When the busy board finishes, `subject` changes
+		// and restarts our backoff, which gives the other board time to claim this item.
 		const subject = `${item.createRevision} ${note.takes} ${marks[awaits]}`;
 		if (this.waiting?.subject !== subject) this.waiting = { subject, sinceMs: runtime.nowMs };
 		const dueMs = this.waiting.sinceMs + delayMs;
@@ -144,7 +144,7 @@ export class Taker {
 
 	/**
 	 * Tries to claim a queue item.
-	 * @returns the claim if the program may work on the item now; otherwise true or false, which both mean no item
+	 * @returns the claim if the program may work on the item now; otherwise a boolean, whose value does not matter
 	 */
 	private async claim(wait: Wait, offer: Offer, terms: Terms): Promise<AnyClaim | boolean> {
 		const { prefix, receipts } = this;

@@ -34,8 +34,8 @@ export function ticketFor(keys: readonly Uint8Array[]): string {
 }
 
 /**
- * Lists the prefixes to search for tickets (requests to write next) for a key. A client that is limited to a prefix
- * keeps its ticket there, and that prefix must begin the key. So `a/b/count` gives `a/receipt/` and `a/b/receipt/`,
+ * Lists the prefixes to search for tickets (requests to write next) for `key`. A client that may write only under
+ * some prefix of `key` keeps its ticket under that prefix. So `a/b/count` gives `a/receipt/` and `a/b/receipt/`,
  * besides the prefixes that members, unlimited clients and this board use.
  */
 function foldersOf(key: Uint8Array, ownPrefix: string): Uint8Array[] {

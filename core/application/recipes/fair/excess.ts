@@ -35,7 +35,7 @@ export class Excess implements ProblemSource, Finding {
 		this.capacityMs = capacityMs;
 	}
 
-	/** Notes whether the load draws too much from now on. That cannot cancel a lockout that is already due. */
+	/** Notes whether the load draws too much from now on. Does nothing once the load has done so for too long. */
 	note(isTooHigh: boolean, nowMs: number): void {
 		const { capacityMs, emptyMs, overflowsMs } = this;
 		if (isTooHigh === overflowsMs < Infinity || nowMs >= overflowsMs) return;

@@ -1,6 +1,6 @@
 /**
- * A budget that is divided fairly among boards, whose amounts change over time. campaign.ts explains why the loads stay
- * within the total.
+ * A budget that is divided fairly among boards. Each board's amount changes over time. campaign.ts explains why the
+ * loads stay within the total.
  */
 import { checkCampaign, type Job } from "../../campaign";
 import { Cluster } from "../../cluster";
@@ -59,8 +59,8 @@ export interface FairShareOptions {
 	 * phases, two on L1 and one on L2 get 10, 10, 10 and 22 A. `maxAgeMs` applies to a limit's own key, and `NAME/total`
 	 * lowers all limits. A load has a safe amount only if each of its limits lists the board, and the lowest one counts.
 	 *
-	 * A board whose program has no `limits` yet counts on all of them, and knows only `total` and `NAME/total`. It may
-	 * get only its safe amount until you update it.
+	 * A board whose program has no `limits` yet is counted against every limit, and knows only `total` and `NAME/total`.
+	 * It may get only its safe amount until you update it.
 	 */
 	readonly limits?: Readonly<Record<string, Partial<Pick<FairShareOptions, "total" | "safe" | "maxAgeMs">>>>;
 	/**
@@ -110,8 +110,8 @@ export interface FairShare extends Pick<Job, "output"> {
  * `tolerance`, a load that does not obey loses the share's outputs.
  *
  * There are no priorities, and a remainder stays unused. A board that is cut off lowers its amount after `seconds` − 1
- * seconds. The others wait for its lease and for `followSeconds`, also if it has died or restarted. A lowered total
- * takes effect within that time too. A total in the store that is no number counts as 0.
+ * seconds. The others get its part once its lease and `followSeconds` have run out, also if it has died or restarted.
+ * A lowered total takes effect within that time too. A total in the store that is no number counts as 0.
  *
  * After a late confirmation or an exception in `onAmount`, the board asks again after a backoff, in which it has no
  * safe amount either. Repeated failures are the problem `JOB_FAILS`.

@@ -1,7 +1,7 @@
 /**
  * A safe amount (what a board may use without a majority) belongs to a member id, so it passes to the board that
  * replaces a member. The new board starts to use the amount as soon as it is a learner, and the old board must stop
- * then. Being removed or cut off does not prove to a board that it was replaced.
+ * then. A board that is merely removed or cut off keeps its safe amount, because it may have no successor.
  */
 import { NOBODY } from "../../../configuration";
 import type { Host } from "../../host";

@@ -103,8 +103,8 @@ export class Totals {
 			const key = totalKey(this.name, limit.name);
 			const revision = side.local()?.find(key)?.modRevision ?? 0;
 			if (nowMs < this.expiryOf(limit, revision)) continue;
-			// Mark the problem STALE_TOTAL as undecided, so that it does not count as cleared before the key is written
-			// again.
+			// Note that this board cannot yet tell whether the capacity is stale, so that the problem STALE_TOTAL does not
+			// count as cleared before a fresh value arrives.
 			noteLasting(this.runtime, "STALE_TOTAL", "", "", Infinity);
 			if (nowMs < sinceMs + limit.maxAgeMs) continue;
 			return { code: "STALE_TOTAL", name: textOf(this.name), text: `no fresh value in ${textOf(key)}` };
