@@ -49,8 +49,8 @@ export class ClusterError extends Error {
 	 *   cluster's profile (docs/store.md). Make it smaller.
 	 * - `FORBIDDEN`: the client key of this board does not allow the call. Use only keys with the prefix that the board
 	 *   was adopted with.
-	 * - `TIMEOUT`: the time of the option `timeoutMs` has passed, and nothing was applied. Try again later. In an outage,
-	 *   such a call may fail with `NO_LEADER` or `UNREACHABLE` instead.
+	 * - `TIMEOUT`: the time of the option `timeoutMs` has passed, and nothing was applied. Try again later. With no
+	 *   leader in reach, such a call may fail with `NO_LEADER` or `UNREACHABLE` instead.
 	 * - `CANCELLED`: the option `signal` has ended the call, and nothing was applied.
 	 * - `CLOSED`: the program has called `close()`. A new `Cluster` needs a restart of the board.
 	 */

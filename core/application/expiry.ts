@@ -65,7 +65,7 @@ export function isGranting({ activities }: Runtime): boolean {
 	return activities.some((one) => one instanceof Granting);
 }
 
-/** A put with a time to live. Like any put, it fails in an outage, or when too many calls wait. */
+/** A put with a time to live. Like any put, it fails if no leader can be reached, or when too many calls wait. */
 export class Expiry extends Wait {
 	override async insist<Result>(request: () => Promise<Result>): Promise<Result> {
 		this.check();
@@ -131,7 +131,7 @@ export class Expiry extends Wait {
 		const { calls, nowMs: askedMs, side } = runtime;
 		if (await this.replace(key, found, bytesOf(GRANTING))) {
 			// A client process may exit when its put times out, and so leave a new lease that no writer can find. If there is
-			// no time to get the lease and store its id (two round trips), let the put time out without asking.
+			// no time to get the lease and store its id (two round trips), request none and let the put time out.
 			const roundTripMs = Math.min(readMs, runtime.nowMs - askedMs);
 			if (!side.isMember && side.hasViews && runtime.nowMs + 2 * roundTripMs > this.endMs) await this.pause(Infinity);
 			return true;

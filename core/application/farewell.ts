@@ -1,7 +1,7 @@
 /**
- * Closes the session of a client board before the board sleeps, if the session has written more than once. Left open,
- * it would rank with the members' sessions for eviction, so a full session table might evict a member's idle session
- * first (core/store/sessions.ts).
+ * Closes the session of a client board before the board sleeps, if the session has written more than once. A full
+ * session table evicts such sessions last, so one that is left open could displace a member's idle session
+ * (core/store/sessions.ts).
  */
 import { isGranting } from "./expiry";
 import { promise } from "./promised";

@@ -28,7 +28,7 @@ export const LEASE_SECONDS = 5;
 export const SECONDS_MIN = 3;
 /**
  * The shortest lease with the option `exact`. Without that option, the cluster keeps any lease for at least 4.8 s, so
- * such a short lease would gain nothing.
+ * a lease this short would not speed up a failover.
  */
 export const EXACT_SECONDS_MIN = 2;
 export const SECONDS_MAX = 300;
@@ -118,9 +118,9 @@ export class Lease extends BackgroundRequest implements Activity {
 	}
 
 	/**
-	 * True if this board should hand over the Raft leadership because it runs a job under this lease. The job's failover
-	 * then need not wait for an election. A lease shorter than the default counts only with the option `exact`, because
-	 * on a follower it may lapse during an election.
+	 * True if this board should hand over the Raft leadership because it runs a job under this lease. If the board then
+	 * fails, no election delays the job's failover. False for a lease shorter than the default (unless it is `exact`),
+	 * because on a follower such a lease may lapse during an election.
 	 */
 	get holdsJob(): boolean {
 		return this.jobs > 0 && (this.isExact || this.seconds >= LEASE_SECONDS);
@@ -205,7 +205,7 @@ export class Lease extends BackgroundRequest implements Activity {
 		const { holdsJob, host, nowMs, side } = this.runtime;
 		if (this.isEnding && this.jobs === 0) {
 			// Mark the client session as just used, so that no round trip to check it delays the revocation and the job's
-			// failover. A member sees in its own store whether its session was evicted.
+			// failover. A member needs no such check, because its own store shows whether the session was evicted.
 			const { session } = client.attempts;
 			if (side.isMember && this.isWanted && session.offer === 0) session.used(nowMs);
 			return revoke(client, call, this.id);

@@ -1,7 +1,7 @@
 /**
  * Buffers events in RAM, as notices, until they are completely written to the stored list of events. Each board writes
- * its own events, so it can keep them through an outage. Any board may write a shared problem: a silent board, or a
- * problem of the whole site.
+ * its own events, so it can keep them while it has no leader. Any board may write a shared problem: a silent board, or
+ * a problem of the whole site.
  */
 import { decodeReport, encodeReport } from "../../text/problem-report";
 import { PROBLEM_CODES, type Problem, THE_SITE } from "../../wire/problems";
@@ -21,7 +21,7 @@ const WORDS_BYTES_MAX = 72;
 const END_MS = 40_000;
 /**
  * A problem that any board may record (a board that does not answer, or a site-wide problem) must last this long to be
- * recorded. After an outage, a board may briefly see such a problem although it has ended.
+ * recorded. After it reconnects, a board may briefly see such a problem although it has ended.
  */
 const SHARED_MS = 6000;
 /** The problems that are stored without their text, because it adds nothing to their code. */
@@ -108,7 +108,7 @@ export class Notices {
 		this.id = id;
 	}
 
-	/** Buffers a momentary event, such as a restart. If the buffer is full, it drops a repeated event, or else the oldest. */
+	/** Buffers a momentary event, such as a restart. If the buffer is full, it drops a repeat, or else the oldest. */
 	add(kind: string, name: string, text: string, atMs: number): void {
 		this.all.push(new Notice({ kind, board: this.id, ...fitted(name, text) }, false, atMs));
 		const alike = this.all.filter(({ isProblem }) => !isProblem);

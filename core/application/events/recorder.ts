@@ -52,8 +52,8 @@ const CLOCK_MS = 10_000;
 /** After a gap this long between checks for events, the board no longer assumes that it had a leader all along. */
 const HELD_UP_MS = 5000;
 /**
- * With more active problems than this, the check for events is spread over several turns, so that no turn takes too
- * long.
+ * With more active problems than this, the check for events is spread over several main loop passes, so that none
+ * takes too long.
  */
 const CROWD = 8;
 const SPACE = 0x20;
@@ -288,7 +288,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		this.adding = undefined;
 		if (this.refusal === DONE) return;
 		// Do not report a refused write as a problem, because the program works without the list of events. The store may
-		// be full, so wait longer before creating a missing key than before overwriting an existing one.
+		// be full. Only creating a key needs more space, so retry that later than an overwrite.
 		this.refusal = DONE;
 		this.createMs = nowMs + 2 * PAUSE_MS;
 		this.dueMs = nowMs + NO_ROOM_MS;

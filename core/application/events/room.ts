@@ -30,7 +30,7 @@ export const REPEATS = 3;
 const RECENT_ALARMS = 4;
 /**
  * How many older alarms, beyond the newest four, outlast other past events in a full list. The newest four may all
- * describe one incident, because after an outage each board may record it separately.
+ * describe one incident, because boards that were cut off from each other may each record it.
  */
 const SPARE_ALARMS = RECENT_ALARMS - 1;
 const LAST_LINES = 4;

@@ -130,7 +130,7 @@ export class Place extends BackgroundRequest {
 
 	/**
 	 * True if this board's view of the job's queue has reached the revision of the lease's last renewal. An older view
-	 * could mislead, because after an outage the lease may have survived while this board's key has not.
+	 * could still show this board's key after that key has been deleted.
 	 */
 	get isCurrent(): boolean {
 		return this.position > 0 && this.view.reach(this.lease.revision);
@@ -176,7 +176,7 @@ export class Place extends BackgroundRequest {
 		this.view.close?.();
 	}
 
-	/** Checks if this board is now first in the job's queue, or has lost its place. Call it first in each turn. */
+	/** Checks if this board is now first in the queue, or has lost its place. Call it first in each main loop pass. */
 	look(): void {
 		if (this.keyLease !== this.lease.id) this.forget();
 		this.moveUp();
@@ -187,7 +187,7 @@ export class Place extends BackgroundRequest {
 
 	/**
 	 * Writes this board's key in the queue if the key is missing or outdated.
-	 * @returns the latest time for the next turn, or Infinity
+	 * @returns the time by which the main loop must run again, or Infinity
 	 */
 	write(nowMs: number): number {
 		const mustPut = nowMs < this.lease.untilMs && this.state <= HELD && (this.position === 0 || this.isOutdated);
@@ -198,7 +198,7 @@ export class Place extends BackgroundRequest {
 	 * Deletes this board's key from the queue, unless the end of the lease will delete it. Unless the place is closed,
 	 * the board then joins the queue again after `pauseMs`.
 	 * @param needsNoMajority true if the pause must begin even if the key cannot be deleted for lack of a majority
-	 * @returns the latest time for the next turn, or Infinity
+	 * @returns the time by which the main loop must run again, or Infinity
 	 */
 	withdraw(nowMs: number, pauseMs: number, needsNoMajority: boolean): number {
 		const skipsKey = needsNoMajority && !this.isClosed && !this.lease.isAlive;
@@ -246,8 +246,8 @@ export class Place extends BackgroundRequest {
 	}
 
 	/**
-	 * @returns how much of the job's capacity the older waiters in the view use in total; Infinity if the view should
-	 * contain this board's key but does not, because it may then lack other waiters too
+	 * @returns how much of the job's capacity the older waiters in the view use in total; Infinity if the view is
+	 * incomplete, as shown by this board's key missing from it
 	 */
 	private usedAhead(): number {
 		let used = 0;
@@ -283,8 +283,7 @@ export class Place extends BackgroundRequest {
 			this.position = 0;
 			this.follow(BEHIND_OTHER_KIND);
 			// A key that is older than its lease was left by another writer. Its queue position could be ahead of the job's
-			// holder, so this board leaves the queue instead. If this board runs the job, it stops the job first, and leaves
-			// after its next put.
+			// holder, so this board leaves the queue instead. If this board runs the job, it stops the job first.
 			if (call.createRevision > this.lease.grantRevision) this.position = call.createRevision;
 			else if (this.state === WAITING) this.state = LEAVING;
 		}
