@@ -129,8 +129,8 @@ export class Presence extends BackgroundRequest implements Activity {
 		const builder = new TransactionBuilder(host.limits.commandBytes - COMMAND_OVERHEAD_BYTES);
 		builder.compare(TARGET_MOD_REVISION, EQUAL, seen, key, 0, key.length);
 		const fits = builder.put(id, key, 0, key.length, value, 0, value.length) === DONE;
-		// A transaction contains the key twice. With the largest keys and values of the large memory profile (L) it would
-		// not fit into a log entry, so those keys are written without the condition.
+		// A conditional put contains the key twice. With the largest keys and values of the large memory profile (L) it
+		// would not fit into a log entry, so those keys get a plain put.
 		return fits ? transact(client, call, builder) : client.put(call, key, 0, key.length, value, 0, value.length, id);
 	}
 

@@ -4,9 +4,9 @@ import type { Host } from "../host";
 
 /**
  * Detects a write from before a restore or a recovery. Both make the store's revision jump, while a log entry raises it
- * by at most 1. So a write is from before the jump if `age` is at least the number of log entries applied since. The
- * snapshot made at the jump (of term 0) gives that number. Once that snapshot is replaced, the jump's usual size is the
- * threshold instead.
+ * by at most 1. So a write is inherited if `age` is at least the number of log entries applied since the jump. The
+ * snapshot made at the jump (of term 0) gives that number. Once that snapshot is replaced, `age` is compared with the
+ * jump's usual size instead.
  * @param age the store's revision minus that of the write
  */
 export function isInherited(host: Host, age: number): boolean {

@@ -18,8 +18,8 @@ export const JOB_WELL = 0;
 /** `onStart` has failed, and has not succeeded since. */
 export const JOB_FAILED = 1;
 /**
- * A job's `onStart` has failed, but that does not count against a firmware update: the job has `keepOnError`, or an
- * outage has caused the error.
+ * A job's `onStart` has failed, but that does not count against a firmware update: the job has `keepOnError`, or the
+ * cluster was temporarily unavailable.
  */
 const JOB_EXCUSED = 2;
 
@@ -30,7 +30,7 @@ const JOB_EXCUSED = 2;
 const INTEGERS_MAX = 256;
 /** The most characters of error text in one report, for all jobs together. */
 const ERRORS_LENGTH_MAX = 100;
-/** Error codes that a restart or an outage can cause, although they do not count as transient (`isPassing`). */
+/** Error codes that a restart or a loss of the majority can cause, but that `isPassing` does not call transient. */
 const INTERRUPTIONS: readonly unknown[] = Object.freeze(["CLOSED", "CANCELLED", "LEASE_NOT_FOUND"]);
 
 /** The fields of `Campaign` that the report needs. Importing that class, or `ClusterError`, would make an import cycle. */

@@ -25,8 +25,8 @@ export function notedLeases({ node, note }: Host): number[] {
 	if (!journal || owner === "") return [];
 	if (owner === ownerOf(journal) && Number(boot) < journal.bootEpoch)
 		return ids.map(Number).filter((id) => Number.isSafeInteger(id) && id > 0);
-	// Erase the invalid note, or it could look valid later: a new Raft journal with the same identity restarts its boot
-	// count, which would in time exceed the note's BOOT.
+	// Erase the invalid record of leases. If it came from an earlier Raft journal with the same identity, it would look
+	// valid once this journal's boot count exceeds the recorded one.
 	note?.write("");
 	return [];
 }

@@ -1,7 +1,7 @@
 /**
  * A cursor over a range of keys. The caller may read other keys or await between two steps, so the position cannot be
- * kept in the store's shared view. With keys in RAM, the cursor keeps an index into the sorted keys while the store
- * does not change. Otherwise it seeks again, and an LSM tree resumes from its own cursors (core/lsm/merge.ts).
+ * kept in the store's shared view. With keys in RAM, the cursor keeps an index into the sorted keys until the store
+ * changes. With keys in an LSM tree, each step seeks, and the tree resumes from its own cursors (core/lsm/merge.ts).
  */
 import { endOf } from "../../client/recipes/names";
 import type { Limits } from "../../limits";

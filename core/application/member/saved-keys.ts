@@ -16,7 +16,7 @@ import { rangeOf } from "./listing";
 /** How long a snapshot is delayed after a key changes, so that further changes share that snapshot. */
 const GATHER_MS = 20_000;
 /**
- * Each snapshot erases flash sectors, so their rate is limited: a burst of this many, and then one per
+ * Each snapshot erases flash sectors, so a token bucket of this size limits their rate. It gains one token per
  * SNAPSHOT_PAUSE_MS, which is 96 a day.
  */
 const SNAPSHOTS_AT_ONCE = 16;
@@ -99,8 +99,8 @@ export class SavedKeys {
 		const { comparison, raft, snapshots } = member;
 		if (raft.snapshot.index >= this.unsavedIndex) this.saveMs = Infinity;
 		if (nowMs < this.saveMs) return this.saveMs;
-		// Taking a snapshot would abort a snapshot that is being received, and a state that may be wrong must not be
-		// written to flash.
+		// Taking a snapshot would abort one that is being received. And while another member reports a different hash of
+		// the store, this copy may be wrong, so it must not be saved.
 		if (!(snapshots.writing || snapshots.opening || isReceivingSnapshot(raft) || comparison.isInDoubt())) {
 			snapshots.take();
 			this.host.wake();

@@ -8,7 +8,7 @@
  *   POST /seen?token=&seen=                  ends the reminders of the problems in that state
  *
  * Status 503 says that the board has no majority. Its header `balsa-members` has the addresses of the members. From
- * cluster level 7 on, a board without a leader answers a valid link to /state with that status and a `LoneState`.
+ * cluster level 7 on, a board without a leader answers /state with 503 and a `LoneState`, if the token is valid.
  */
 import { bytesOf } from "../../client/recipes/names";
 import type { Cipher } from "../../ports";

@@ -35,7 +35,7 @@ class FailedJob implements ProblemSource {
 	readonly campaign: Campaign;
 	private readonly runtime: Runtime;
 	private forgiven = 0;
-	/** Identifies the board that held the job at the last check, by its position in the job's queue; 0 if none did. */
+	/** Identifies the job's holder at the last check, by the revision at which it joined the job's queue; 0 for none. */
 	private holder = 0;
 	/** Since when the same board has held the job, as far as this board has seen. */
 	private heldSinceMs = 0;
@@ -81,7 +81,7 @@ class FailedJob implements ProblemSource {
 	}
 
 	/**
-	 * @returns the queue position of the board that holds the job exclusively, or 0. A `share` job has no such board,
+	 * @returns the revision at which the job's holder joined the job's queue, or 0. A `share` job has no single holder,
 	 * because each board runs its own equipment
 	 */
 	private firstWaiter(): number {

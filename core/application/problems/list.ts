@@ -119,11 +119,11 @@ export class ProblemList implements Reader {
 	declare private site?: SiteAlarms;
 	declare private silences?: Silences | undefined;
 	/**
-	 * When a leader first answered after a boot or an outage. The field is deleted once that leader has had time to
-	 * detect any dead member.
+	 * When a leader first answered after a boot or a loss of the majority. The field is deleted once that leader has had
+	 * time to detect any dead member.
 	 */
 	declare private doubtMs?: number;
-	/** How many bytes of this board's report the leader relays. It is unset until that is less than RELAYED_BYTES_MAX. */
+	/** How many bytes of this board's report the leader relays. Unset means RELAYED_BYTES_MAX. */
 	declare private roomBytes?: number;
 	private followers = 0;
 	/** This board's own problems when the list was last built; undefined if the list must be built again. */
@@ -149,7 +149,7 @@ export class ProblemList implements Reader {
 		this.answeredMs = runtime.nowMs;
 	}
 
-	/** @returns this board's list of the site's problems, which is kept up to date until each caller calls `unfollow` */
+	/** @returns this board's list of the site's problems, kept up to date until all callers have called `unfollow` */
 	static follow(runtime: Runtime): ProblemList {
 		const reporter = Reporter.of(runtime);
 		reporter.reader ??= new ProblemList(runtime, reporter);
@@ -243,8 +243,8 @@ export class ProblemList implements Reader {
 	}
 
 	/**
-	 * @returns true if the leader relays this board's problem to the other boards; false if, for example, it was cut off
-	 * a long report
+	 * @returns true if the leader relays this board's problem to the other boards; false if, for example, it did not fit
+	 * into the report
 	 */
 	isShared({ name }: Problem): boolean {
 		return this.sharedNames.includes(name);
