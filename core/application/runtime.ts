@@ -23,7 +23,7 @@ export interface Activity {
 	readonly isOver: boolean;
 	/** True while a planned restart should wait for the activity, for example for the promise of an `onStop`. */
 	readonly isStopping?: boolean;
-	/** True for background work that never calls the program's code, and so does not show that the program still runs. */
+	/** True for background work that never calls the program's code. A program with only such work counts as idle. */
 	readonly isPassive?: boolean;
 	/**
 	 * True if the activity reports problems to people, as alerts do, and so keeps running after the program has failed.

@@ -1,4 +1,4 @@
-/** A rate limit that allows a burst, and then one action per `pauseMs`. */
+/** A rate limit. Each action spends a token, and the bucket regains one token per `pauseMs` until it is full. */
 export class TokenBucket {
 	/** When the bucket is full again. Each token that is spent adds `pauseMs` to this time. */
 	paidMs = 0;

@@ -30,7 +30,7 @@ function check(reason: number): void {
 	if (reason !== DONE) throw new ClusterError(reason, "the transaction");
 }
 
-/** A transaction builder that can save its contents in one small array, so that it can be freed while a call waits. */
+/** A transaction builder that can save its contents in a small array, so its buffer can be freed while a call waits. */
 class Builder extends TransactionBuilder {
 	save(): Uint16Array {
 		const used = this.bytes.subarray(0, this.ends[HEADER_INTEGERS - 1]);
@@ -83,8 +83,8 @@ export class Draft implements Transaction {
 	}
 
 	/**
-	 * The encoded transaction. It is cached for retries, because during an outage the pending calls may leave no RAM to
-	 * encode it again.
+	 * The encoded transaction. It is cached for retries, because the calls that pile up while the cluster is unreachable
+	 * may leave no RAM to encode it again.
 	 */
 	get program(): ArrayBufferLike {
 		if (this.finished) return this.finished;

@@ -89,7 +89,7 @@ export function entryAt(bytes: Uint8Array, at: Located): Entry {
 	return entryOf(copyOf(bytes, at.keyOffset, at.keyLength), copyOf(bytes, at.valueOffset, at.valueLength), at);
 }
 
-/** Makes an entry. It is separate from `entryAt`, which the build could not optimize if it held this object literal. */
+/** Makes an entry. It is separate from `entryAt`, because an object literal would force `entryAt` to be interpreted. */
 function entryOf(
 	key: Uint8Array,
 	value: Uint8Array,

@@ -18,7 +18,7 @@ import { CALLS_MAX, Promised } from "./promised";
 import type { Activity, Runtime } from "./runtime";
 import { type Entry, entryAt } from "./view";
 
-/** The pause before a call is repeated in an outage. */
+/** The pause before a call is repeated while the cluster is unavailable. */
 const PAUSE_MS = 250;
 
 /**

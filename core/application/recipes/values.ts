@@ -96,10 +96,10 @@ class Update extends Change<Data | undefined> {
  *
  * The writes of one board's recipes run one after the other. Eight may be pending, and a ninth rejects with `BUSY`. A
  * call rejects with `OUTCOME_UNKNOWN` if an answer is still missing when its timeout expires, the `Cluster` is closed,
- * or the board's receipt is deleted. On a member of profile A, a value of 256 bytes always fits if its key has up to 55
- * bytes.
+ * or the board's receipt (the key that identifies its last write) is deleted. On a member of memory profile A, a value
+ * of 256 bytes always fits if its key has up to 55 bytes.
  *
- * Boards that compete for a key take turns, so a slow link shuts no board out. A client whose key is limited to a
+ * Boards that compete for a key take turns, so a slow link shuts no board out. A client whose rights are limited to a
  * prefix takes turns only with the clients under that prefix, so do not let it write a shared key without a pause.
  * @param change gets the current value, or `undefined` for a missing key. It returns the new value, or `undefined` to
  * delete the key. It is called again if another board has changed the key in between, so it must have no side effects.
@@ -227,8 +227,8 @@ class Additions extends Change<number> {
 	}
 
 	private remove(count: number): Additions["calls"] {
-		// Count the finished `add` calls as pending until their callers have had the chance to add again. A board with only
-		// one pending call must lose a conflict before it asks to write first (tickets.ts).
+		// Count the finished `add` calls as pending until their callers have had the chance to add again. With several
+		// pending, a board that has recently lost a write conflict asks at once for its turn to write (tickets.ts).
 		void Promise.resolve().then(() => this.receipts.dismiss(count));
 		return this.calls.splice(0, count);
 	}

@@ -16,7 +16,7 @@
  * 2. A board writes "off" only while its pin is low. The write is applied only while that board is first in the queue
  *    (431), or the queue is empty (431b). All earlier holders have stopped by then (../campaign.ts).
  * 3. A waiter (a board in the job's queue) enrols in the record to promise that it follows these rules. Waiters enrol
- *    in queue order (432), and join only at the queue's end. So one queue position, `enrolled`, names all that have.
+ *    in queue order (432), and join only at the queue's end. So all up to one queue position, `enrolled`, are enrolled.
  *
  * A board counts a rest from the time at which it saw "off" itself, by its own clock. So a lagging copy of the store
  * only lengthens a rest, and after a boot the board waits for a whole rest (433). The board restarts the rest whenever
@@ -24,7 +24,7 @@
  *
  * 4. The record has said anything but "off", however briefly (433b).
  * 5. The board has missed changes, as when it installs a snapshot (433c).
- * 6. A waiter that has not enrolled may have held the job (433d), however briefly (433e). Its program may lack the record.
+ * 6. A waiter that has not enrolled may have held the job (433d), however briefly (433e). It may not record its starts.
  *
  * A job with `allowManyHoldersAfterMs` cannot follow rule 1 (434). So it neither enrols (434b) nor shortens a rest (434c).
  */

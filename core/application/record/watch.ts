@@ -44,8 +44,8 @@ export class RecordWatch implements Listener {
 		const { changes, revision } = view;
 		if (revision === NO_STATE) return false;
 		this.leaseIdMax = view.leaseIdMax;
-		// Read the job's queue again when leases change. A waiter leaves the queue when its lease ends, and no delete event
-		// reports that if an overwrite has detached the waiter's key from the lease.
+		// Read the job's queue again when leases change. A waiter leaves the queue when its lease ends. If an overwrite has
+		// detached the waiter's key from the lease, no delete event reports the departure.
 		this.isOutdated = changes - revision !== this.leaseChanges;
 		if (revision !== this.revision && !view.replay(this.prefix, this.revision, this)) {
 			this.offSinceMs = Infinity;
@@ -78,8 +78,8 @@ export class RecordWatch implements Listener {
 	}
 
 	/**
-	 * Reads the queue of boards that wait for the job. Call it before `readRecord`, because it needs the previous
-	 * record's `enrolled`: a departed waiter that had not enrolled may have switched the output on unrecorded.
+	 * Reads the queue of boards that wait for the job. Call it before `readRecord`, which overwrites `enrolled`.
+	 * A board that has left the queue without enrolling (promising to keep the record) may have switched the output on.
 	 */
 	private readQueue(view: View): void {
 		const before = this.queue;

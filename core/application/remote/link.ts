@@ -1,6 +1,6 @@
 /**
- * A client board's connection to the cluster. It uses the board's own client key, and follows the members when their
- * addresses change.
+ * A client board's connection to the cluster. It authenticates with the board's own client key, and follows the members
+ * when their addresses change.
  */
 import { Client } from "../../client/client";
 import { NO_ENDPOINT } from "../../client/endpoints";

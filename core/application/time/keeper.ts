@@ -152,8 +152,8 @@ export class Keeper extends Request implements Activity {
 		const { nowMs } = this.runtime;
 		const wasOffer = this.offerLength > 0;
 		this.offerLength = 0;
-		// Discard the answer to a retried request, because its round-trip time is unknown (Karn's algorithm). The clock
-		// error would accumulate, as each new leader passes its time on.
+		// Discard the answer to a retried request, because its round-trip time is unknown (Karn's algorithm). Using it
+		// would add a clock error, and such errors accumulate as each new leader passes its time on.
 		if (reason === DONE && call?.attempts !== 1 && this.discards++ < DISCARDS_MAX) {
 			this.dueMs = nowMs;
 			return;
