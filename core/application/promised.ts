@@ -1,8 +1,8 @@
 /**
- * A call whose result the program gets as a promise. Calls pile up in an outage, and a board has few of the XS engine's
- * memory slots. So each of the frequent calls is a class, which saves slots in these ways:
+ * A call whose result the program gets as a promise. Calls pile up while the cluster is unreachable, and a board has
+ * few of the XS engine's memory slots. So each of the frequent calls is a class, which saves slots in these ways:
  *
- *   - It has no closures, and a field that is declared takes no slot until it is set.
+ *   - It has no closures, and a field marked `declare` takes no slot until it is set.
  *   - It holds no `Uint8Array` (see `kept` in data.ts).
  *   - It drops its promise's function `reject`, and fails by resolving with a rejected promise.
  */

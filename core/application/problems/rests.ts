@@ -34,7 +34,7 @@ class RestWatch {
 	private startedMs = 0;
 	/** When the job last moved to another board, or started or stopped on this board. */
 	private changedMs: number;
-	/** The start of the output's wait to switch on: the last time at which some board may have been free to run it. */
+	/** The start of the output's wait to switch on: the last time at which its minimum off time may have been over. */
 	private freeMs: number;
 	private savedSteps: number;
 

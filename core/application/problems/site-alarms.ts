@@ -6,9 +6,9 @@
  *   SITE_CLEARED   my program's last call has said that its cause is gone
  *   SITE_HELD      my program has done neither, but I have its key, or have seen it raised
  *
- * An alarm ends when for END_MS some board reports SITE_CLEARED, and none SITE_RAISED. A restart or a silence only
- * removes reports, so it cannot end an alarm that nobody clears. A report that is truncated among its SITE_RAISED
- * entries and has no summary (summary.ts) may hide more such entries, so it keeps every alarm from ending.
+ * An alarm ends when for END_MS some board reports SITE_CLEARED, and none SITE_RAISED. A board that restarts or falls
+ * silent only loses its report, which cannot end an alarm that nobody clears. A report that is truncated among its
+ * SITE_RAISED entries and has no summary (summary.ts) may hide more such entries, so it keeps every alarm from ending.
  */
 import { bytesOf, keyOf } from "../../client/recipes/names";
 import { SITE_LEVEL } from "../../level";
@@ -121,8 +121,8 @@ export class SiteAlarms {
 			alarm.clearedMs = Infinity;
 		} else if (text === null) alarm.word = undefined;
 		else if (this.arePlain) this.forget(alarm);
-		// Ignore a first call that clears the alarm before the store is loaded. The program then reads undefined for every
-		// key, so it may wrongly conclude that the cause is gone.
+		// Until the store is loaded, the program reads undefined for every key, and may wrongly conclude that the cause is
+		// gone. So in that time, ignore a first call that clears the alarm.
 		else if (isReady || alarm.word !== undefined) alarm.word = "SITE_CLEARED";
 		return true;
 	}

@@ -1,6 +1,7 @@
 /**
  * One try of a queue item, from the write that claims it to its end. That write counts the try as failed in advance. If
- * an outage ends the try, the board undoes that count once the cluster answers again, even if the program still works.
+ * an outage (no contact with a leader) ends the try, the board undoes that count once the cluster answers again, even
+ * if the program is still working on the item.
  *
  * A work function that blocks the board also makes it lose the lease, and that does count as a failure. The board can
  * tell blocking from an outage, because its main loop keeps running during an outage.

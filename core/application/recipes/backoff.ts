@@ -33,7 +33,7 @@ const HEAD_START_MS = 500;
 const BUSY_MS_MAX = 3_600_000;
 /**
  * When an item has used up its tries, other boards wait this long before they set it aside as a dead letter. The board
- * that tried last can meanwhile undo its failure, if an outage caused it.
+ * that tried last can meanwhile take back its failed try, if a cluster outage caused the failure.
  */
 const GRACE_MS = 30_000;
 
@@ -43,11 +43,11 @@ export interface Patience {
 	readonly backoffFrom: number;
 	/** The number of failures at which an item is set aside as a dead letter. */
 	readonly tries: number;
-	/** True if a try that an outage interrupts counts as failed. Otherwise the property is missing, to save RAM. */
+	/** True if a try that a cluster outage interrupts counts as failed. Missing instead of false, to save RAM. */
 	readonly countsOutages?: true;
 }
 
-/** @returns true if an item may be delivered at most `tries` times, even if outages interrupt the tries */
+/** @returns true if an item may be delivered at most `tries` times, even if cluster outages interrupt the tries */
 export function boundsDeliveries({ countsOutages, tries }: Patience): boolean {
 	return countsOutages === true && tries < Infinity;
 }

@@ -141,7 +141,7 @@ export class Claim<Value> implements Item<Value> {
 			// RAM until the item is released.
 			const spare = await this.#receipts.spare(wait);
 			if (spare) holds = await this.#send(wait, note, spare).catch(ignoring("NO_SPACE"));
-			// If `tries` is a strict limit, fail instead, because a crash or an outage would lose a count kept in RAM.
+			// If `tries` is a strict limit, fail instead, because a crash or a cluster outage would lose a count in RAM.
 			if (holds === undefined && boundsDeliveries(this.#terms)) throw wait.error(NO_SPACE);
 			if (holds === undefined) this.#unstored = note;
 			holds ??= await this.#send(wait, { ...note, takes: 0 }, spare);
@@ -150,8 +150,8 @@ export class Claim<Value> implements Item<Value> {
 		wait.isInDoubt = false;
 		if (!isOwn) return false;
 		this.#attempt = new Attempt(this.#receipts, this.#terms.lease, this.#leaseId, this.#key(NOTE));
-		// With `countOutages`, a try that an outage interrupts must stay counted. So disable the `Attempt`, which would
-		// undo that count.
+		// With `countOutages`, a try that a cluster outage interrupts must stay counted. So disable the `Attempt`, which
+		// would undo that count.
 		if (this.#terms.countsOutages) this.#attempt.isOver = true;
 		else runtime.begin(this.#attempt);
 		return true;

@@ -2,7 +2,7 @@
  * One board's part in `fairShare`. A board may always use its safe amount, and must reserve (claim) anything more. Each
  * board has a key in the queue of `share`, which states its range and its claim:
  *
- *   fuse/r00000000002a = 16 of 6-16, board 1     has been told 10, but has not confirmed it yet
+ *   fuse/r00000000002a = 16 of 6-16, board 1     its program must lower to 10, and has not confirmed that yet
  *   fuse/r000000000031 = 10 of 6-16, board 2
  *   fuse/r000000000033 = 10 of 6-16, board 3     waits, because the claims are 36 of 32
  *   fuse/total = 32
@@ -17,8 +17,8 @@
  *    (350d), and shows that all claims and safe amounts fit into the total (350e, 350f). Of all boards that have
  *    raised, the one with the latest copy has seen the claims of the others. So the loads fit.
  * 3. A claim outlasts its load. A board that cannot renew lowers to its safe amount (350g), while the cluster keeps its
- *    lease for the response time longer (350h). The board does not revoke the lease meanwhile (350m), nor at its next
- *    boot (350i).
+ *    lease until the load has had its response time to ramp down (350h). The board does not revoke the lease meanwhile
+ *    (350m), nor at its next boot (350i).
  * 4. A waiter of `share` counts if it is older (350j). A younger one does not start, because it cannot parse a claim as
  *    a number, and takes it for the whole budget.
  *
@@ -30,7 +30,7 @@
  * 6. Boards that see the new total with the same waiters lower to fair amounts, which add up to it. A board that has
  *    missed that state could compute another division. It lowers to what the claims of the others leave instead (350l).
  *
- * With several limits, 1 to 6 hold for each of them:
+ * With several limits, such as mains phases, 1 to 6 hold for each of them:
  *
  * 7. One key has a load's claim on all its limits, so a load never holds some limits while it waits for others. A raise
  *    needs room on each (351), and a safe amount counts only if each limit lists it (351b). A claim on unknown limits
@@ -145,8 +145,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	override problem(): Finding | undefined {
 		if (this.terms.tolerance !== undefined && this.isOpen) this.watchMeter();
 		const found = this.totals.problem(this.allocation.freshUntilMs);
-		// Prefer a refused write to a stale capacity (STALE_TOTAL). Only one problem is returned, and cluster levels below
-		// SITE_LEVEL drop STALE_TOTAL, which would hide both.
+		// Report a refused write rather than a stale capacity (STALE_TOTAL). Cluster levels below SITE_LEVEL drop
+		// STALE_TOTAL, so neither problem would be shown.
 		return found?.code === "SHARE_TOTAL" ? found : (super.problem() ?? found);
 	}
 
@@ -233,8 +233,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	private follow(nowMs: number): void {
 		const { allocation, place } = this;
 		const { lease } = place;
-		// If the board stops relying on its reserved amount, that takes effect now and not earlier, because the load's time
-		// to ramp down counts from that moment.
+		// Never move the end of the reservation into the past, because the load's time to ramp down counts from that end.
 		const endedMs = Math.min(this.trustedUntilMs, nowMs);
 		if (nowMs >= place.firstUntilMs) {
 			this.trustedUntilMs = endedMs;

@@ -1,9 +1,9 @@
 /**
- * The keys of fair shares in their queue. Each states the amount that a board has reserved (its claim) and the range
- * that it asks for, and is written again when they change:
+ * The keys of `fairShare` in a shared budget's queue. Each states the amount that a board has reserved (its claim) and
+ * the range that it asks for, and is written again when they change:
  *
- *   10 of 6-16, board 2               on all limits
- *   10 of 6-16, board 2, on L1 L2
+ *   10 of 6-16, board 2               counts against all limits of the budget
+ *   10 of 6-16, board 2, on L1 L2     counts against these limits, here two mains phases
  *
  * A board that cannot parse a value treats it as a claim of the whole budget. `share` cannot parse either form, and
  * release 0.5.0 cannot parse the second.
@@ -25,7 +25,7 @@ import type { Claims, Limit, Waiter } from "./division";
 const WRITES_AT_ONCE = 10;
 const WRITE_MS = 20_000;
 
-/** @returns the budget's limits, such as phases, that `text` lists; all if it lists none, or an unknown one */
+/** @returns the budget's limits, such as mains phases, that `text` lists; all if it lists none, or an unknown one */
 function limitsNamed(text: string | undefined, limits: readonly Limit[]): readonly Limit[] {
 	const names = text?.split(" ");
 	const named = limits.filter(({ name }) => names?.includes(name));
