@@ -16,8 +16,8 @@ import type { Route } from "./host";
 const SESSION_PAUSE_MS = 50;
 
 /**
- * Near the time by which its answer is needed, a request is retried after 1/16 of the remaining time. That gives thirty
- * tries in three seconds.
+ * Near the time by which its answer is needed, a request is retried after 1/16 of the remaining time, but after no
+ * less than HURRIED_MS_MIN.
  */
 const TRIES_LEFT = 16;
 const HURRIED_MS_MIN = 50;

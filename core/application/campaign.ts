@@ -39,8 +39,8 @@ export interface LeadOptions {
 	 */
 	readonly seconds?: number;
 	/**
-	 * With `true`, the other boards wait only for `seconds`. Without it, or in a cluster below level 4, they wait for at
-	 * least 4.8 s. A shorter lease survives fewer faults of the network (docs/application.md).
+	 * With `true`, the other boards wait only `seconds` to take over from a dead holder. Without it, or below cluster
+	 * level 4, they wait at least 4.8 s. A shorter lease survives fewer faults of the network (docs/application.md).
 	 */
 	readonly exact?: boolean;
 	/** What `balsa elect NAME` shows while this board holds the job. By default "board" and the board's id. */
@@ -49,8 +49,8 @@ export interface LeadOptions {
 	readonly keepOnError?: boolean;
 	/**
 	 * **Gives up the promise that only one board runs the job.** A board that has had no majority for this many
-	 * milliseconds runs the job by itself, also after a boot, and its token is 0. Use it where on is the safe state, as
-	 * for a sump pump. A crash of the program still switches its outputs off.
+	 * milliseconds runs the job by itself, also after a boot, with the fencing token 0. Use it where running is the
+	 * safe state, as for a sump pump. A crash of the program still switches the job's outputs off.
 	 */
 	readonly allowManyHoldersAfterMs?: number;
 	/**
@@ -63,7 +63,7 @@ export interface LeadOptions {
 	/**
 	 * Is called when this board loses or gives up the job. Switch off here what `onStart` has switched on. If it returns
 	 * a promise, a planned handover waits for that promise for up to `seconds`. A board that has lost its lease cannot
-	 * make the others wait, and has only one second.
+	 * make the others wait, and has only one second to stop.
 	 */
 	onStop(): unknown;
 }

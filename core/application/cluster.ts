@@ -37,11 +37,11 @@ import { type OnChange, Watcher } from "./watcher";
 
 /** The options of `Cluster.put`. */
 export interface PutOptions extends CallOptions {
-	/** Lets the key live only as long as this board. */
+	/** Makes the cluster delete the key when this board dies. */
 	readonly ephemeral?: boolean;
 	/**
-	 * With `false`, the board does not write an ephemeral key again when somebody deletes it. It still does so after an
-	 * outage has ended the board's lease.
+	 * With `false`, the board does not write an ephemeral key again when somebody deletes it. It still does so after a
+	 * network outage has ended the board's lease.
 	 */
 	readonly restore?: boolean;
 	/**
@@ -61,8 +61,8 @@ function wantsBytes(options?: { readonly bytes?: boolean }): boolean {
  * Starts this board's member of the cluster, and gives the program access to the shared key-value store. A program
  * makes one `Cluster`, and may use it at once: it does not have to wait for the network or for a leader.
  *
- * Each member keeps a local copy of the store. `get`, `list` and `watch` use that copy, so they also work during an
- * outage, but they may be behind. `read`, `put`, `delete` and `transaction` go to the Raft leader. Up to eight of those
+ * Each member keeps a local copy of the store. `get`, `list` and `watch` use that copy, so they also work without a
+ * leader, but they may be behind. `read`, `put`, `delete` and `transaction` go to the Raft leader. Up to eight of those
  * calls may wait at once, each for 10 s or its option `timeoutMs`. A call that fails rejects with a `ClusterError`.
  * @example
  * import Cluster from "balsa";
@@ -155,8 +155,8 @@ export class Cluster {
 
 	/**
 	 * Lists the keys that begin with a prefix, with their values, from this board's copy of the store. The keys come in
-	 * byte order, and receipts and the keys of jobs and locks are left out. The list is read one key at a time, so
-	 * a loop sees one consistent state only if it does not `await`.
+	 * byte order, and the keys of jobs, locks and receipts (the idempotency records of `balsa/recipes`) are left out. The
+	 * list is read one key at a time, so a loop sees one consistent state only if it does not `await`.
 	 * @example
 	 * await cluster.put("sensors/cellar", "12.5");
 	 * for (const [key, value] of cluster.list("sensors/"))
@@ -172,8 +172,8 @@ export class Cluster {
 
 	/**
 	 * Calls a function for each key that begins with a prefix: first with the key's current value, and then after each
-	 * change. The watch follows this board's copy of the store, and survives outages. After a long outage it reports only
-	 * the net changes, not each value in between.
+	 * change. The watch follows this board's copy of the store, and survives network outages. After a long one it reports
+	 * only the net changes, not each value in between.
 	 *
 	 * To find those changes, the watch keeps the names of its keys in RAM. It hides the same keys as `list`.
 	 * @param onChange gets the key and its value, which is `undefined` if the key was deleted
@@ -219,11 +219,11 @@ export class Cluster {
 	 *
 	 * With `{ ephemeral: true }`, the key lives only as long as this board: the cluster deletes it about ten seconds
 	 * after the board has died. While the board runs, it writes the key again whenever the key is missing, even if this
-	 * call has failed in an outage.
+	 * call has failed in a network outage.
 	 *
-	 * Such a late write replaces only a value that the board had received before the call. Otherwise the board does not
-	 * replace another writer's value. A key that is deleted again and again returns after a pause, which doubles up to a
-	 * minute. The board stops maintaining the key when the program changes it with a plain `put`, a `delete` or a
+	 * Such a late write replaces only a value that the board had received before the call. In other cases, the board does
+	 * not replace another writer's value. A key that is deleted again and again returns after a pause, which doubles up
+	 * to a minute. The board stops maintaining the key when the program changes it with a plain `put`, a `delete` or a
 	 * transaction.
 	 * @throws `ClusterError`, whose `mayHaveHappened` says whether the key may have been set anyway
 	 * @example

@@ -20,7 +20,7 @@ export class Backoff {
 	private firstTries = 0;
 	/** How many boards take turns at retrying. */
 	private boards = 1;
-	/** This board's index among the boards that take turns. */
+	/** This board's index among the boards that take turns at retrying. */
 	private index = 0;
 	/** The number of backoff pauses so far, which decides whose turn it is to retry. */
 	private turn = 0;

@@ -1,13 +1,13 @@
 /**
- * Limits the delivered posts of the whole site, because ntfy.sh accepts only 250 a day. A post may go if one of these
- * token buckets has a token for it:
+ * Limits the delivered posts of the whole site, because the push service ntfy.sh accepts only 250 a day. A post may go
+ * if one of these token buckets has a token for it:
  *
  *   bucket    tokens     gains one every   is for
  *   common    32         10 minutes        all posts, but the last 16 tokens only for begins
  *   reserve   24         2 hours           news, once for each subject
  *   quotas    3 × 12     40 minutes        the begins, reminders and ends of the program's alarms
  *
- * A begin is the first post about a problem, and it is news if no board has posted that code and name (its subject).
+ * A begin is a problem's first post. It is news if no board has posted the problem's subject (its code and name).
  * The first two buckets allow 212 posts a day. A post that only its quota allows puts the common bucket into debt.
  * While the store records no posts, each member may send its own copy, so the quotas refill more slowly.
  */

@@ -134,8 +134,8 @@ export class Entry {
 
 	/**
 	 * Makes a reminder due again if the store has not recorded it within RECORDING_MS. This board was then probably cut
-	 * off, and may have missed that the problem ended and returned. Call it when the store's record of posts has changed,
-	 * but not for this problem.
+	 * off, so the reminder may have been about an earlier occurrence of the problem. Call it when the store's record of
+	 * posts has changed but this problem's line in it has not.
 	 */
 	dropOutdatedReminder(nowMs: number): void {
 		const { recorded, sentMs = 0, state } = this;

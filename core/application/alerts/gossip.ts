@@ -41,7 +41,7 @@ export class Gossip extends RelayRequest {
 	private own: readonly Line[] = [];
 	/** The other boards' reports of their posts, one line each, from the leader's last answer. */
 	private heard: readonly string[] = [];
-	/** The other boards' reports of posts that this board has received but not applied yet. */
+	/** The other boards' reports of their posts, received but not yet applied to the ledger. */
 	private unread: string[] = [];
 	private isUnderWay = false;
 
@@ -73,8 +73,8 @@ export class Gossip extends RelayRequest {
 	}
 
 	/**
-	 * True if this board has posts to report to the others because the store cannot record them. A `budget.cost` above 1
-	 * indicates that state of the store.
+	 * True if this board has posts to report to the others because the store cannot record them. `budget.cost` is above 1
+	 * while the store cannot record posts.
 	 */
 	private get hasNews(): boolean {
 		return this.own.length > 0 && this.ledger.budget.cost > 1;

@@ -6,7 +6,7 @@
  * 1. A problem that ends and returns is a new occurrence, whether or not its posts were delivered (entry.ts). It stays
  *    one occurrence only if it flaps faster than the rate limit allows, and the owner has not acknowledged it.
  * 2. Only delivered posts take rate-limit tokens (budget.ts). Failed posts back off until one succeeds (backoff.ts).
- * 3. The last tokens are kept for a problem's first post, and the reserve bucket for problems that no board has posted.
+ * 3. Some tokens are kept for a problem's first post, and a reserve of tokens for problems that no board has posted.
  * 4. From cluster level 7 on, the program's alarms have token buckets that Balsa's own problems cannot use.
  */
 import { type Problem, THE_SITE } from "../../wire/problems";
@@ -247,7 +247,7 @@ export class Ledger {
 
 	begin(entry: Entry, kind: Kind, members: number): void {
 		this.current = entry;
-		// Remember only a post's first try across a restart. Saving each retry would wear the flash in a long outage.
+		// Remember only a post's first try across a restart. Saving each retry would wear the flash.
 		if (entry.failed) return;
 		this.unanswered = [this.subjectOf(entry), members];
 		if (this.hasQuota(entry)) this.unanswered.push(this.rankOf(entry, kind));
@@ -258,8 +258,8 @@ export class Ledger {
 		const { budget } = this;
 		this.current = undefined;
 		if (!mayHaveArrived(outcome)) this.unanswered = undefined;
-		// Without a URL, a problem's first post fails and is retried, but a reminder or an end counts as delivered. Such a
-		// post is still rate-limited, because recording it in the store wears the flash.
+		// Without a URL, a problem's first post fails and is retried, but a reminder or an end counts as delivered. Those
+		// two are still rate-limited, because recording them in the store wears the flash.
 		if (!isDelivered(outcome) && (outcome !== NO_URL || kind === "begin"))
 			return this.fail(entry, kind, outcome, nowMs);
 		const needsLine = isDelivered(outcome) && entry.recorded === UNSENT;

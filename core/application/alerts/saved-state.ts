@@ -1,7 +1,7 @@
 /**
- * Saves the alert state that the replicated store lacks in two of the board's settings, so that it survives a restart:
- * the rate limit, the times of the last posts, and the posts that are not recorded yet. A board may not know the date,
- * so times are measured in its total uptime over all boots.
+ * Uses two of the board's settings to keep this alert state across a restart: the rate limit, the times of the last
+ * posts, and the posts that the replicated store has not recorded yet. A board may not know the date, so times are
+ * measured in its total uptime over all boots.
  */
 import type { Host } from "../host";
 import { NEWS, type SavedBudget } from "./budget";

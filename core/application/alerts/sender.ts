@@ -327,8 +327,8 @@ class Sender implements Activity, Reminders {
 	 */
 	private beginNext(nowMs: number): boolean {
 		const { ledger, trial } = this;
-		// A board that cannot decrypt the URL posts no problems. It would act as if no URL were set, and record a problem's
-		// end as posted without sending it. No other board would then post that end.
+		// A board that cannot decrypt the URL posts no problems. Otherwise it would record a problem's end as posted
+		// without sending it, as it does when no URL is set, and no other board would post that end.
 		const entry = this.problemsUrl.isUnreadable ? undefined : ledger.due(nowMs, this);
 		if (trial && !trial.answer && nowMs >= trial.sinceMs + this.waitMs) this.postTrial(trial);
 		// The store must record that the problem has ended before the end is posted.

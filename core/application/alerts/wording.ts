@@ -10,10 +10,10 @@ import { phraseOf } from "./problem-words";
 export interface AlertOptions {
 	/** The name of the site, which begins each message. */
 	readonly site?: string;
-	/** The name of each board by its id, such as the field `boards` of an entities file. */
+	/** The name of each board by its id, such as the field `boards` of an entities file (docs/entities.md). */
 	readonly boards?: Readonly<Record<string, string>>;
 	/**
-	 * Repeats a problem that still stands after so many minutes, from 1 to 1440, and then daily, until the owner taps
+	 * Posts a reminder of an active problem after this many minutes, from 1 to 1440, and then daily, until the owner taps
 	 * "Seen" on the boards' page. It needs cluster level 6.
 	 */
 	readonly remindMinutes?: number;
