@@ -26,9 +26,9 @@ export interface ClusterOptions {
 	 *
 	 * The console's commands `wifi` and `ip` then have no effect. Node.js and emulated boards ignore the option.
 	 *
-	 * After five crashes, a board normally starts without its program (safe mode). It cannot if the program gives `radio`
-	 * or `machine`, because the member needs them. The program's next exception then ends its jobs, and the board stays
-	 * on for five minutes.
+	 * After five crashes, a board normally starts without its program (safe mode). A program that gives `radio` or
+	 * `machine` is started all the same, because the member needs them. Its next exception only ends its jobs, and the
+	 * board stays on for five minutes.
 	 */
 	readonly radio?: { readonly address: string | undefined };
 	/**
@@ -49,7 +49,7 @@ export interface ClusterOptions {
 	 *
 	 * A program has failed if it throws within five minutes after a sleep, or crashes five times in a row. After any
 	 * other crash, the board restarts at once. It has also failed if nobody catches a rejection, and no call, timer,
-	 * input or socket is left that could continue it. A chip can tell that only with SDK 8.2.3.
+	 * input or socket is left that could continue it. A chip detects this last case only with Moddable SDK 8.2.3.
 	 */
 	readonly retryMs?: number;
 }

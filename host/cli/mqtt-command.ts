@@ -115,7 +115,10 @@ export function addMqttCommand(balsa: Command, output: Output): void {
 			topicOf,
 			"balsa",
 		)
-		.option("--entities <file>", "JSON that declares keys as switch, number, select, output, sensor or binary_sensor")
+		.option(
+			"--entities <file>",
+			"JSON that declares keys as switch, button, number, select, output, sensor or binary_sensor",
+		)
 		.option("--read-only", "only publish keys, and accept no writes from MQTT")
 		.option("--discovery-prefix <topic>", "where Home Assistant looks for devices", topicOf, "homeassistant")
 		.option("--no-discovery", "announce nothing to Home Assistant")

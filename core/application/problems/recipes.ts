@@ -99,17 +99,17 @@ class Contact extends Follower {
 }
 
 /**
- * Raises or clears an alarm. `balsa status`, the page, MQTT and `problems` show it, and it opens each `faultContact`. The
- * call needs no majority, so make it with each reading of your sensor. Without the option `site`, the alarm belongs to this
- * board, is not written to flash, and ends with a restart.
+ * Raises or clears an alarm. `balsa status`, the boards' web page, MQTT and `problems` show it, and it opens each
+ * `faultContact`. The call needs no majority, so make it with each reading of your sensor. Without the option `site`,
+ * the alarm is plain: it belongs to this board, is not written to flash, and ends with a restart.
  *
- * A plain alarm may be missed if it lasts less than a second. The site has up to 16 alarms, and further ones are plain.
- * They are kept in keys, and only in RAM while there is no majority or no room. If they flap, 16 end at once and then
- * one every ten minutes, which spares the flash.
+ * A plain alarm may be missed if it lasts less than a second. Up to 16 alarms can have the option `site`, and further
+ * ones are plain. The 16 are kept in the store, or only in RAM while there is no majority or no room. If they flap, 16
+ * end at once and then one every ten minutes, which spares the flash.
  * @param name a name of more than 32 bytes is shortened. A board lists 16 alarms, and counts further ones in one entry
  * @param text says what is wrong, in up to 120 bytes. `undefined` says that the cause is gone. For an alarm of the site,
  * `null` says that this board cannot judge: it no longer raises the alarm, and does not end it
- * @param options with `site`, all boards share one alarm of this name, which outlasts takeovers, and power cuts unless
+ * @param options with `site`, all boards share one alarm of this name, which outlasts failovers, and power cuts unless
  * the store is full. It ends when for 15 s a board says that the cause is gone, and no board raises it. That needs
  * cluster level 6
  * @example
@@ -140,14 +140,15 @@ export function alarm(
  * Follows the problems of the whole cluster: alarms, silent members, failed programs, jobs that cannot start, and more
  * (docs/debugging.md). A board that cannot reach a leader lists its own problems and `NO_MAJORITY`.
  *
- * A change on another board arrives in about three seconds, from cluster level 5 on. Each board can pass on 320 bytes,
- * or fewer if five or more boards have problems. So with many problems the texts are shortened, and then the last problems
- * are left out.
+ * A change on another board arrives in about three seconds, from cluster level 5 on. Each board can report 320 bytes
+ * of problems, or fewer if five or more boards have problems. So with many problems the texts are shortened, and then
+ * the last problems are left out.
  *
  * A member counts the items that are set aside in the 16 queues that it has opened last. If only clients work on a
- * queue, call `new Queue` in the members' program too. `JOB_FAILS` ignores jobs with `keepOnError`. It ends when this
- * board starts or closes the job, or any board has held it for 10 s longer than the failed start took. A failed program
- * is listed with the first 200 characters of its error, which the board forgets when it loses power.
+ * queue, call `new Queue` in the members' program too. The problem `JOB_FAILS` ignores jobs with `keepOnError`. That
+ * problem ends when this board starts or closes the job, or any board has held the job for 10 s longer than the failed
+ * start took. A failed program is listed with the first 200 characters of its error, which the board forgets when it
+ * loses power.
  * @param onChange gets the whole list, alarms first: as soon as the board knows it, and then after each change
  * @returns an object whose `close()` ends the calls
  * @example
@@ -164,8 +165,9 @@ export function problems(cluster: Cluster, onChange: (list: readonly Problem[]) 
 }
 
 /**
- * Drives a pin that is on only while the list of `problems` is empty, apart from warnings. A timer below the JavaScript
- * engine switches it off if the program hangs. An election, or a planned restart of another board, does not switch it off.
+ * Drives a pin that is on only while the list of `problems` is empty, apart from warnings. A timer that runs
+ * outside JavaScript switches it off if the program hangs. An election, or a planned restart of another board, does not
+ * switch it off.
  *
  * The pin is off after a boot until a leader has answered, and at most five seconds after a hang begins.
  * @param pin must not be an output of a job

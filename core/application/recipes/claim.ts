@@ -47,8 +47,8 @@ export interface Item<Value = string> {
 	 */
 	finish(changes?: ItemChanges, options?: CallOptions): Promise<boolean>;
 	/**
-	 * Returns the item to its old position in the queue, so that any board can take it. In a worker, that is a failed try.
-	 * After `take`, it counts as a failed try only within the first second.
+	 * Returns the item to its old position in the queue, so that any board can take it. If the item came from
+	 * `Queue.work`, that counts as a failed try. If it came from `take`, it counts only within a second of taking it.
 	 * @param options with `failed: true`, the try has failed however long it took
 	 */
 	release(options?: CallOptions & { readonly failed?: boolean }): Promise<void>;

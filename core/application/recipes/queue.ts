@@ -396,8 +396,8 @@ export class Queue {
 
 	/**
 	 * Takes the oldest item that no board holds. It waits until there is such an item, or until its timeout or its signal
-	 * ends the wait. If an item was released at once or has crashed its board four times in a row, the boards that have
-	 * failed it get it only after a backoff. Prefer `work`, which handles errors.
+	 * ends the wait. A try fails if the item is released at once or crashes its board. After four such failures in a row,
+	 * the boards that have failed the item get it only after a backoff. Prefer `work`, which handles errors.
 	 *
 	 * `take` never sets an item aside. Each item has its own backoff, which grows to about five minutes, and is reset by
 	 * a release that does not count as a failure.

@@ -43,7 +43,7 @@
  * 9. A reading confirms an amount only within the tolerance (352). For condition 1, the end of an output's minimum off
  *    time counts as a raise (352b).
  * 10. A load that reads higher for the response time loses its outputs (352c), also if it pauses in between (352d) or the
- *    program hangs meanwhile (352e). The load is then locked out for ten times as long or more (352f). Without a
+ *    program hangs meanwhile (352e). The load is then locked out for at least ten response times (352f). Without a
  *    tolerance, a confirmation may be a mere upper bound, so it counts only if it clearly overloads a limit (352g).
  * 11. A board relies on a total only while it is fresh, and then falls back as in condition 3 (352h).
  *

@@ -29,13 +29,13 @@ export interface FairShareOptions {
 	readonly safe?: Readonly<Record<number, number>>;
 	/**
 	 * By how much a measurement may be above the amount, such as 0.8. With this option, give `confirm` each measurement. A
-	 * load that reads higher for `followSeconds` loses its outputs. Subtract the tolerances of all loads from the total.
+	 * load that reads higher for `followSeconds` is switched off. Subtract the tolerances of all loads from the total.
 	 *
 	 * `NaN` counts as too high. Short peaks add up, and ten seconds of obeying make up for one second of excess. If the
 	 * program hangs before the first high reading, the excess can last `seconds` − 1 seconds longer. While a load still
-	 * has time to follow a lower amount that it has confirmed, it may read three tolerances too high.
+	 * has time to follow a lower amount that it has confirmed, it may read too high by three times the tolerance.
 	 *
-	 * A load that has lost its outputs gets nothing for a minute, or ten times `followSeconds` if that is longer. The
+	 * A load that was switched off gets nothing for a minute, or ten times `followSeconds` if that is longer. The
 	 * minute doubles with each repetition, up to 16 minutes, until the board restarts or asks for a new share. The
 	 * problem `LOAD_EXCEEDS` ends ten minutes after the load may return, or when the share is closed.
 	 *
@@ -46,9 +46,10 @@ export interface FairShareOptions {
 	readonly tolerance?: number;
 	/**
 	 * If the key `NAME/total` is missing or older than this, the load gets only its safe amount. Choose several times the
-	 * interval of the meter, and at least 5,000. By default `Infinity`.
+	 * interval at which your meter writes that key, and at least 5,000. By default `Infinity`.
 	 *
-	 * The option uses `ageOf` and its memory, so the first share after a boot waits for the meter's next write.
+	 * The option uses `ageOf` and its memory. The age of a value from before the boot is unknown, so the first share
+	 * after a boot waits for the meter's next write.
 	 */
 	readonly maxAgeMs?: number;
 	/**
@@ -90,11 +91,11 @@ export interface FairShare extends Pick<Job, "output"> {
 	readonly amount: number;
 	/**
 	 * Says that the load uses no more than this now. Call it after each lower amount, or with each measurement. Other
-	 * boards get the difference only then. If the call does not come within `followSeconds`, the outputs go off.
+	 * boards get the freed amount only then. If the call does not come within `followSeconds`, the outputs go off.
 	 *
-	 * For `followSeconds` after a raise or the end of an output's minimum off time, a low reading proves little, because
-	 * the load may still be rising. So the board waits for later readings. It accepts the early reading only just before
-	 * the outputs would go off, and only if the program has not been blocked for a second meanwhile.
+	 * For `followSeconds` after the amount has risen or an output's minimum off time has ended, a low reading proves
+	 * little, because the load may still be rising. So the board waits for later readings. It accepts the early reading
+	 * only just before the outputs would go off, and only if the program has not been blocked for a second meanwhile.
 	 */
 	confirm(used: number): void;
 	/** Changes the most that this board asks for, as when a car is nearly full. */
