@@ -136,8 +136,8 @@ export class Expiry extends Wait {
 			if (!side.isMember && side.hasViews && runtime.nowMs + 2 * roundTripMs > this.endMs) await this.pause(Infinity);
 			return true;
 		}
-		// Drop the session before waiting for the other writer. A client would not notice if its session were evicted
-		// meanwhile, and the put would end as OUTCOME_UNKNOWN.
+		// Another writer is requesting the lease, so this put must wait. A client drops its session first, because it would
+		// not notice if the session were evicted meanwhile, and the put would end as OUTCOME_UNKNOWN.
 		const attempts = calls.link.client?.attempts;
 		if (!side.isMember && attempts?.free(true)) attempts.session.gone();
 		return false;

@@ -96,7 +96,7 @@ export class Ledger {
 		}
 	}
 
-	/** Applies another board's report of what it has posted about a problem (gossip.ts). */
+	/** Applies another board's report of which alerts it has sent about a problem (gossip.ts). */
 	hear(id: string, state: State, nowMs: number): void {
 		this.adopt(this.entryOf(id), state, false, nowMs);
 	}

@@ -22,7 +22,7 @@ export interface Report {
 	readonly uptimeMs: number;
 	/** When the METRICS request was sent, by the requester's clock. The member read its `uptimeMs` after that moment. */
 	readonly sentMs: number;
-	/** How many keys the store can hold, or the requester's own limit if it does not know the cluster's limits. */
+	/** How many keys the store can hold, or this firmware's own capacity if the cluster's limits are unknown. */
 	readonly keys: number;
 	/** How many more keys the store can hold; Infinity if the requester does not know the cluster's limits. */
 	readonly freeKeys: number;

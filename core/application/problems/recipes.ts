@@ -144,11 +144,11 @@ export function alarm(
  * of problems, or fewer if five or more boards have problems. So with many problems the texts are shortened, and then
  * the last problems are left out.
  *
- * A member counts the items that are set aside in the 16 queues that it has opened last. If only clients work on a
+ * A member reports the dead-letter items of the 16 queues that it has opened last. If only clients work on a
  * queue, call `new Queue` in the members' program too. The problem `JOB_FAILS` ignores jobs with `keepOnError`. That
  * problem ends when this board starts or closes the job, or any board has held the job for 10 s longer than the failed
- * start took. A failed program is listed with the first 200 characters of its error, which the board forgets when it
- * loses power.
+ * start took. A failed program is listed with the first 200 characters of its error. The board forgets that text when
+ * it loses power.
  * @param onChange gets the whole list, alarms first: as soon as the board knows it, and then after each change
  * @returns an object whose `close()` ends the calls
  * @example

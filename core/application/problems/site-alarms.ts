@@ -122,7 +122,7 @@ export class SiteAlarms {
 		} else if (text === null) alarm.word = undefined;
 		else if (this.arePlain) this.forget(alarm);
 		// Until the store is loaded, the program reads undefined for every key, and may wrongly conclude that the cause is
-		// gone. So in that time, ignore a first call that clears the alarm.
+		// gone. So in that time, ignore a call that clears an alarm which this board has not raised.
 		else if (isReady || alarm.word !== undefined) alarm.word = "SITE_CLEARED";
 		return true;
 	}

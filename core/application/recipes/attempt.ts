@@ -43,7 +43,7 @@ export class Attempt implements Activity {
 		return this.lease.seconds * 500;
 	}
 
-	/** Does nothing, because this try of a queue item ends by itself when the board's lease ends. */
+	/** Does nothing, because the program may finish its queue item after `Cluster.close`. */
 	close(): void {}
 
 	turn(nowMs: number): number {

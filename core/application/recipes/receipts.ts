@@ -84,7 +84,7 @@ function hasStamp(receipt: Entry | undefined, stamp: string): boolean {
 function pauseAfter(wait: Wait, error: unknown): Promise<void> | undefined {
 	if (!(error instanceof ClusterError)) throw error;
 	wait.isInDoubt ||= error.mayHaveHappened;
-	// If the cluster refuses a retry for good, an earlier attempt whose answer was lost may still have been applied.
+	// Do not throw if the cluster refuses a retry for good, because an unanswered attempt may have been applied.
 	return wait.isInDoubt && !error.isPassing && error.code !== "CLOSED" ? undefined : wait.recover(error);
 }
 

@@ -104,7 +104,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	private isReplaced: boolean;
 	/** Until when the load may draw more than its safe amount (the amount allowed even without a Raft majority). */
 	private trustedUntilMs = 0;
-	/** True while this share keeps the board's lease from being revoked, because its load relies on a reserved amount. */
+	/** True while the board's lease must not be revoked, because the load may draw power that this lease reserves. */
 	private needsLease = false;
 
 	constructor(runtime: Runtime, name: Uint8Array, terms: FairTerms, earlier: FairCampaign | undefined) {
@@ -213,8 +213,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		const { load, place } = this;
 		this.follow(nowMs);
 		if (this.outputs && this.startedMs > 0 && nowMs >= this.outputs.restedMs) load.rise(nowMs);
-		// Reset the backoff for restarting a failed share only once the load has obeyed a lower limit or has run for long.
-		// A successful start proves nothing, because a faulty load starts too.
+		// A load that has failed is switched on again after a backoff. Reset that backoff only once the load has obeyed a
+		// lower limit or has run for long, because a faulty load starts without an error too.
 		const isProven = load.settle(nowMs) || (this.startedMs > 0 && nowMs >= this.startedMs + PROVEN_MS);
 		if (isProven) this.succeed();
 		if (this.excess && nowMs >= this.excess.overflowsMs) this.bar(this.excess, nowMs);
