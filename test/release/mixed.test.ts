@@ -177,7 +177,7 @@ function describeMixes(): void {
 		for (const id of IDS) {
 			const client = builds[(id + round) % builds.length];
 			await cluster.lead(id, client);
-			if (written.length === KEYS_MAX) await cluster.done(client, `del ${written.shift()}`);
+			if (written.length === KEYS_MAX) await cluster.done(client, `delete ${written.shift()}`);
 			written.push(`mix/${100 + round}/${id}`);
 			await cluster.done(client, `put ${written.at(-1)} x`);
 			assert.equal(await cluster.done(client, "get mix/ --prefix --keys-only"), `${written.join("\n")}\n`);
