@@ -298,7 +298,10 @@ export class Hello {
 		const end = message.offset + message.length;
 		for (let at = message.offset; at + HELLO_ADDRESS_BYTES <= end; at += HELLO_ADDRESS_BYTES) {
 			const other = raft.slots.find(view.getUint8(at), view.getUint16(at + 1));
-			if (other !== NOBODY) this.rumour(other, endpointOf(view.getUint32(at + 3), view.getUint16(at + 7)));
+			if (other === NOBODY) continue;
+			// A candidate may get only this one round of answers, so a wrong rumour that came first must not hide them.
+			if (raft.role === CANDIDATE) addresses.followedMs[other] = -Infinity;
+			this.rumour(other, endpointOf(view.getUint32(at + 3), view.getUint16(at + 7)));
 		}
 	}
 

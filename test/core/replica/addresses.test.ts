@@ -117,29 +117,32 @@ describe("the router gives boards each other's addresses", () => {
 		world.assertAllFollow("with board 2 at home");
 	});
 
-	// Seeds 6579 and 6853: a leader without the router handed over every ten seconds, and the target never won.
-	it("lets the target of a transfer find a voter that it needs, although only the leader knows the new addresses", () => {
-		for (let seed = 1; seed <= 10; seed++) {
-			const world = new RouterWorld(4, seed);
-			const [dead, target, voter] = world.nodes.filter((node) => node !== world.leader());
-			// The two cannot reach each other while they move, so only the leader learns both addresses.
-			world.links.cut(target.home, voter.home);
-			world.links.cut(voter.home, target.home);
-			for (const node of [target, voter]) {
-				world.router.move(node, ELSEWHERE + node.id);
+	// Seeds 6579, 6853, and 943370374 with wild clocks: a leader without the router handed over every ten seconds, and the
+	// target never won. At the voter's old address, the target hears its own question first, which is a wrong rumour.
+	for (const place of ["a new address", "the voter's old address"])
+		it(`lets the target of a transfer at ${place} find a voter that it needs, although only the leader knows both`, () => {
+			for (let seed = 1; seed <= 10; seed++) {
+				const world = new RouterWorld(4, seed);
+				const [dead, target, voter] = world.nodes.filter((node) => node !== world.leader());
+				// The two cannot reach each other while they move, so only the leader learns both addresses.
+				world.links.cut(target.home, voter.home);
+				world.links.cut(voter.home, target.home);
+				const oldAddress = voter.address;
+				world.router.move(voter, ELSEWHERE + voter.id);
 				world.run(world.nowMs + 10_000);
-			}
-			world.links.mend(target.home, voter.home);
-			world.links.mend(voter.home, target.home);
-			world.crash(dead);
-			// The first request for the vote goes to the old address.
-			for (let transfers = 0; transfers < 2 && world.leader() !== target; transfers++) {
-				world.raftOf(world.leader() ?? assert.fail()).transferLeadership(world.raftOf(target).self, NO_CALL);
+				world.router.move(target, place === "a new address" ? ELSEWHERE + target.id : oldAddress);
 				world.run(world.nowMs + 10_000);
+				world.links.mend(target.home, voter.home);
+				world.links.mend(voter.home, target.home);
+				world.crash(dead);
+				// The first request for the vote goes to the old address.
+				for (let transfers = 0; transfers < 2 && world.leader() !== target; transfers++) {
+					world.raftOf(world.leader() ?? assert.fail()).transferLeadership(world.raftOf(target).self, NO_CALL);
+					world.run(world.nowMs + 10_000);
+				}
+				assert.equal(world.leader()?.id, target.id, `seed ${seed}`);
 			}
-			assert.equal(world.leader()?.id, target.id, `seed ${seed}`);
-		}
-	});
+		});
 });
 
 /** Records what members send each other, to replay it from another address. */
