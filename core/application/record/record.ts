@@ -24,7 +24,7 @@
  *
  * 4. The record has said anything but "off", however briefly (433b).
  * 5. The board has missed changes, as when it installs a snapshot (433c).
- * 6. A waiter that has not enrolled may have held the job (433d), however briefly (433e). It may not record its starts.
+ * 6. A waiter that has not enrolled may have held the job (433d), however briefly (433e). Its starts may be unrecorded.
  *
  * A job with `allowManyHoldersAfterMs` cannot follow rule 1 (434). So it neither enrols (434b) nor shortens a rest (434c).
  */
