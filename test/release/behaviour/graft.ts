@@ -39,6 +39,8 @@ const PUBLIC = [
 	[PLANT],
 	// Not public either, but tests read the problems of that `Cluster` with it.
 	["core/application/problems/own.ts"],
+	// Internal too. Tests get the firmware of the running board from it, and only today's copy knows that board.
+	["host/testing/library.ts"],
 	...CLIENT.map((name) => [`core/client/${name}.ts`]),
 	...RECIPES.map((name) => [`core/client/recipes/${name}.ts`]),
 ];

@@ -104,7 +104,6 @@ const INTERNAL: readonly Group[] = [
 			["0.3.0 0.4.0 0.5.0 0.6.0", "writes in each waking beside 29 others"],
 			["0.3.0 0.4.0 0.5.0 0.6.0", "counts with the rights of its prefix, and closes a session"],
 			["0.4.0 0.5.0 0.6.0", "test/host/testing/expiry.test.ts"],
-			["0.4.0 0.5.0 0.6.0", "takes a late offer at its true age"],
 			["0.5.0 0.6.0", "test/core/application/renewals.test.ts"],
 			["0.5.0 0.6.0", "reads only the waiters of a job and of a share"],
 		],
