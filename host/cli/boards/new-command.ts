@@ -15,6 +15,7 @@ const PACKAGE = `balsa-${VERSION}.tgz`;
 const TARGET = "esp32/esp32c6";
 const ENTITIES = "entities.json";
 const TEST = "node --test main.test.mjs";
+const IGNORED = ["node_modules/", "build/", "rehearsal/", "*.key", "*.balsa", "cluster.env", "links.json"];
 const PAGE_HINT =
 	'// On a C6 or S3, the boards can serve a page for a phone, with `servePage` of "balsa/page" (docs/view.md).\n';
 const ROUTER_TEST = `
@@ -77,7 +78,7 @@ function projectFiles(name: string, main: string, from: Example): Record<string,
 			include: [isTyped ? "**/*.ts" : "**/*.js"],
 			exclude: ["build", "node_modules", "**/*.test.*"],
 		}),
-		".gitignore": ["/node_modules/", "/build/", "/*.key", "/*.balsa", "/cluster.env", "/links.json", ""].join("\n"),
+		".gitignore": IGNORED.map((pattern) => `/${pattern}\n`).join(""),
 	};
 }
 

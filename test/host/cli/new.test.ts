@@ -44,6 +44,13 @@ describe("balsa new", () => {
 			assert.equal(devDependencies[tool], JSON.parse(read("package.json", ROOT)).devDependencies[tool]);
 	});
 
+	it("keeps the guide's rehearsal out of commits, because its folder holds a cluster key", async () => {
+		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
+		await runCommand(["new", folder]);
+		const [, rehearsal] = /balsa start --folder (\S+) --blank/.exec(read("docs/esp32.md", ROOT)) ?? [];
+		assert.ok(read(".gitignore").split("\n").includes(`/${rehearsal}/`));
+	});
+
 	it("gives each project the spare path, and a whole site its manifests", async () => {
 		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
 		await runCommand(["new", folder, "--site"]);
