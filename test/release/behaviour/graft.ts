@@ -34,6 +34,7 @@ const PUBLIC = [
 	["platform/node/client/client.ts", "platform/node/client.ts"],
 	["platform/node/member/member.ts", "platform/node/member.ts"],
 	["platform/node/refusal.ts"],
+	["scripts/build/espruino.ts"],
 	["scripts/build/package/make.mjs"],
 	["host/testing/faults/try-faults.ts"],
 	[PLANT],
@@ -48,6 +49,9 @@ const PUBLIC = [
 /** Where releases have tests of public behaviour that need no XS, no emulator and no browser. The bundler is internal. */
 const TESTS =
 	/^(examples\/|test\/(package|examples|platform\/node|core\/(application|client)|\w+\/(cli(?!\/adopt|\/bundle|\/wifi)|connect|gateway|mqtt|testing)))\b.*\.test\./;
+
+/** The folders of build/ with the other programs that those tests need. */
+const PROGRAMS = ["etcd", "etcd3gw", "jinja", "mosquitto", "mosquitto-clients"];
 
 /** The first line of a module that passes today's on. */
 const MARK = "// Today's code.\n";
@@ -75,7 +79,7 @@ export function graft(release: Release): string {
 		for (const path of found) writeFileSync(path, passOn(paths[0]) + more);
 	}
 	link(join(ROOT, "node_modules"), join(root, "node_modules"));
-	for (const programs of ["etcd", "etcd3gw", "mosquitto"]) link(join(BUILD, programs), join(root, "build", programs));
+	for (const programs of PROGRAMS) link(join(BUILD, programs), join(root, "build", programs));
 	// Tests expect the version of their own package.json in what the command writes.
 	const manifest = join(root, "package.json");
 	writeFileSync(manifest, readFileSync(manifest, "utf8").replace(/(?<="version": ")[^"]*/, VERSION));
