@@ -39,8 +39,9 @@ export interface LeadOptions {
 	 */
 	readonly seconds?: number;
 	/**
-	 * With `true`, the other boards wait only `seconds` to take over from a dead holder. Without it, or below cluster
-	 * level 4, they wait at least 4.8 s. A shorter lease survives fewer faults of the network (docs/application.md).
+	 * With `true`, the other boards wait only the lease's length, `seconds`, to take over from a dead holder. Without it,
+	 * or while the cluster's feature level is below 4, they wait at least 4.8 s. A shorter lease survives fewer faults of
+	 * the network (docs/application.md).
 	 */
 	readonly exact?: boolean;
 	/** What `balsa elect NAME` shows while this board holds the job. By default "board" and the board's id. */
@@ -147,7 +148,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	private untilMs = 0;
 	/** Until when the board waits for the promise of `onStop` to settle; 0 while the job is not stopping. */
 	private stopsByMs = 0;
-	/** The backoff after the last failure; 0 if the job has started successfully since. */
+	/** How long this board stays out of the job's queue after its last failure at the job; 0 after a successful start. */
 	private pauseMs = 0;
 	/** The job's pins. To save RAM, the field is created with the first output. */
 	declare outputs?: Outputs;

@@ -30,29 +30,36 @@ export interface Remote {
 	readonly prefix: string;
 	/** The name under which this client appears as a job's holder, unless the job has the option `label`. */
 	readonly label?: string;
-	/** Opens a view of a range of keys, like `Side.view`. Only a client process has this method, not a client board. */
+	/**
+	 * Opens a local copy of a range of keys that follows the store's changes, like `Side.view`. Only a client that runs
+	 * on a computer has this method, not one on a microcontroller.
+	 */
 	view?(from: Uint8Array, to?: Uint8Array): View;
 	/** Puts the board into deep sleep, soon after the caller has returned. */
 	sleep(milliseconds: number): void;
 }
 
 /**
- * The host must give its node the network that `Runtime.share` returns. It must call `Runtime.turn` after each turn of
- * the node, and within the delay that `Runtime.turn` last returned, even while there is no node.
+ * The platform's services to the application runtime. The host must give its Raft node the network that `Runtime.share`
+ * returns, so that node and program share one driver. Its main loop must call `Runtime.turn` each time it has run the
+ * node, and within the delay that `Runtime.turn` last returned, even while there is no node.
  */
 export interface Host {
 	/** The id of the node, also before the node runs; 0 on a board that has not been set up yet. */
 	readonly id: number;
 	/** This board's Raft node; null before the node is created, and after it has stopped. */
 	readonly node: Replica | null;
-	/** Present only on a client, which never has a node. The host's `id` is then the id of its client key. */
+	/**
+	 * The connection to the cluster on a client, which runs no Raft node; missing on a member. On a client, the host's
+	 * `id` is the id of its credential (its client key).
+	 */
 	readonly remote?: Remote;
 	readonly limits: Limits;
 	readonly clock: Clock;
 	readonly entropy: Entropy;
 	/** Access to the board's firmware images. Missing on a platform without updates over the air. */
 	readonly firmware?: Firmware;
-	/** Missing on a platform without pins. */
+	/** The driver for the GPIO pins that jobs switch. It is missing on a platform without pins. */
 	readonly outputs?: OutputDriver;
 	/**
 	 * A persistent string, at first "", in which member/lease-notes.ts saves the ids of this board's leases. Neither
@@ -69,8 +76,8 @@ export interface Host {
 	/** Only on a computer: the time of its system clock, in milliseconds since 1970. */
 	systemTimeMs?(): number;
 	/**
-	 * Only on a member. The runtime calls this method about once a second, and the host passes the call on to
-	 * `lookForProblems` of problems/reporter.ts.
+	 * Checks this board for faults to report. Only a cluster member has this method. The runtime calls it about once a
+	 * second, and the host passes the call on to `lookForProblems` of problems/reporter.ts.
 	 */
 	lookForProblems?(): void;
 	/** Prints one line for the operator. */
@@ -101,6 +108,6 @@ export interface TimeSocket {
 	 * @returns false if the board is not connected to a network
 	 */
 	send(server: string, packet: DataView): boolean;
-	/** @returns true if a packet has come, which is then in `packet` */
+	/** Polls for the time server's SNTP reply. @returns true if one has arrived, which is then in `packet` */
 	receive(packet: DataView): boolean;
 }

@@ -1,12 +1,13 @@
 /**
- * Tells the other boards of posts that the store cannot record, so that they do not each send a copy. The leader passes
- * these reports on, from cluster level 7 on. A report has one line of text per post, newest first, in the format of
- * shards.ts. In addition, "-" says that a problem's end has been posted:
+ * Tells the other boards which alert notifications (HTTP posts) this board has sent while the store cannot record that,
+ * so that they send no duplicates. The leader relays these reports, from cluster feature level 7 on. A report has one
+ * line per notification, newest first, in the format of shards.ts: the alert's state, such as "+" for sent, and the
+ * problem's id. In addition, "-" says that the notification of a problem's end has been sent:
  *
  *   -2 ALARM cellar
  *   +3 NO_ANSWER
  *
- * A board that misses a line, for example because it is off, sends its own copy of the post. So no message is lost.
+ * A board that misses a line, for example because it is off, sends the notification itself. So none is lost.
  */
 import { textFrom } from "../../bytes";
 import type { Call } from "../../client/call";
@@ -23,11 +24,15 @@ import type { Ledger } from "./ledger";
 
 const ENDED = "-";
 /**
- * How long a board keeps reporting a post to the leader. Together with the 12 s for which the leader relays a report,
- * it must stay below END_MS, or the report could be applied to the problem's next occurrence.
+ * How long a board keeps telling the others, through the leader, that it has sent an alert notification. This time plus
+ * the 12 s for which the leader relays the news must stay below END_MS, after which an absent problem counts as ended.
+ * Otherwise the news could be applied to the problem's next occurrence.
  */
 const LINE_MS = 10_000;
-/** The most posts that a board keeps to report. One request to the leader cannot carry that many anyway. */
+/**
+ * The most sent alerts that a board remembers in order to tell the other boards, one line of text each. One request to
+ * the leader cannot carry that many anyway.
+ */
 const LINES_MAX = 30;
 
 interface Line {
@@ -39,9 +44,9 @@ interface Line {
 export class Gossip extends RelayRequest {
 	private readonly ledger: Ledger;
 	private own: readonly Line[] = [];
-	/** The other boards' reports of their posts, one line each, from the leader's last answer. */
+	/** The lines of the leader's last answer, each naming an alert that another board has sent. Used to skip repeats. */
 	private heard: readonly string[] = [];
-	/** The other boards' reports of their posts, received but not yet applied to the ledger. */
+	/** Received lines, each naming an alert that another board has sent, not yet applied to this board's alert states. */
 	private unread: string[] = [];
 	private isUnderWay = false;
 
@@ -51,8 +56,8 @@ export class Gossip extends RelayRequest {
 	}
 
 	/**
-	 * Queues a problem's alert state to be reported to the other boards. Call it after a delivered post, or when the
-	 * owner has acknowledged the problem.
+	 * Queues a problem's alert state to be sent to the other boards, so that they do not repeat the alert. Call it after
+	 * an HTTP notification was delivered, or when the operator has acknowledged the problem.
 	 */
 	tell({ id, state }: Entry): void {
 		const line = { id, text: `${state || ENDED}${id}\n`, untilMs: this.runtime.nowMs + LINE_MS };
@@ -60,8 +65,8 @@ export class Gossip extends RelayRequest {
 	}
 
 	/**
-	 * Sends the leader a report of this board's posts, and fetches the other boards' reports. It does nothing if the
-	 * store records every problem and this board has nothing to report.
+	 * Tells the leader which alert notifications this board has sent, and fetches the same news of the other boards. It
+	 * does nothing if the store has the alert state of every problem and this board has nothing to tell.
 	 */
 	exchange(): void {
 		const { calls, nowMs } = this.runtime;
@@ -73,16 +78,17 @@ export class Gossip extends RelayRequest {
 	}
 
 	/**
-	 * True if this board has posts to report to the others because the store cannot record them. `budget.cost` is above 1
-	 * while the store cannot record posts.
+	 * True if this board must tell the others of alert notifications that it has sent, because the store cannot record
+	 * them. The rate limiter's `budget.cost` is above 1 while the store cannot do so.
 	 */
 	private get hasNews(): boolean {
 		return this.own.length > 0 && this.ledger.budget.cost > 1;
 	}
 
 	/**
-	 * Applies one of the other boards' reports of a post, and only one, so as not to block the main loop.
-	 * @returns false if there is none
+	 * Updates this board's alert states from one received line, which names an alert that another board has sent. It
+	 * handles only one line per call, so as not to block the main loop.
+	 * @returns false if no line is waiting
 	 */
 	read(nowMs: number): boolean {
 		const line = this.unread.pop();

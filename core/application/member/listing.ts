@@ -35,8 +35,9 @@ export class Listing {
 
 	/**
 	 * Advances to the next key of the range, and leaves it in `store.view.found`.
-	 * @param mayPause true to pause when skipping deleted keys has used up one turn's budget of work
-	 * @returns false at the end of the range, and at a pause
+	 * @param mayPause true to return early when skipping deleted keys has used up the work allowed for one pass of the
+	 * main loop
+	 * @returns false at the end of the range, and after such an early return
 	 */
 	next(store: Store, mayPause: boolean): boolean {
 		const { keys, view } = store;
@@ -65,7 +66,8 @@ export class Listing {
 	private seek({ keys, view }: Store, mayPause: boolean): boolean {
 		const { bookmark, rest } = this;
 		const { work } = keys;
-		// This runs between the node's turns, so save and restore the node's budget of work per turn.
+		// `work.left` is how much more store work the Raft node may do in one pass of the main loop. This seek runs outside
+		// the node and gets an allowance of its own, so save the node's value and restore it afterwards.
 		const { left } = work;
 		work.left = work.perTurn;
 		bookmark.resume(rest);

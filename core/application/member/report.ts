@@ -32,7 +32,10 @@ export interface Report {
 	readonly keyBytes: number;
 }
 
-/** @param own the size limits that the requester itself is configured with */
+/**
+ * Parses a member's answer to a METRICS request into its uptime and the free space in its store.
+ * @param own this board's configured size limits, which may differ from the member's
+ */
 export function reportOf({ answer, answerLength, answerOffset, sentMs }: Call, own: Limits): Report {
 	const number = new DataView(new ArrayBuffer(8));
 	let at = answerOffset;
@@ -52,8 +55,8 @@ export function reportOf({ answer, answerLength, answerOffset, sentMs }: Call, o
 	}
 	const profiles = [own, PROFILE_A, PROFILE_M, PROFILE_F, PROFILE_L, PROFILE_S];
 	const limits = profiles.find((profile) => limitsFingerprint(profile) === fingerprint);
-	// Put a part of the cluster's id into the string that identifies the member's boot, because a restored cluster uses
-	// the same boot numbers again.
+	// Take two bytes of the cluster's id for the string that identifies the member's current boot. Boot counters alone
+	// are not unique, because a cluster that is restored from a backup uses the same numbers again.
 	const cluster = answer[2] * 256 + answer[3];
 	return {
 		clock: [cluster, status[STATUS_ID], status[STATUS_INCARNATION], status[STATUS_BOOT_EPOCH]].join("."),

@@ -1,6 +1,6 @@
 /**
- * How a program reaches the cluster on a member. The class extends `Copy` instead of holding one, because a second
- * object would cost RAM.
+ * A program's access to the cluster on a board that is a Raft member, as opposed to a client. The class extends `Copy`,
+ * which reads the local replica of the store, instead of holding one, because a second object would cost RAM.
  */
 import { OWN_PREFIX } from "../../client/keys";
 import { EVENT_EXCEPTION } from "../../events";

@@ -23,11 +23,14 @@ import type { Entry } from "../view";
 export interface ShareOptions extends Omit<LeadOptions, "label" | "allowManyHoldersAfterMs"> {
 	/** The budget of all boards together, as a whole number. Give the same total on every board. */
 	readonly total: number;
-	/** What this board needs: a whole number up to `total`. By default 1, which makes the budget a semaphore. */
+	/**
+	 * How much of the shared budget this board needs: a whole number up to `total`. By default 1, which makes the budget
+	 * a counting semaphore.
+	 */
 	readonly amount?: number;
 }
 
-/** This board's part in a budget. `share` returns it. */
+/** This board's handle on its part of a budget that boards share, such as a fuse's amperes. `share` returns it. */
 export interface Share extends Job {
 	/**
 	 * Lowers this board's amount, without losing its share or its queue position. Reduce the actual consumption first,

@@ -1,4 +1,7 @@
-/** Follows an output's record and its job's queue, to know since when the output is certainly off (rules 4 to 6 of record.ts). */
+/**
+ * Works out since when a job's output pin has certainly been off on all boards, for its minimum off time. It watches
+ * the key that records the pin's on/off state, and the queue of boards for the job (rules 4 to 6 of record.ts).
+ */
 import { compare } from "../../bytes";
 import { EXCLUDING, isInQueueOf, SHARING, spelledLease } from "../../client/keys";
 import { textOf } from "../data";
@@ -8,17 +11,17 @@ import { isOff, type RecordValue, recordOf } from "./value";
 
 export class RecordWatch implements Listener {
 	readonly key: Uint8Array;
-	/** The name of the job and a slash. */
+	/** The prefix of the store keys to watch: the name of the job and a slash. */
 	readonly prefix: Uint8Array;
-	/** The parsed record of the output; undefined if its key is missing, or has a value that is no record. */
+	/** The output pin's on/off state and counters, parsed from the store; undefined if the key is missing or invalid. */
 	value: RecordValue | undefined = undefined;
-	/** The modification revision of the record's key; 0 if the key is missing. */
+	/** The store revision of the last write to the key with the output pin's on/off state; 0 if the key is missing. */
 	modRevision = 0;
-	/** The queue positions of the job's waiters, the oldest first. */
+	/** For each board that holds or waits for the job, the store revision at which it joined the queue; oldest first. */
 	queue: number[] = [];
 	/** Since when the output is certainly off, by this board's clock; Infinity if it may be on. */
 	offSinceMs = Infinity;
-	/** The store's revision at which the output's record and the job's queue were last checked. */
+	/** The store revision up to which the output pin's stored state and the job's queue of boards have been checked. */
 	revision = NO_STATE;
 	leaseIdMax = 0;
 	private leaseChanges = 0;
@@ -34,18 +37,21 @@ export class RecordWatch implements Listener {
 		return this.prefix.subarray(0, -1);
 	}
 
-	/** The queue position of the job's holder; 0 if there is none. */
+	/** The store revision at which the job's holder, the first board in its queue, joined the queue; 0 if it is empty. */
 	get front(): number {
 		return this.queue.length > 0 ? this.queue[0] : 0;
 	}
 
-	/** Catches up with the store. @returns true if the output's record or the job's queue may have changed */
+	/**
+	 * Processes the store's changes since the last call.
+	 * @returns true if the output pin's stored on/off state, or the queue of boards for its job, may have changed
+	 */
 	look(view: View, nowMs: number): boolean {
 		const { changes, revision } = view;
 		if (revision === NO_STATE) return false;
 		this.leaseIdMax = view.leaseIdMax;
-		// Read the job's queue again when leases change. A waiter leaves the queue when its lease ends. If an overwrite has
-		// detached the waiter's key from the lease, no delete event reports the departure.
+		// Read the job's queue of boards again when leases change, because a board leaves the queue when its lease ends. If
+		// an overwrite has detached the board's queue key from the lease, no delete event reports the departure.
 		this.isOutdated = changes - revision !== this.leaseChanges;
 		if (revision !== this.revision && !view.replay(this.prefix, this.revision, this)) {
 			this.offSinceMs = Infinity;
@@ -78,8 +84,9 @@ export class RecordWatch implements Listener {
 	}
 
 	/**
-	 * Reads the queue of boards that wait for the job. Call it before `readRecord`, which overwrites `enrolled`.
-	 * A board that has left the queue without enrolling (promising to keep the record) may have switched the output on.
+	 * Reads the queue of boards for the job. The output pin's off time restarts if a board may have held the job without
+	 * having enrolled, that is, promised to record each switch-on in the store. Call this method before `readRecord`,
+	 * which overwrites `enrolled`, the queue position of the last enrolled board.
 	 */
 	private readQueue(view: View): void {
 		const before = this.queue;
@@ -95,8 +102,9 @@ export class RecordWatch implements Listener {
 	private readRecord(entry: Entry | undefined): void {
 		this.value = entry && recordOf(textOf(entry.value));
 		this.modRevision = entry?.modRevision ?? 0;
-		// Queue positions are store revisions, so a record can only name positions below its own revision. Any other record
-		// was copied from another cluster. Ignore its positions, which could match future waiters for the job.
+		// The pin's stored state names boards by the store revision at which they joined the job's queue. These revisions
+		// must be older than the value itself, unless it was copied from another cluster. In that case ignore them, because
+		// they could match boards that join the queue later.
 		if (this.value && this.value.enrolled >= this.modRevision) this.value = { ...this.value, holder: 0, enrolled: 0 };
 	}
 }

@@ -78,7 +78,7 @@ class Parser {
 		return Number(digits);
 	}
 
-	/** Reads [+|-]hh[:mm[:ss]]. */
+	/** Parses a UTC offset or a time of day in the `TZ` string, written [+|-]hh[:mm[:ss]], into milliseconds. */
 	milliseconds(hoursMax: number): number {
 		const sign = !this.skips("+") && this.skips("-") ? -1 : 1;
 		const hours = this.number("hours", 0, hoursMax);

@@ -1,16 +1,22 @@
-/** The arithmetic of `fairShare`. It is pure, so every board computes the same division from the same keys. */
+/**
+ * Computes how `fairShare` divides a budget, such as a fuse's amperes, among the boards. The code is pure, so every
+ * board computes the same amounts from the same keys in the store.
+ */
 
 /** By member id: the part of the shared budget that the board may always use, even without a majority. */
 export type SafeAmounts = Readonly<Record<number, number>>;
 
 /** One part of a shared budget that can be overloaded, such as one phase of a mains supply. */
 export interface Limit {
-	/** The limit's name in the option `limits`, such as "L1"; "" for a budget without that option. */
+	/** Names this part of the budget in the option `limits`, such as "L1" for a mains phase; "" without that option. */
 	readonly name: string;
 	/** The configured capacity that all boards share, such as a fuse's amperes. Keys in the store can only lower it. */
 	readonly total: number;
 	readonly safe: SafeAmounts;
-	/** The age at which the stored capacity, such as a meter's value, is stale; Infinity if it may be old or missing. */
+	/**
+	 * How long a capacity written to the store, for example by a power meter, stays valid without an update. With
+	 * Infinity it never expires, and its key may also be missing.
+	 */
 	readonly maxAgeMs: number;
 }
 
@@ -29,7 +35,10 @@ export interface Waiter {
 export interface Claims {
 	/** The boards that ask for a part of the budget with `fairShare`, in the order in which they asked. */
 	readonly waiters: readonly Waiter[];
-	/** The part of the budget that earlier callers of the plain `share` hold; Infinity if an amount is unreadable. */
+	/**
+	 * The part of the budget held by boards that queued earlier with `share`, for a fixed amount, instead of with
+	 * `fairShare`; Infinity if one of their amounts cannot be parsed.
+	 */
 	readonly foreign: number;
 }
 
@@ -85,9 +94,10 @@ export class Division {
 	}
 
 	/**
-	 * Max-min fairness by progressive filling: all amounts rise to one level, each within its own range. When a limit is
-	 * full, its loads keep their amounts, and the other loads rise further.
-	 * @returns the fair amount of a waiter; 0 if it must wait
+	 * Divides the budget by max-min fairness (progressive filling): all boards' amounts rise together, each between its
+	 * own minimum and maximum. When a limit, such as a mains phase, is fully used, the boards that draw from it keep
+	 * their amounts, and the others rise further.
+	 * @returns the fair amount for the request `own`; 0 if it must wait
 	 */
 	fairOf(own: Waiter): number {
 		const { admitted } = this;

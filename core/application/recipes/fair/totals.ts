@@ -11,9 +11,9 @@ import type { View } from "../../view";
 import { type Ages, agesOf } from "../age";
 import { type Limit, sumOf } from "./division";
 
-/** What was read from one key that lowers the capacity of a shared budget. */
+/** The parsed value and the version of a store key that caps a shared budget at run time, such as "fuse/total". */
 interface Stated {
-	/** The capacity that the key states; NaN if its value is no number. */
+	/** The cap that a store key sets on the shared budget, for example in amperes; NaN if its value is not a number. */
 	readonly total: number;
 	readonly modRevision: number;
 	readonly version: number;
@@ -44,7 +44,10 @@ export class Totals {
 	 * (the option `safe`); otherwise "".
 	 */
 	private trouble = "";
-	/** Tracks the age of the stored capacities. To save RAM, the field exists only for a load with `maxAgeMs`. */
+	/**
+	 * Tracks how long ago the budget's capacities were written to the store, to detect stale ones. To save RAM, the field
+	 * exists only if a capacity that this board draws from has the option `maxAgeMs`.
+	 */
 	declare private readonly ages?: Ages;
 
 	constructor(runtime: Runtime, name: Uint8Array, terms: Totals["terms"]) {
@@ -54,7 +57,7 @@ export class Totals {
 		if (terms.uses.some(({ maxAgeMs }) => maxAgeMs < Infinity)) this.ages = agesOf(runtime);
 	}
 
-	/** The capacity of each limit of the shared budget, as of the last call of `look`. */
+	/** The capacity of each part of the shared budget, such as each phase's amperes, as `look` last read it. */
 	get present(): number[] {
 		return this.totalsOf(this.seen);
 	}
@@ -103,8 +106,8 @@ export class Totals {
 			const key = totalKey(this.name, limit.name);
 			const revision = side.local()?.find(key)?.modRevision ?? 0;
 			if (nowMs < this.expiryOf(limit, revision)) continue;
-			// Note that this board cannot yet tell whether the capacity is stale, so that the problem STALE_TOTAL does not
-			// count as cleared before a fresh value arrives.
+			// No fresh capacity has arrived, but it may be too early to call it stale. Mark the fault STALE_TOTAL as pending,
+			// so that it does not count as cleared before a fresh value arrives.
 			noteLasting(this.runtime, "STALE_TOTAL", "", "", Infinity);
 			if (nowMs < sinceMs + limit.maxAgeMs) continue;
 			return { code: "STALE_TOTAL", name: textOf(this.name), text: `no fresh value in ${textOf(key)}` };
