@@ -40,7 +40,7 @@ export class Lease extends BackgroundRequest implements Activity {
 	id = 0;
 	/** The time until which the board may rely on the lease, by the board's own clock. */
 	untilMs = 0;
-	/** The store's revision at the last successful grant or renewal. */
+	/** The store's revision at the last grant or renewal. Renewals pause while the local replica lags behind it. */
 	revision = 0;
 	/** The store's revision when the lease was granted. */
 	grantRevision = 0;
@@ -53,7 +53,10 @@ export class Lease extends BackgroundRequest implements Activity {
 	/** True from the decision to revoke the lease until the lease is gone. */
 	isEnding = false;
 	readonly seconds: number;
-	/** The Raft term of the lease's last grant or renewal, or a later term in which `givesWay` allowed another try. */
+	/**
+	 * The Raft term of the lease's last grant, renewal or extra try. An overdue renewal gets one extra try in each newer
+	 * term, because the election may have caused the delay.
+	 */
 	private term = 0;
 	/** Until when the board tries to renew the lease. */
 	private renewsUntilMs = 0;

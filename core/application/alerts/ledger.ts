@@ -1,7 +1,7 @@
 /**
- * Compares the active problems with those that have been posted, and says which post is due. Every board keeps this
- * ledger, so that any board can post. The boards share it through the store (shards.ts), or through the leader if the
- * store is full (gossip.ts). These rules hold:
+ * Decides which post (an HTTP notification about a problem) is due, by comparing the active problems with those already
+ * announced. Every board keeps this ledger, so that any board can post. The boards share it through the store
+ * (shards.ts), or through the leader if the store is full (gossip.ts). These rules hold:
  *
  * 1. A problem that ends and returns is a new occurrence, whether or not its posts were delivered (entry.ts). It stays
  *    one occurrence only if it flaps faster than the rate limit allows, and the owner has not acknowledged it.
@@ -20,11 +20,11 @@ const ENTRIES_MAX = 32;
 /** The most new problems that one call of `see` adds, so that it does not block the main loop for long. */
 const ADDED_MAX = 16;
 /**
- * After another board has delivered a post, this board delays its retries by this time, to let that board send the
- * other waiting posts.
+ * After another board has delivered an HTTP notification, this board delays its retries by this time, to let that board
+ * send the other pending notifications.
  */
 const HANDOVER_MS = 15_000;
-/** The priority of a retried post, which is below that of every first try. */
+/** The priority of a failed notification's retry. A higher number is less urgent, so all first tries go before it. */
 const RETRY = END + 1;
 
 export type Unanswered = [subject: string, tokens: number, rankOfQuota?: number];
@@ -33,18 +33,21 @@ export class Ledger {
 	entries: Entry[] = [];
 	readonly budget = new Budget();
 	readonly backoff = new Backoff();
-	/** The entry whose HTTP post is under way. */
+	/** The tracked problem about which this board is sending an HTTP notification right now. */
 	current: Entry | undefined = undefined;
 	/**
-	 * The last post that got no answer, and so may have arrived. It counts against the rate limit after a restart,
-	 * because a restart resets the backoff, and a board that keeps restarting could otherwise post without limit.
+	 * The last HTTP notification that got no response, and so may have arrived. It counts against the rate limit after a
+	 * restart. A restart resets the backoff, so a board that keeps restarting could otherwise send without limit.
 	 */
 	unanswered: Unanswered | undefined = undefined;
-	/** The delay from a problem's first post to its first reminder. */
+	/** The delay from the first notification about a problem to the first reminder that it is still active. */
 	remindMs = Infinity;
 	/** True from cluster level 7 on, where the program's alarms have priority over Balsa's own problems. */
 	hasPriorities = false;
-	/** When this board last learned that another board had delivered a post. */
+	/**
+	 * When this board last learned that another board had delivered a notification. The wait for this board's turn to
+	 * send restarts then.
+	 */
 	othersMs = 0;
 
 	get hasUnrecorded(): boolean {
@@ -74,9 +77,9 @@ export class Ledger {
 	}
 
 	/**
-	 * Updates the entries from one shard, which is a key that records what the boards have posted.
-	 * @param isFirst true at the first read after a boot, when the recorded posts are old and must not count against the
-	 * rate limit again
+	 * Updates the tracked problems from one shard: one of the store's keys that record which notifications were sent.
+	 * @param isFirst true at the first read after a boot, when the recorded notifications are old and must not count
+	 * against the rate limit again
 	 */
 	read(shard: number, lines: ReadonlyMap<string, State>, isFirst: boolean, nowMs: number): void {
 		this.budget.unrecorded = 0;
@@ -143,7 +146,7 @@ export class Ledger {
 		this.entries = this.entries.filter((one) => !isLeftover(one) || (excess-- <= 0 && one.state !== UNSENT));
 	}
 
-	/** Marks the problems that have been gone for `goneMs` as ended, so that one that returns is posted as new. */
+	/** Marks the problems that have been gone for `goneMs` as ended, so that one that returns gets a new notification. */
 	closeEnded(goneMs: number, nowMs: number): void {
 		const { budget, entries } = this;
 		for (let at = 0; at < entries.length; at++) {
@@ -155,8 +158,8 @@ export class Ledger {
 	}
 
 	/**
-	 * Makes the posted problems that have just ended or returned due for another post. Call it when this board is cut off
-	 * from the majority, because the other boards may then announce the end of a problem that is active again.
+	 * Schedules another notification for each announced problem that has just ended or returned. Call it when this board
+	 * is cut off from the majority, because the other boards may then announce the end of a problem that is active again.
 	 */
 	closeUnconfirmed(id: number, nowMs: number): void {
 		for (const entry of this.entries) {
@@ -181,8 +184,8 @@ export class Ledger {
 	}
 
 	/**
-	 * @returns when the rate limit allows the entry's post. Once posts keep failing, retries are exempt, so that a
-	 * successful retry can clear the board's "cannot post" alarm
+	 * @returns when the rate limit allows a notification about this problem. Once notifications keep failing, retries are
+	 * exempt, so that a successful retry can clear the board's "cannot post" alarm
 	 */
 	private freeMs(entry: Entry, rank: number): number {
 		return entry.failed && this.backoff.isFailing ? 0 : this.budget.freeMs(rank, this.hasQuota(entry));
@@ -193,14 +196,14 @@ export class Ledger {
 	}
 
 	/**
-	 * @returns what identifies a problem for the rate limit. From cluster level 7 on, each board that does not
-	 * answer counts as a separate problem
+	 * @returns the key by which the notification rate limit tells problems apart, normally their code and name. From
+	 * cluster level 7 on, each board that does not answer counts as a separate problem
 	 */
 	private subjectOf(entry: Entry): string {
 		return this.hasPriorities && entry.problem.code === "NO_ANSWER" ? entry.id : entry.subject;
 	}
 
-	/** @returns the problems (code and name) that have already been posted */
+	/** @returns the problems, by code and name, about which some board has already delivered a notification */
 	private heardSubjects(): string[] {
 		return this.entries.filter((one) => isSent(one.state)).map((one) => this.subjectOf(one));
 	}
@@ -212,8 +215,8 @@ export class Ledger {
 	}
 
 	/**
-	 * @param turns gives the time at which this board may send a post, after other boards have had their chance
-	 * @returns the most urgent entry whose post is due
+	 * @param turns gives the time at which this board may send a notification, after other boards have had their chance
+	 * @returns the tracked problem with the most urgent notification that is due now
 	 */
 	due(nowMs: number, turns: { turnMs(entry: Entry, readyMs: number): number }): Entry | undefined {
 		const { backoff, entries } = this;
@@ -224,11 +227,11 @@ export class Ledger {
 			const entry = entries[at];
 			const kind = entry.next;
 			if (kind === undefined || (kind === entry.failed && !mayRetry)) continue;
-			// The first post about an alarm of the program has priority over all posts about Balsa's own problems.
+			// The first notification of an alarm that the user's program raised goes before all about Balsa's own problems.
 			const headStart = this.hasQuota(entry) && kind === "begin" ? BEGIN + 1 : 0;
 			if (NEWS - headStart >= bestOrder) continue;
 			const readyMs = entry.readyMs(kind, this.remindMs);
-			// Computing a post's priority is slow, so first skip the posts that would not be due even at the highest
+			// Computing a notification's priority is slow, so first skip those that would not be due even at the highest
 			// priority.
 			if (
 				nowMs < readyMs ||
@@ -247,19 +250,20 @@ export class Ledger {
 
 	begin(entry: Entry, kind: Kind, members: number): void {
 		this.current = entry;
-		// Remember only a post's first try across a restart. Saving each retry would wear the flash.
+		// Only a notification's first try is saved, to count against the rate limit after a restart. Saving each retry
+		// would wear the flash.
 		if (entry.failed) return;
 		this.unanswered = [this.subjectOf(entry), members];
 		if (this.hasQuota(entry)) this.unanswered.push(this.rankOf(entry, kind));
 	}
 
-	/** Updates the entry, the rate limit and the backoff when the post that was under way has succeeded or failed. */
+	/** Updates the problem's state, the rate limit and the backoff once an HTTP notification has succeeded or failed. */
 	settle(entry: Entry, kind: Kind, outcome: number, nowMs: number): void {
 		const { budget } = this;
 		this.current = undefined;
 		if (!mayHaveArrived(outcome)) this.unanswered = undefined;
-		// Without a URL, a problem's first post fails and is retried, but a reminder or an end counts as delivered. Those
-		// two are still rate-limited, because recording them in the store wears the flash.
+		// If no URL is set for notifications, a problem's first one fails and is retried, but a reminder or an all-clear
+		// counts as delivered. Those two are still rate-limited, because recording them in the store wears the flash.
 		if (!isDelivered(outcome) && (outcome !== NO_URL || kind === "begin"))
 			return this.fail(entry, kind, outcome, nowMs);
 		const needsLine = isDelivered(outcome) && entry.recorded === UNSENT;
@@ -269,7 +273,7 @@ export class Ledger {
 		if (isDelivered(outcome)) this.retryAll();
 	}
 
-	/** Ends the backoff, so that all failed posts are due again. */
+	/** Ends the backoff, so that all notifications that could not be delivered are due again. */
 	retryAll(): void {
 		for (let at = 0; at < this.entries.length; at++) delete this.entries[at].failed;
 		this.backoff.reset();
@@ -281,7 +285,7 @@ export class Ledger {
 		this.backoff.failed(entry.failed === kind, nowMs);
 		if (kind === "end" || (mayHaveArrived(outcome) && entry.state === UNSENT)) entry.close();
 		entry.failed = kind;
-		// Move the entry to the end, so that other posts are retried first, in case the server refuses only this one.
+		// Move this problem to the end, so that other notifications are retried first. The server may refuse only this one.
 		entries.push(entries.splice(entries.indexOf(entry), 1)[0]);
 	}
 

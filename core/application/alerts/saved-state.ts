@@ -1,7 +1,7 @@
 /**
- * Uses two of the board's settings to keep this alert state across a restart: the rate limit, the times of the last
- * posts, and the posts that the replicated store has not recorded yet. A board may not know the date, so times are
- * measured in its total uptime over all boots.
+ * Uses two of the board's persistent settings to keep the state of HTTP notifications across a restart: their rate
+ * limit, when each was last sent, and those that the replicated store has not recorded yet. A board may not know the
+ * date, so times are measured in its total uptime over all boots.
  */
 import type { Host } from "../host";
 import { NEWS, type SavedBudget } from "./budget";
@@ -16,8 +16,8 @@ const ENTRIES_MAX = 12;
 const EMPTY = "[[0,0,[],1],[]]";
 
 /**
- * The alert state that survives a restart, as JSON. An entry's `sentMs` is the time of the problem's last post, or 0 if
- * the store has not recorded the problem.
+ * The alert state that survives a restart, as JSON. An entry's `sentMs` is the time of the last notification about that
+ * problem, or 0 if the replicated store has not recorded the problem.
  */
 type Saved = [budget: SavedBudget, entries: [id: string, sentMs: number][], ...Partial<Unanswered>];
 
@@ -28,8 +28,8 @@ export class SavedAlertState {
 	private readonly ledger: Ledger;
 	private clockMs: number;
 	/**
-	 * When each problem was last posted, as saved before the restart. The times are kept here until the board has read
-	 * the store's record of posts.
+	 * The time of each problem's last notification, as saved before the restart. The times are kept here until the board
+	 * has read from the replicated store which notifications were sent.
 	 */
 	private times: Saved[1] = [];
 
@@ -41,17 +41,20 @@ export class SavedAlertState {
 			const saved: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
 			const { 0: budget, 1: entries, 2: unanswered, 3: tokens = 1, 4: rank } = saved;
 			if (this.bootMs > 0) ledger.budget.saved = budget;
-			// Count a post that the restart has interrupted against the rate limit. Otherwise a post that causes a brownout
-			// would be sent again at every boot, without limit.
+			// If the restart has interrupted an HTTP notification, count it against the rate limit. Otherwise one whose
+			// transmission causes a brownout would be sent again at every boot, without limit.
 			if (unanswered) ledger.budget.spend(unanswered, rank ?? NEWS, tokens, this.bootMs, rank !== undefined);
 			for (const { 0: id, 1: sentMs } of entries) if (sentMs === 0) ledger.entryOf(id).close();
 			this.times = entries.filter(({ 1: sentMs }) => sentMs > 0);
 		} catch {
-			// Ignore a saved state that cannot be parsed. At worst, the board sends a few extra posts.
+			// Ignore a saved state that cannot be parsed. At worst, the board sends a few extra notifications.
 		}
 	}
 
-	/** Restores when each problem was last posted. Call it once the board has read the store's record of posts. */
+	/**
+	 * Restores the time of each problem's last notification after a restart. Call it once the board has read from the
+	 * replicated store which notifications were sent.
+	 */
 	restoreTimes(): void {
 		while (this.times.length > 0) {
 			const { 0: id, 1: sentMs } = this.times.pop() as Saved[1][number];
@@ -60,8 +63,8 @@ export class SavedAlertState {
 	}
 
 	/**
-	 * Saves the alert state on this board if it has changed. Call it before and after each post, and when the tracked
-	 * problems have changed.
+	 * Saves the alert state on this board if it has changed. Call it before and after sending each HTTP notification, and
+	 * when the tracked problems have changed.
 	 */
 	save(nowMs: number): void {
 		const { budget, current, entries, unanswered = [] } = this.ledger;

@@ -78,15 +78,15 @@ export class Notice implements Cause {
 	}
 
 	/**
-	 * @param steadyMs since when this board has had a leader; the earliest end time that it records for a site-wide
-	 * problem or another board's problem
-	 * @returns the time to record next: the start of the event, or its end if the start is recorded
+	 * @param steadyMs since when this board has had a leader. A site-wide problem or another board's problem is never
+	 * recorded as ending before that time
+	 * @returns the next timestamp to write to the event log: the event's start, or its end if the start is already there
 	 */
 	eventMs(steadyMs: number): number {
 		return this.isListed ? Math.max(this.goneMs, this.isShared ? steadyMs : 0) : this.beganMs;
 	}
 
-	/** @returns when the event's start or end has lasted long enough to be written */
+	/** @returns when to write the event's start or end to the event log, after a delay that filters out brief changes */
 	dueMs(steadyMs: number): number {
 		if (this.isListed) return this.eventMs(steadyMs) + END_MS;
 		return Math.max(this.heldMs, this.isShared ? Math.max(this.beganMs, steadyMs) + SHARED_MS : 0);
@@ -101,7 +101,10 @@ export class Notices {
 	 */
 	hasPriorities = false;
 	private readonly id: number;
-	/** The highest serial number among the end stamps of site-wide alarms, when the stored events were last read. */
+	/**
+	 * The serial number of the latest end of a site-wide alarm, as of the last read of the event log. An end with a
+	 * higher number is new to this board.
+	 */
 	private endSerial = Infinity;
 
 	constructor(id: number) {

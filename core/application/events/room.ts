@@ -29,8 +29,8 @@ import {
 export const REPEATS = 3;
 const RECENT_ALARMS = 4;
 /**
- * How many older alarms, beyond the newest four, outlast other past events in a full list. The newest four may all
- * describe one incident, because boards that were cut off from each other may each record it.
+ * When the event log is full, this many alarms beyond the newest four are evicted only after the other past events. The
+ * newest four may all describe one incident, because boards that were cut off from each other may each record it.
  */
 const SPARE_ALARMS = RECENT_ALARMS - 1;
 const LAST_LINES = 4;
@@ -108,7 +108,7 @@ function victimsAmong(lines: readonly Line[]): Line[] {
 }
 
 /**
- * Adds an event's line to one key (shard) of the list, and evicts other lines from that key if necessary.
+ * Adds an event to one of the keys (shards) that hold the event log, evicting other events from that key if necessary.
  * @returns undefined if no room can be made
  */
 export function withLine(shards: Shards, added: Line, mayDropActive = false): Edit | undefined {

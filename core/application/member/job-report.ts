@@ -24,16 +24,19 @@ export const JOB_FAILED = 1;
 const JOB_EXCUSED = 2;
 
 /**
- * No further job is added to a report that has this many integers, because each integer takes 16 bytes of a board's
- * heap.
+ * Once the job status reply for `balsa update` has this many integers, no further job is added, because each integer
+ * takes 16 bytes of a board's heap.
  */
 const INTEGERS_MAX = 256;
-/** The most characters of error text in one report, for all jobs together. */
+/** The most characters of error text in one job status reply for `balsa update`, for all jobs together. */
 const ERRORS_LENGTH_MAX = 100;
 /** Error codes that a restart or a loss of the majority can cause, but that `isPassing` does not call transient. */
 const INTERRUPTIONS: readonly unknown[] = Object.freeze(["CLOSED", "CANCELLED", "LEASE_NOT_FOUND"]);
 
-/** The fields of `Campaign` that the report needs. Importing that class, or `ClusterError`, would make an import cycle. */
+/**
+ * The fields of a job's `Campaign` object that are needed to report the job's status. Importing that class, or
+ * `ClusterError`, would make an import cycle.
+ */
 interface Job {
 	readonly name: Uint8Array;
 	readonly key: Uint8Array;

@@ -59,7 +59,7 @@ class FailedJob implements ProblemSource {
 		if (!failure) return undefined;
 		if (this.startedMs > 0 && failure.atMs >= this.startedMs) this.failedAfterMs = failure.atMs - this.startedMs;
 		this.startedMs = startedMs;
-		// The count of failures was reset if the job has started successfully since the last check.
+		// `forgiven` counts the old failures to ignore. A total below it means that a successful start has reset the total.
 		if (failure.count < this.forgiven) this.forgiven = 0;
 		if (failure.count > this.forgiven && this.hasRun(failure.atMs)) this.forgiven = failure.count;
 		if (failure.count < this.forgiven + FAILURES_MIN || this.isCausedByLoad) return undefined;
@@ -81,8 +81,8 @@ class FailedJob implements ProblemSource {
 	}
 
 	/**
-	 * @returns the revision at which the job's holder joined the job's queue, or 0. A `share` job has no single holder,
-	 * because each board runs its own equipment
+	 * @returns the store revision at which the board that holds the job became a candidate for it, or 0 if no holder is
+	 * known. A `share` job has no single holder, because each board runs its own equipment
 	 */
 	private firstWaiter(): number {
 		const { campaign, runtime } = this;

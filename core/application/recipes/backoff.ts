@@ -24,7 +24,7 @@ const FOREIGN_FAILURES_MAX = 3;
  * too. Otherwise a worker on a computer, which has a new id after each crash, would always skip the backoff.
  */
 const BOARDS_MAX = 7;
-/** Of two boards that have failed the item, the one that failed earlier may claim it this much sooner. */
+/** Staggers retries: of two boards on which a queue item has failed, the earlier one may retry this much sooner. */
 const HEAD_START_MS = 500;
 /**
  * The longest that a failed queue item waits for a board that has not tried it yet but is busy with another item. The
@@ -61,8 +61,8 @@ export function letterOf(id: number): string {
 }
 
 /**
- * @returns the item's note (its record of tries) to write when claiming the item. It counts the new try as failed in
- * advance, because the board may crash
+ * @returns the retry counters to store when this board takes a queue item. They count the new try as failed in advance,
+ * because the board may crash
  */
 export function afterFailure(note: Note, letter: string): Note {
 	const boards = note.boards.replace(letter, "").slice(1 - BOARDS_MAX) + letter;
@@ -73,7 +73,7 @@ function backoffMs(failures: number, { backoffFrom }: Patience): number {
 	return failures < backoffFrom ? 0 : Math.min(BACKOFF_MS_MIN << Math.min(failures - backoffFrom, 16), BACKOFF_MS_MAX);
 }
 
-/** @returns the backoff that a board waits out after it has claimed an item, before its program gets the item */
+/** @returns how long a board backs off after locking a queue item that has failed, before its program gets the item */
 export function holdMs({ failures }: Note, patience: Patience): number {
 	return backoffMs(Math.min(failures, FOREIGN_FAILURES_MAX), patience);
 }
@@ -85,9 +85,9 @@ export function isFreeFor({ boards, failures }: Note, letter: string, { backoffF
 }
 
 /**
- * Says how long a board must wait for a queue item that it may not claim at once, and whether later items wait too.
- * @param busy the boards that work on other items, each as its `letterOf`
- * @returns `awaits` is the position in `busy` of a board for which the item waits, or -1
+ * Says how long a board must wait before it may take a queue item that has failed, and whether later items wait too.
+ * @param busy the boards that work on other items, each as its one-character id from `letterOf`
+ * @returns `awaits` is the index in `busy` of a board that should try the item first, or -1
  */
 export function delayOf({ boards, failures }: Note, letter: string, patience: Patience, busy: readonly string[]) {
 	if (failures >= patience.tries) return { delayMs: GRACE_MS, keepsOrder: false, awaits: -1 };

@@ -45,9 +45,9 @@ import { RecordWriter } from "./writer";
 /** While an output is on, its running time is saved in its record in the store this often. */
 const SAVE_MS = 60_000;
 /**
- * The burst size of the token bucket that limits routine writes of an output's record. It gains a token per PAUSE_MS.
- * Urgent writes, such as the "on" that the pin waits for, bypass the limit. They stay rare, because each needs a change
- * of the job's queue or a routine write of "off" before it.
+ * The burst size of the token bucket that limits routine writes of an output pin's state and counters to the store. It
+ * gains a token per PAUSE_MS. Urgent writes, such as the "on" that must be stored before the pin rises, bypass the
+ * limit. They stay rare, because each needs a change of the job's queue or a routine write of "off" before it.
  */
 const BURST = 6;
 const PAUSE_MS = 20_000;
@@ -59,7 +59,10 @@ class Recorder implements Activity, OutputMaker {
 	private readonly writer: RecordWriter;
 	private readonly writes = new TokenBucket(PAUSE_MS);
 	private output: RecordedOutput | undefined = undefined;
-	/** This board's position in the job's queue when it last held the job. */
+	/**
+	 * This board's position in the queue of candidates when it last held the job. It lets the board recognize a stored
+	 * "on" as its own after it has left the queue.
+	 */
 	private heldAt = 0;
 
 	constructor(runtime: Runtime, watch: RecordWatch) {
@@ -88,7 +91,7 @@ class Recorder implements Activity, OutputMaker {
 		return true;
 	}
 
-	/** True if the key for the output's record holds some other value, which must not be overwritten. */
+	/** True if the key meant for the pin's state and counters holds unrelated data, which must not be overwritten. */
 	private get isTaken(): boolean {
 		return this.watch.modRevision > 0 && !this.watch.value;
 	}
@@ -123,8 +126,8 @@ class Recorder implements Activity, OutputMaker {
 
 	turn(nowMs: number): number {
 		const { output, runtime, watch } = this;
-		// If the output's record or the job's queue has changed, ask for another turn of the runtime. The job's code may
-		// have run earlier in this turn, before the change was read.
+		// If the pin's stored state or the job's queue of candidates has changed, run the main loop again. The job's code
+		// may have run earlier in this pass, before the change was read.
 		if (watch.look(runtime.view(watch.prefix), nowMs)) runtime.host.wake();
 		if (output && runtime.isReady && !this.isOver && !this.isTaken && this.writer.settle()) this.save(output, nowMs);
 		return Infinity;

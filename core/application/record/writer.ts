@@ -1,5 +1,6 @@
 /**
- * Writes an output's record. Each write adds the running time and the starts that this board has counted, at most once.
+ * Writes an output's record: the key that stores an output pin's on/off state, running time and number of starts. Each
+ * write is a compare-and-swap, so the time and the starts that this board has counted are added at most once.
  */
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
@@ -22,8 +23,8 @@ const REFUSED_MS = 30_000;
 const BLANK: RecordValue = Object.freeze({ state: "unknown", starts: 0, seconds: 0, holder: 0, enrolled: 0 });
 
 /**
- * The running time and the starts to add to one version of an output's record. All attempts of the write add the same
- * amounts and expect that version, so at most one is applied.
+ * The running time and the starts to add to an output pin's stored totals. Every retry is a compare-and-swap with the
+ * same amounts and the same expected revision, so at most one is applied.
  */
 interface Addition {
 	readonly base: RecordValue;
@@ -39,11 +40,17 @@ export class RecordWriter extends BackgroundRequest {
 	/** How many starts of the output are counted, but not yet in the stored record. */
 	unsavedStarts = 0;
 	readonly watch: RecordWatch;
-	/** The modification revision that this board's last write expected the output's record to have. */
+	/**
+	 * The revision that this board's last compare-and-swap expected of the key that stores the pin's state. If that write
+	 * was refused, a change of the revision ends the backoff early.
+	 */
 	private triedRevision = 0;
-	/** The modification revision that this board's last write of "off" expected the output's record to have. */
+	/**
+	 * The revision that this board's last compare-and-swap to "off" expected of the key that stores the pin's state. The
+	 * pin must not turn on until the key has a newer revision, because until then that write could still be applied.
+	 */
 	private offRevision = 0;
-	/** The store's revision in the answer to this board's last write of the record. */
+	/** The store's revision in the reply to the last write. The next write waits until the local replica reaches it. */
 	private answered = 0;
 	private addition: Addition | undefined = undefined;
 	private program: Uint8Array | undefined = undefined;
@@ -57,21 +64,24 @@ export class RecordWriter extends BackgroundRequest {
 		return `outputRecord("${textOf(this.watch.key)}")`;
 	}
 
-	/** True if the output's record does not say "off", and no pending write of this board can change it to "off". */
+	/**
+	 * True if the pin's state in the replicated store allows the pin to turn on: it is not "off", and no pending write of
+	 * this board can change it to "off".
+	 */
 	get allowsOn(): boolean {
 		const { modRevision, value } = this.watch;
 		return !value || (!isOff(value.state) && modRevision > this.offRevision);
 	}
 
 	/**
-	 * Infers from the output's stored record whether this board's last write of it was applied.
+	 * Infers from the pin's stored running time and starts whether this board's last update of them was applied.
 	 * @returns true if the next write may start
 	 */
 	settle(): boolean {
 		const { addition, watch } = this;
 		if (this.isUnderWay || watch.revision < this.answered) return false;
-		// A refused write starts a backoff. End it early if the output's record has changed: a full store refuses to create
-		// the record, but accepts an overwrite once another board has created it.
+		// A refused write starts a backoff. End it early if the key has changed since: a full store refuses to create the
+		// key, but accepts an overwrite once another board has created it.
 		if (this.refusal !== DONE && watch.modRevision !== this.triedRevision) {
 			this.refusal = DONE;
 			this.dueMs = 0;
@@ -90,8 +100,8 @@ export class RecordWriter extends BackgroundRequest {
 	}
 
 	/**
-	 * Starts a write of the output's record.
-	 * @param place this board's entry in the job's queue
+	 * Starts a compare-and-swap of the key that stores the output pin's state, running time and number of starts.
+	 * @param place this board's entry in the queue of candidates for the job
 	 * @param state undefined keeps the stored state. Otherwise `place` must be first in the queue, or the queue must be
 	 * empty
 	 * @param enrols true declares that this board will record the output's state while it holds the job
