@@ -32,7 +32,10 @@ export abstract class BackgroundRequest extends Request {
 	protected readonly runtime: Runtime;
 	protected isUnderWay = false;
 	protected dueMs = 0;
-	/** The store's change counter (`Side.changes`) at the time of the last request. */
+	/**
+	 * The store's change counter (`Side.changes`) when this request was last sent. After a refusal, a member delays the
+	 * retry while the counter is the same, because the cluster would probably refuse again.
+	 */
 	private changes = 0;
 	/** Why the last request was refused; DONE if it was not. */
 	refusal = DONE;

@@ -6,6 +6,7 @@
  *   a waiter                       ╞══════════════════════════════════════╡
  *                        ├─ after ─┤                        ├─ settling ──┤
  *
+ * A waiter is a standby board in the queue for the job, and the token is the fencing token of the job's holder.
  * When the majority is back, the first waiter of the queue may be a board that has died meanwhile. So the other boards
  * keep running the job until the dead board's lease must have expired. By then the first living board of the queue
  * holds the job, without having stopped.
@@ -28,9 +29,9 @@ export class LoneCampaign extends Campaign {
 	 */
 	isAlone = false;
 	private readonly afterMs: number;
-	/** The last time at which the board is known to have had a majority. */
+	/** When this board is last known to have reached a cluster majority. `allowManyHoldersAfterMs` counts from then. */
 	private majorityMs: number;
-	/** Since when the board has had a majority; Infinity while it has none. */
+	/** When this board gained or regained contact with a majority of the cluster; Infinity while it has no contact. */
 	private backMs = Infinity;
 
 	constructor(runtime: Runtime, place: Place, options: Partial<LeadOptions>) {

@@ -19,7 +19,7 @@ export const LOOK_MS = 1000;
 
 /** Ongoing work that the runtime polls until it ends, such as a watch or the competition for a job. */
 export interface Activity {
-	/** True once the activity needs no more turns. */
+	/** True once this activity, such as a watch or a job, has ended, so that the runtime stops polling it. */
 	readonly isOver: boolean;
 	/** True while a planned restart should wait for the activity, for example for the promise of an `onStop`. */
 	readonly isStopping?: boolean;
@@ -41,11 +41,11 @@ export interface Activity {
 	problem?(): Finding | undefined;
 	/** @returns true if the activity drives this pin, so that nothing else may open the pin */
 	usesPin?(pin: number): boolean;
-	/** @returns the board's encoded problems. Only the activity of problems/reporter.ts has this method */
+	/** @returns this board's active problems, encoded for the network. Only problems/reporter.ts implements it */
 	problemReport?(): Uint8Array;
 	/**
-	 * Does the work that is due.
-	 * @returns the latest time for its next turn, or Infinity
+	 * Does the work that is due. The runtime calls it in each pass of the main loop.
+	 * @returns the time by which it must be called again, or Infinity if it has no deadline
 	 */
 	turn(nowMs: number): number;
 	close(): void;
@@ -57,11 +57,19 @@ export class Runtime {
 	readonly side: Side;
 	/** How many callbacks of the program have thrown. */
 	exceptions = 0;
-	/** When an exception of the program was last written to the node's event log. */
+	/**
+	 * When an exception of the program was last written to the node's event log. It serves to rate-limit such entries.
+	 */
 	exceptionEventMs = 0;
-	/** How often `closeAll` has run. A multi-step call (`Wait`) ends when this count changes after the call's start. */
+	/**
+	 * Counts the calls of `closeAll`. An operation with several steps (`Wait`) notes the count at its start, and treats a
+	 * change as its cancellation.
+	 */
 	closings = 0;
-	/** Makes this board's exactly-once writes (recipes/receipts.ts). To save RAM, the field is created on first use. */
+	/**
+	 * The queue that runs this board's exactly-once writes (recipes/receipts.ts). Its `key` identifies the last write, so
+	 * that a retry is not applied twice. To save RAM, the field is created on first use.
+	 */
 	declare receipts?: { readonly key: Uint8Array };
 	/** Alarms and other sources of problems (problems/sources.ts). To save RAM, the field is created on first use. */
 	declare problemSources?: object[];
@@ -117,19 +125,25 @@ export class Runtime {
 	}
 
 	/**
-	 * Opens a view of the keys that begin with `from`, or of the range from `from` up to but excluding `to`. On a member,
-	 * a view takes no memory.
+	 * Gives read access to a local copy of the keys that begin with `from`, or of the range from `from` up to but
+	 * excluding `to`. On a member this takes no memory, because a member has the whole store already.
 	 */
 	view(from: Uint8Array, to?: Uint8Array): View {
 		return this.side.view(from, to);
 	}
 
-	/** Lets a platform with memory to spare put the caller's stack into the error of a call. */
+	/**
+	 * A hook that returns the promise unchanged. A platform with memory to spare overrides it, to add the caller's stack
+	 * trace to the error if the promise rejects.
+	 */
 	traced<Result>(call: Promise<Result>): Promise<Result> {
 		return call;
 	}
 
-	/** @returns the `Network` to give to the node, through which the node and the program's client share one driver */
+	/**
+	 * Lets the Raft node and the program's own requests to the cluster share one network driver.
+	 * @returns the wrapper to give to the node in place of `driver`
+	 */
 	share(driver: Network): Network {
 		const link = this.calls.link as Link;
 		link.network = driver;

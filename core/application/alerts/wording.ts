@@ -13,8 +13,8 @@ export interface AlertOptions {
 	/** The name of each board by its id, such as the field `boards` of an entities file (docs/entities.md). */
 	readonly boards?: Readonly<Record<string, string>>;
 	/**
-	 * Posts a reminder of an active problem after this many minutes, from 1 to 1440, and then daily, until the owner taps
-	 * "Seen" on the boards' page. It needs cluster level 6.
+	 * Sends a reminder of an active problem after this many minutes, from 1 to 1440, and then daily, until the owner taps
+	 * "Seen" on the web page that the boards serve. It needs cluster level (feature version) 6.
 	 */
 	readonly remindMinutes?: number;
 }
@@ -38,16 +38,16 @@ export class Wording {
 		this.options = options;
 	}
 
-	/** @returns the post for a test message or a heartbeat */
+	/** Builds a sign of life: an HTTP notification that shows that alerts work, as a test message or a heartbeat. */
 	sign(words: string, state: Post["state"], board: number): Post {
 		return { message: this.message(words + this.source({ board })), state, board };
 	}
 
 	/**
-	 * Builds the post about a problem.
+	 * Builds the HTTP notification which says that a problem has begun, is still active or has ended.
 	 * @param copy the same problem on another board, if it is active there
 	 * @param ending `unwatched` if a problem with a power meter has ended only because its board no longer reads the
-	 * meter, and `missed` if an alarm has ended before its start was posted
+	 * meter, and `missed` if an alarm has ended before the notification of its start was sent
 	 */
 	post(kind: Kind, problem: Problem, copy: Problem | undefined, ending?: "unwatched" | "missed"): Post {
 		const { board, code } = problem;

@@ -72,7 +72,7 @@ export function stampOf(serial: number, utcMs: number): string {
 	return `${serial.toString(36)}.${Math.floor(utcMs / 1000).toString(36)}`;
 }
 
-/** @returns the serial number in an event's timestamp; 0 for the end of an event that has not ended */
+/** @returns the serial number of an event's begin or end stamp, "serial.seconds"; 0 if the stamp is not set */
 export function serialOf(stamp: string): number {
 	return stamp === "" || stamp === STANDING ? 0 : Number.parseInt(stamp, 36) || 0;
 }
@@ -88,7 +88,7 @@ export function textOfLine({ begin, board, end, kind, name, text }: Line): strin
 	return kind.concat(`\t${board}\t`, begin, "\t", end, "\t", name, "\t", text, "\n");
 }
 
-/** Parses the events in one stored value. It skips the padding and any malformed lines. */
+/** Parses a shard, one of the stored values that hold the event history. It skips padding and malformed lines. */
 export function linesIn(shard: string): Line[] {
 	const lines: Line[] = [];
 	for (const row of shard.split("\n")) {

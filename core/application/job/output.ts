@@ -23,7 +23,7 @@ export interface OutputOptions {
 	readonly record?: OutputRecord;
 }
 
-/** What the cluster remembers of an output. `outputRecord` returns it. */
+/** An output pin's state, running hours and number of starts, as stored in the cluster. `outputRecord` returns it. */
 export interface OutputRecord {
 	/**
 	 * The output's state; "resting" means within its minimum off time. It is "unknown" while this board has no leader,
@@ -37,8 +37,9 @@ export interface OutputRecord {
 }
 
 /**
- * An output's stored state and counters, plus a factory for the output pin that updates them. With the factory here,
- * firmware that never calls `outputRecord` omits that pin's class.
+ * The internal type of what `outputRecord` returns: an output's stored state and counters, plus a factory for the pin
+ * object that updates them. Only the factory refers to that object's class, so firmware that never calls `outputRecord`
+ * omits the class.
  */
 export interface OutputMaker extends OutputRecord {
 	makeOutput(outputs: Outputs, pin: number, offLevel: number, restMs: number): RestingOutput;
@@ -70,7 +71,8 @@ class JobOutput implements Output {
 	}
 
 	write(level: number | boolean): void {
-		// The values of keys are strings, and "0" or "off" must not switch the pin on.
+		// Reject strings: a program may pass a value from the store, and "0" or "off" is truthy and would switch the pin
+		// on.
 		if (typeof level !== "number" && typeof level !== "boolean")
 			throw new TypeError(`the level of pin ${this.pin} must be 0, 1, false or true, and not of type ${typeof level}`);
 		this.isWanted = Boolean(level);
@@ -103,8 +105,8 @@ class JobOutput implements Output {
 	}
 
 	/**
-	 * Sets the pin to the wanted level. A pin that is on switches off by itself at `untilMs`.
-	 * @returns false if the pin's previous deadline has already passed
+	 * Sets the pin to the level that the program last wrote. A pin that is on switches off by itself at `untilMs`.
+	 * @returns false if this call is too late: the pin's previous switch-off deadline has already passed
 	 */
 	drive(driver: OutputDriver, untilMs: number): boolean {
 		return driver.drive(this.pin, this.isWanted ? untilMs : 0);
@@ -138,7 +140,7 @@ export class RestingOutput extends JobOutput {
 		return this.isOn;
 	}
 
-	/** False while something other than the minimum off time keeps the pin off. */
+	/** Whether the pin may switch on once its minimum off time is over. A subclass overrides it to add conditions. */
 	protected get mayStart(): boolean {
 		return true;
 	}
@@ -162,7 +164,10 @@ export class RestingOutput extends JobOutput {
 		return this.driveIfRested(driver, untilMs);
 	}
 
-	/** The body of `drive`. Subclasses call it directly, because the build cannot optimize a method that uses `super`. */
+	/**
+	 * Sets the pin to the wanted level, but keeps it off during its minimum off time. Subclasses call this instead of
+	 * `super.drive`, because the build cannot optimize a method that uses `super`.
+	 */
 	protected driveIfRested(driver: OutputDriver, untilMs: number): boolean {
 		const wasOn = this.isOn;
 		if (this.endMs !== 0 && this.outputs.runtime.nowMs >= this.restedMs) this.endMs = 0;
@@ -241,7 +246,7 @@ export class Outputs {
 	}
 
 	/**
-	 * Extends the pins' deadlines after a renewal of the lease.
+	 * Postpones the time at which the job's pins switch off by themselves, after the job's lease has been renewed.
 	 * @returns false if a pin's previous deadline has already passed, so that the job must stop
 	 */
 	extend(untilMs: number): boolean {

@@ -18,8 +18,8 @@ import { type Entry, entryAt, type Listener, NO_STATE, type Revisions, type View
 import { Listing } from "./listing";
 
 /**
- * The most turns that `finish` runs the node for, to complete a half-applied change. No command or snapshot needs that
- * many, unless the flash is damaged.
+ * Limits how many steps of the Raft node `finish` runs to complete a half-applied change to the store. No command or
+ * snapshot needs that many, unless the flash is damaged.
  */
 const TURNS_MAX = 1000;
 const UNASKED = -1;
@@ -49,7 +49,7 @@ export class Copy implements View {
 	 * then on the highest revision that the program has seen.
 	 */
 	floor = UNASKED;
-	/** The node's store as of the last `look`; null while it is missing, outdated or in the middle of a change. */
+	/** The store that the program reads, as set by `look`; null while it is missing, outdated or partly changed. */
 	protected store: Store | null = null;
 
 	constructor(host: Host) {
@@ -76,7 +76,8 @@ export class Copy implements View {
 	}
 
 	/**
-	 * After the node has run, sets `store` if the program may see the node's store, and raises `floor` to its revision.
+	 * Refreshes `store` after the Raft node has run: it is null unless the node's store is consistent and at least at
+	 * revision `floor`. Then `floor` advances to the store's revision, so that reads never go back in time.
 	 */
 	protected look(): void {
 		const store = committedOf(this.host, this.store);
@@ -88,8 +89,9 @@ export class Copy implements View {
 	}
 
 	/**
-	 * Runs the node until no change to the store is half applied, and then calls `look`. Never call it from the node.
-	 * @returns the store, or null if the program may not see it now
+	 * Runs the Raft node until no change to the store is half applied, so that a read sees a consistent state, and then
+	 * refreshes `store`. Never call it from inside the node.
+	 * @returns the store, or null if it is missing, outdated or still inconsistent
 	 */
 	protected finish(): Store | null {
 		const { host } = this;

@@ -20,10 +20,10 @@ export function reportBytesAt(answer: Uint8Array, at: number): number {
 }
 
 /**
- * In the leader's list of member states, replaces each MEMBER_UNHEARD by MEMBER_UNSURE, or by MEMBER_SILENT if no
- * leader has heard from the member for SILENT_MS.
- * @param known what this function returned for the previous list. It is changed in place, so that a dead member causes
- * no allocation on each call
+ * Classifies each member that the leader's `answer` lists as missing heartbeats (MEMBER_UNHEARD), in place. It becomes
+ * MEMBER_SILENT if no leader has heard from it for SILENT_MS, and otherwise MEMBER_UNSURE, as it may be restarting.
+ * @param known when each member fell silent, as the previous call returned it. It is changed in place, so that a dead
+ * member causes no allocation on each call
  */
 export function timeSilences(answer: Uint8Array, offset: number, end: number, nowMs: number, known?: Silences) {
 	let silences: Silences | undefined;

@@ -37,7 +37,7 @@ class SiteAlarm {
 	text = "";
 	/** What this board's program last did to this alarm: raised it, cleared it, or neither (undefined). */
 	word: "SITE_RAISED" | "SITE_CLEARED" | undefined = undefined;
-	/** When the program last called `alarm` with this name. */
+	/** When this board's program last called `alarm` for this alarm. It lets an old call that cleared it expire. */
 	wordMs = 0;
 	/**
 	 * What the other boards report of this alarm. SITE_RAISED overrides SITE_CLEARED, which overrides SITE_HELD (active,
@@ -46,7 +46,7 @@ class SiteAlarm {
 	heard: string | undefined = undefined;
 	/** The modification revision of the alarm's key; 0 if the alarm is not stored. */
 	revision = 0;
-	/** True from when the alarm is raised until it is stored or has ended. */
+	/** True while this alarm has been raised and has not ended, but its key is still missing from the store. */
 	isUnstored = false;
 	/** Since when some board has reported the alarm as cleared while none has raised it. */
 	clearedMs = Infinity;
@@ -59,7 +59,10 @@ class SiteAlarm {
 		return this.isUnstored || this.revision > 0;
 	}
 
-	/** Learns whether other boards raise or clear this alarm, from the alarm hashes in their reports (summary.ts). */
+	/**
+	 * Updates `heard`: whether another board raises or clears this alarm. A board whose alarms do not all fit into its
+	 * status message sends short hashes of them (summary.ts), and this method looks for this alarm's hashes.
+	 */
 	hear(hashes: string): void {
 		for (const code of ["SITE_RAISED", "SITE_CLEARED"])
 			if (this.heard !== "SITE_RAISED" && hashes.includes(hashOf(code, this.name))) this.heard = code;
@@ -90,14 +93,14 @@ export class SiteAlarms {
 	}
 
 	/**
-	 * False while the store may have an alarm that the board has not read. A witness has no store, so it relies on the
-	 * other boards' reports alone.
+	 * True once this board has read the stored site-wide alarms. It is always true on a witness, a member without a
+	 * store, which learns of alarms only from the other boards.
 	 */
 	get isKnown(): boolean {
 		return this.revision !== NO_STATE || !hasStore(this.runtime.host);
 	}
 
-	/** True if the cluster level is too low for site-wide alarms, so that they count as alarms of this board. */
+	/** True if the cluster's feature level is too low for site-wide alarms, so each acts as a plain per-board alarm. */
 	private get arePlain(): boolean {
 		return (levelOf(this.runtime.host) || SITE_LEVEL) < SITE_LEVEL;
 	}
@@ -128,8 +131,8 @@ export class SiteAlarms {
 	}
 
 	/**
-	 * Processes the entries about site-wide alarms in the other boards' problem reports.
-	 * @param crowded the boards whose reports may have had no room for an alarm's text
+	 * Updates this board's list of site-wide alarms with what the other boards say about them in their problem lists.
+	 * @param crowded the ids of the boards whose lists were so full that an alarm's text may have been cut
 	 */
 	hear(reported: readonly Problem[], crowded: readonly number[]): void {
 		for (const alarm of this.alarms) alarm.heard = undefined;
@@ -150,9 +153,9 @@ export class SiteAlarms {
 	}
 
 	/**
-	 * Updates the site-wide alarms. Call it once a second.
-	 * @param isSure true if the other boards' reports are recent, and no raised alarm can have been cut from them
-	 * @returns the board's own problems, together with what it reports about site-wide alarms
+	 * Reads the stored site-wide alarms, stores new ones, and ends those that have stayed cleared. Call it once a second.
+	 * @param isSure true if the other boards' problem lists are recent, and no raised alarm can have been cut from them
+	 * @returns the problem list for this board to send: `own`, plus its entries about site-wide alarms
 	 */
 	look(own: readonly Finding[], isSure: boolean): readonly Finding[] {
 		this.readKeys(this.runtime.view(this.prefix));

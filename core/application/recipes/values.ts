@@ -167,9 +167,9 @@ class Additions extends Change<number> {
 	 * The pending `add` calls of this batch. The field is set when a second call joins, or when the batch starts to run.
 	 */
 	declare private calls: Pick<Additions, "amount" | "resolve">[];
-	/** The counter's value after each `add` call that the current write includes. */
+	/** The results for the `add` calls that are being written together: the counter's value after each of them. */
 	declare private sums: number[];
-	/** The counter's value that this batch of `add` calls has written last. */
+	/** The counter value that this batch last wrote. Reading a different value reveals a competing writer. */
 	declare private written?: string;
 
 	constructor(runtime: Runtime, key: Kept, amount: number, options: CallOptions) {
@@ -212,7 +212,8 @@ class Additions extends Change<number> {
 	protected change(value: Uint8Array | undefined): string {
 		const { calls, receipts, written } = this;
 		const text = value ? textOf(value) : "0";
-		// Another board has written the key since this board's last write, so keep treating the key as contested.
+		// Another board has written the counter since this batch did, so extend the period in which this board expects
+		// write conflicts and combines its waiting `add` calls into one write.
 		if (written && text !== written) receipts.tickets.prolong(this.runtime.nowMs);
 		const most = receipts.tickets.isContested(this.runtime.nowMs) ? calls.length : 1;
 		const sums = [sumOf(text, calls[0].amount)];
@@ -227,8 +228,9 @@ class Additions extends Change<number> {
 	}
 
 	private remove(count: number): Additions["calls"] {
-		// Count the finished `add` calls as pending until their callers have had the chance to add again. With several
-		// pending, a board that has recently lost a write conflict asks at once for its turn to write (tickets.ts).
+		// Lower the count of pending writes only in a later microtask, so that it stays up if the callers call `add` again.
+		// After a recent write conflict, a board with several writes pending asks at once that the other boards let it
+		// write next (tickets.ts).
 		void Promise.resolve().then(() => this.receipts.dismiss(count));
 		return this.calls.splice(0, count);
 	}

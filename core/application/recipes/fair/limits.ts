@@ -1,15 +1,18 @@
-/** Checks the options of `fairShare` that describe the site, and turns them into a list of limits. */
+/** Checks the options of `fairShare` that describe a site's capacity, and lists its limits, such as one per phase. */
 import { checkOptions, checkRange, WEEK_MS } from "../../data";
 import { type Limit, type SafeAmounts, sumOf } from "./division";
 
 /**
- * With at most this many limits (such as phases), a board's reservation, which names them, fits into one stored value
- * in every memory profile.
+ * The most capacity limits, such as mains phases, that `fairShare` accepts. Each board stores its share together with
+ * the names of the limits that it uses, and that must fit into one value in every memory profile.
  */
 const LIMITS_MAX = 8;
 const NAME_LENGTH_MAX = 16;
 const MEMBER_ID_MAX = 255;
-/** The least `maxAgeMs`. A board measures the age of a value only to within two seconds. */
+/**
+ * The lowest allowed value of the option `maxAgeMs`, because a board knows a stored value's age only to within two
+ * seconds.
+ */
 const AGE_MS_MIN = 5000;
 
 type LimitOptions = Partial<Omit<Limit, "name">>;
@@ -59,7 +62,7 @@ export function limitsOf(site: SiteOptions): Limit[] {
 	});
 }
 
-/** @returns the limits that the option `uses` names */
+/** @returns the capacity limits, such as phases, that this board draws from: those named in `uses`, or else all */
 export function usedOf(limits: readonly Limit[], uses: readonly string[] | undefined): readonly Limit[] {
 	if (uses === undefined) return limits;
 	const names = limits.map(({ name }) => name);
@@ -70,7 +73,7 @@ export function usedOf(limits: readonly Limit[], uses: readonly string[] | undef
 	return limits.filter(({ name }) => uses.includes(name));
 }
 
-/** Checks that the minimum that a board asks for can ever fit into a limit of the budget, such as a phase. */
+/** Throws if `least`, the smallest share that board `id` can use, can never be granted under this capacity limit. */
 export function checkLeast({ name, safe, total }: Limit, id: number, least: number): void {
 	const left = total - sumOf(safe);
 	checkRange(least, `least${where(name)}`, 1, total);

@@ -1,6 +1,9 @@
-/** What a board knows about a load that follows its limit slowly, such as a car at a charger. */
+/** Tracks the allowed and measured draw of an electrical load that obeys a new limit slowly, like a charging car. */
 
-/** The last part of a load's response time (`followSeconds`), which is reserved for the program's call of `confirm`. */
+/**
+ * An electrical load has `followSeconds` to obey a new limit. This much at the end of that time is reserved for the
+ * program to report the measured draw with `confirm`.
+ */
 const CONFIRMING_MS = 500;
 /** If two turns of the main loop are further apart than this, the program has hung and missed measurements. */
 const BLOCKED_MS = 1000;
@@ -17,7 +20,7 @@ export class Load {
 	amount = 0;
 	/** The response time: how long the load may take to follow a new limit. */
 	readonly followMs: number;
-	/** The consumption that the program has last passed to `confirm`. */
+	/** The electrical load's last measured draw, from `confirm`. Unlike `measured`, it is kept when the limit changes. */
 	reading = 0;
 	private readonly tolerance: number;
 	/** The load's consumption as last passed to `confirm`; Infinity if there was no call since its limit changed. */
@@ -27,7 +30,7 @@ export class Load {
 	private settledMs = 0;
 	/** The reductions of the load's allowed draw that the program has not confirmed yet, the oldest first. */
 	private readonly steps: Step[] = [];
-	/** Until this time, the load may still be ramping up, so a low measurement proves nothing. */
+	/** Until this time, the electrical load may be ramping up, so a low reading does not prove that it obeys a limit. */
 	private risesUntilMs = 0;
 	/** Until this time, the load may still be ramping down, although the program has confirmed its lower limit. */
 	private fallsUntilMs = 0;
@@ -41,7 +44,10 @@ export class Load {
 		return this.steps.length > 0;
 	}
 
-	/** The most that the load may be drawing: its allowed draw before any unconfirmed reductions. */
+	/**
+	 * The most that the electrical load may be drawing now. After its limit is lowered, the old limit counts until a
+	 * meter reading confirms the drop.
+	 */
 	get used(): number {
 		return this.isFalling ? this.steps[0].from : this.amount;
 	}
@@ -56,7 +62,10 @@ export class Load {
 		return !(this.reading <= this.used + (nowMs < this.fallsUntilMs ? 3 : 1) * this.tolerance);
 	}
 
-	/** The deadline by which the program must confirm the oldest pending reduction; Infinity if there is none. */
+	/**
+	 * When the program must have confirmed, with a meter reading, that the electrical load obeys the oldest pending
+	 * reduction of its limit; Infinity if none is pending.
+	 */
 	get confirmByMs(): number {
 		return this.isFalling ? this.steps[0].byMs : Infinity;
 	}
