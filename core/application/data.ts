@@ -11,7 +11,7 @@ export type Data = string | Uint8Array | ArrayBuffer;
 
 export type Kept = string | ArrayBuffer;
 
-/** The option of each call that can wait. */
+/** The timeout option that every asynchronous call to the cluster accepts. */
 export interface CallOptions {
 	/**
 	 * How long the call may take, in milliseconds. After that time it rejects with a `ClusterError`, whose
@@ -26,7 +26,7 @@ export interface AsBytes {
 	readonly bytes: true;
 }
 
-/** The options of a call that waits for values. */
+/** The options of an asynchronous read: its timeout, and `bytes` to get values as `Uint8Array` instead of strings. */
 export type ReadOptions = CallOptions & { readonly bytes?: boolean };
 
 /** The largest duration that an option, such as `timeoutMs`, accepts. */

@@ -44,7 +44,7 @@ interface Pair extends Wish {
 	 * whether the key exists.
 	 */
 	revision: number;
-	/** A deleted key is not written again before this time. */
+	/** If this ephemeral key is deleted, it is not restored before this time. The backoff limits flash wear. */
 	dueMs: number;
 	pauseMs: number;
 }
@@ -106,7 +106,7 @@ export class Presence extends BackgroundRequest implements Activity {
 		if (!found) return pair.lease !== id || (pair.restore && this.runtime.nowMs >= pair.dueMs);
 		const known = Math.max(pair.known, this.runtime.side.bootRevision);
 		if (pair.lease === 0 && (found.modRevision <= known || found.lease === id)) return true;
-		// Skip this key until the store has changed.
+		// The ephemeral key exists and needs no write, so do not check it again until the store has changed.
 		pair.revision = view.revision + 1;
 		return false;
 	}

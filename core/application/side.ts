@@ -5,7 +5,7 @@
 import type { Caller, Calls } from "./calls";
 import type { Entry, View } from "./view";
 
-/** A member's view of its whole store. */
+/** Read access to all keys in a cluster member's local copy of the store. */
 export interface LocalView extends View {
 	scan(prefix: Uint8Array): Iterable<Entry | undefined>;
 	/** @returns the key's value for `Cluster.get`, or undefined if the key does not exist */
@@ -34,17 +34,17 @@ export interface Side extends Caller {
 	/** The node's Raft term; 0 on a client. */
 	readonly term: number;
 
-	/** Is called at the start of `Runtime.turn`, before watches, jobs and other activities run. */
+	/** Does the member's or client's own work at the start of each main loop pass, before watches and jobs run. */
 	beginTurn(calls: Calls, nowMs: number): void;
 
 	/**
-	 * Opens a view of the keys that begin with `from`, or of the range from `from` up to but excluding `to`. On a member,
-	 * a view takes no memory.
+	 * Opens read access to this board's copy of the keys that begin with `from`, or of the range from `from` up to but
+	 * excluding `to`. On a member, which holds the whole store anyway, that takes no memory.
 	 */
 	view(from: Uint8Array, to?: Uint8Array): View;
 	/**
-	 * Returns this board's copy of the store. The node first finishes any half-applied change, so that the copy can be
-	 * read outside a turn of the runtime.
+	 * Returns this board's copy of the store. The Raft node first finishes any half-applied change, so that the copy can
+	 * also be read outside Balsa's main loop (`Runtime.turn`).
 	 * @returns undefined on a client, and on a member that has no copy yet
 	 */
 	local(): LocalView | undefined;
@@ -54,6 +54,7 @@ export interface Side extends Caller {
 	/** @returns true if this board is a member that has not yet applied `revision` */
 	isBehind(revision: number): boolean;
 	/**
+	 * Tells whether this board's copy of the store is current enough for the board to renew a lease.
 	 * @returns false on a member that has not yet applied `revision`, or whose copy of the store is unavailable. A copy
 	 * that is only in the middle of applying a change counts as available
 	 */

@@ -1,7 +1,7 @@
 /** An alert's HTTP post: its body, the interface that sends it, and its outcome. */
 import { relayed } from "../../text/problem-report";
 
-/** The body of a post, which is sent as JSON. */
+/** The JSON body of an alert, which a board sends by HTTP POST to the user's notification URL. */
 export interface Post {
 	/** One line for a person, such as "cellar: too warm (board 2)". */
 	readonly message: string;
@@ -16,11 +16,12 @@ export interface Post {
 	readonly code?: string;
 	/** The problem's name, such as the name of an alarm. */
 	readonly name?: string;
-	/** True if the post repeats a problem that still stands. Its state is `begun`. */
+	/** True if this notification repeats an earlier one, because the problem is still active. `state` is then `begun`. */
 	readonly reminder?: boolean;
 }
 
-// A post's outcome is an HTTP status, or one of these codes. platform/moddable/alerts/post.c has the same numbers.
+// The outcome of sending an alert is an HTTP status, or one of these codes. platform/moddable/alerts/post.c has the
+// same numbers.
 
 export const UNDER_WAY = 0;
 export const NO_URL = 1;
@@ -37,15 +38,15 @@ const WORDS = Object.freeze([
 	"the server does not answer",
 ]);
 
-/** Sends one post at a time, and never blocks. */
+/** The HTTP client that sends alerts. It makes one POST request at a time, and never blocks. */
 export interface Poster {
 	/**
-	 * Starts an HTTP post.
-	 * @param url "" if none is set. A simulated board records the post all the same
-	 * @returns false if the previous post is still under way
+	 * Starts the HTTP POST request that sends an alert.
+	 * @param url "" if none is set. A simulated board records the request even then
+	 * @returns false if the previous request is still in progress
 	 */
 	postBegin(url: string, body: Uint8Array): boolean;
-	/** @returns the outcome of the latest post */
+	/** @returns the HTTP status of the latest alert request, an error code such as NO_TLS, or UNDER_WAY while it runs */
 	postOutcome(): number;
 }
 
@@ -57,7 +58,10 @@ export function isDelivered(outcome: number): boolean {
 	return outcome >= 200 && outcome < 300;
 }
 
-/** @returns true if the server may have got the post. That includes HTTP 504, with which a proxy reports a timeout */
+/**
+ * @returns true if the server may have received the alert's HTTP request. That includes status 504, with which a proxy
+ * reports a timeout
+ */
 export function mayHaveArrived(outcome: number): boolean {
 	return isDelivered(outcome) || outcome === NO_STATUS || outcome === 504;
 }
@@ -67,8 +71,8 @@ export function outcomeText(outcome: number): string {
 }
 
 /**
- * @returns true if an error text says that the server was reached but failed, so that another board would probably fail
- * too
+ * @returns true if the error text of a failed alert says that the HTTP server was reached but failed, so that sending
+ * from another board would probably fail too
  */
 export function blamesServer(text: string): boolean {
 	return text.includes(" answer");

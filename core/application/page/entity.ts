@@ -1,4 +1,7 @@
-/** A key as the page and Home Assistant show it (docs/entities.md), and the values that a person may give it. */
+/**
+ * An entity is a key of the store that the boards' web page and Home Assistant show as a sensor or control
+ * (docs/entities.md). This file defines entities, and checks the values that a person may set.
+ */
 import { PRESS } from "../recipes/press";
 
 export type Entity = {
@@ -21,7 +24,10 @@ export type Entity = {
 	| { readonly type: "output" }
 );
 
-/** @returns an entities file's declaration of a key, with defaults for the omitted fields. Nothing is validated */
+/**
+ * Fills in defaults for the omitted fields in the declaration of an entity, which is a key shown as a sensor or
+ * control. Nothing is validated.
+ */
 export function completed(key: string, declared: Readonly<Record<string, unknown>>): Record<string, unknown> {
 	const { type } = declared;
 	const isBinary = type === "switch" || type === "binary_sensor";

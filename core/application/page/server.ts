@@ -18,12 +18,12 @@ export const TAKEN = -1;
 const STEP_MS = 10;
 /** The shortest interval at which an idle server polls for clients, however often the board wakes. */
 const IDLE_MS_MIN = 50;
-/** An idle server wakes the board itself if it has not polled for this long. */
+/** The longest interval at which an idle HTTP server polls for clients. It wakes the board for that if necessary. */
 const IDLE_MS_MAX = 200;
 const NO_SLOT = -1;
 /** The timeout for receiving the HTTP request line. */
 const LINE_MS = 2000;
-/** The timeout for the whole connection. */
+/** An HTTP connection is closed this long after it was accepted, even if the response is not complete. */
 const CONNECTION_MS = 10_000;
 
 /**
@@ -31,11 +31,14 @@ const CONNECTION_MS = 10_000;
  * and keeps it until `free`.
  */
 export interface Port {
-	/** @returns false if the port cannot be opened */
+	/** Starts listening for HTTP, and announces `name` by mDNS. @returns false if the TCP port cannot be opened */
 	open(name: string): boolean;
 	/** Closes the port, and frees all connection slots. */
 	close(): void;
-	/** Copies the first bytes that the client has sent, up to LINE_BYTES. @returns their number, FREE or ENDED */
+	/**
+	 * Copies the start of the HTTP request in a connection slot to `target`, up to LINE_BYTES.
+	 * @returns the number of bytes; FREE if the slot has no connection; ENDED if the client has gone
+	 */
 	read(slot: number, target: Uint8Array): number;
 	/**
 	 * Sends as much of the text as fits into the connection's send buffer.
@@ -46,12 +49,13 @@ export interface Port {
 	write(slot: number, text: string | null, offset: number): number;
 	/** Tells the client that the reply is complete. */
 	end(slot: number): void;
-	/** Resets the connection if it still exists. */
+	/** Frees a connection slot for the next client, and resets its TCP connection if that is still open. */
 	free(slot: number): void;
 }
 
 /**
- * Yields the `text` for `Port.write`, or undefined to wait. Before it has yielded any text, it may throw a `Refusal`.
+ * A generator of an HTTP response. It yields each chunk for `Port.write` (null for the web page's HTML), or undefined
+ * to wait. Before the first chunk, it may throw a `Refusal` to answer with an HTTP error.
  */
 export type Reply = Generator<string | null | undefined, void, undefined>;
 
@@ -69,7 +73,7 @@ interface Connection {
 	reply: Reply | undefined;
 	/** The chunk of the reply that is being sent. */
 	piece: string | null;
-	/** The offset of the first unsent byte in `piece`, or TAKEN. */
+	/** The offset of the first unsent byte in the current response chunk (`piece`); TAKEN once all of it is sent. */
 	offset: number;
 }
 
@@ -78,7 +82,7 @@ function* replyTo(request: HttpRequest | Refusal, site: Site): Reply {
 		if (request instanceof Refusal) throw request;
 		yield* site.answer(request);
 	} catch (error) {
-		// A request must not crash the board, whatever the program has put into its entities.
+		// Turn any exception into an HTTP error, so that a bad declaration of the page's controls cannot crash the board.
 		const { status, text } = error instanceof Refusal ? error : new Refusal(409, `The page has failed: ${error}`);
 		// The mDNS name may have resolved to a board that is cut off, so a 503 lists the members' addresses for the page to
 		// try.

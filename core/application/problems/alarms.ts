@@ -38,9 +38,9 @@ export class Alarms implements ProblemSource {
 	readonly name = "";
 	readonly untilMs = Infinity;
 	private readonly runtime: Runtime;
-	/** The alarm names that the program has passed to `alarm`. */
+	/** The keys of a cache of shortened alarm names: the full names that the program has passed to `alarm`. */
 	private readonly names: string[] = [];
-	/** The result of `shortName` for each of `names`. */
+	/** The cached result of shortening each alarm name in `names` to the length limit, at the same index. */
 	private readonly shortNames: string[] = [];
 	private readonly further: TimedProblem[] = [];
 	private listed = 0;

@@ -38,18 +38,18 @@ const NO_MAJORITY_MS = 15_000;
 /** How long the problem reports that the leader has relayed count as up to date. That allows two requests to fail. */
 const RECENT_MS = 7000;
 
-/** The part of `sendAlerts` that the boards' web page uses. */
+/** Lets the boards' web page show and stop the repeated notifications that `sendAlerts` sends for lasting problems. */
 export interface Reminders {
 	readonly hasUrl: boolean;
 	/** True if the site's owner will get a reminder alert for at least one active problem. */
 	readonly areOn: boolean;
 	/** False while the owner's acknowledgement of the problems is not yet in the store, where other boards see it. */
 	readonly areShared: boolean;
-	/** Ends the reminders of the problems that were already active when the board's uptime was `seenMs`. */
+	/** Acknowledges the problems that were already active at uptime `seenMs`, which stops their repeated alerts. */
 	end(seenMs: number): void;
 }
 
-/** The part of `keepEvents` that the boards' web page uses. */
+/** Lets the boards' web page read the event log that `keepEvents` stores, and log a person's change of a key. */
 export interface EventList {
 	/** The stored events as text, one per line (../events/lines.ts). */
 	readonly text: string;
@@ -110,7 +110,9 @@ export class ProblemList implements Reader {
 	 * cannot confirm that there is none.
 	 */
 	problems: readonly Problem[] | undefined = undefined;
-	/** Rises whenever `problems` or a result of `statusOf` may have changed. */
+	/**
+	 * A change counter that rises whenever the problem list, or whether a problem counts as cleared, may have changed.
+	 */
 	version = 0;
 	declare reminders?: Reminders | undefined;
 	declare events?: EventList;
@@ -119,11 +121,11 @@ export class ProblemList implements Reader {
 	declare private site?: SiteAlarms;
 	declare private silences?: Silences | undefined;
 	/**
-	 * When a leader first answered after a boot or a loss of the majority. The field is deleted once that leader has had
-	 * time to detect any dead member.
+	 * When a leader first answered after a boot or a loss of the majority. While this is set, the board does not signal
+	 * that all is well. The field is deleted once that leader has had time to detect any dead member.
 	 */
 	declare private doubtMs?: number;
-	/** How many bytes of this board's report the leader relays. Unset means RELAYED_BYTES_MAX. */
+	/** How many bytes of this board's encoded problems the leader relays to other boards; RELAYED_BYTES_MAX if unset. */
 	declare private roomBytes?: number;
 	private followers = 0;
 	/** This board's own problems when the list was last built; undefined if the list must be built again. */
@@ -138,7 +140,9 @@ export class ProblemList implements Reader {
 	private hasMajority: boolean | undefined = undefined;
 	private isDisowned = false;
 	private wasRemoved = false;
-	/** The cluster level when the list was last built. A change rebuilds the list. */
+	/**
+	 * The cluster's feature level (protocol version) when the problem list was last built. A change rebuilds the list.
+	 */
 	private level = 0;
 	/** Whether a URL for posting alerts was set when the problem list was last built. A change rebuilds the list. */
 	private hasUrl: boolean | undefined = undefined;
@@ -175,8 +179,8 @@ export class ProblemList implements Reader {
 	}
 
 	/**
-	 * Says whether a problem that is missing from the list has really ended. It counts as cleared only if its board's
-	 * report is recent and not truncated.
+	 * Says whether a problem that is missing from the problem list has really ended. It counts as cleared only if the
+	 * list of problems received from its board is recent and not truncated.
 	 */
 	statusOf({ board, code }: Omit<Problem, "text">): "cleared" | "unknown" {
 		const { host } = this.runtime;
@@ -195,15 +199,18 @@ export class ProblemList implements Reader {
 		return isUnknown ? "unknown" : "cleared";
 	}
 
-	/** @returns true if a member's report is recent and complete enough that a problem with this code would be in it */
+	/**
+	 * @returns true if the problems received from a member are recent and complete enough that a problem with this code
+	 * would be among them
+	 */
 	private tellsOf({ at }: Part, code: string): boolean {
 		const isWhole = reportBytesAt(this.answer, at) <= wholeReportBytes(this.runtime.host, NAME_BYTES_MAX);
 		return this.answer[at + 1] === MEMBER_KNOWN && (isWhole || code === "NO_ANSWER" || code === "NO_MAJORITY");
 	}
 
 	/**
-	 * @returns true if the problem is about the meter of a `fairShare` (METER_CODES), and its board no longer takes part
-	 * in that `fairShare`, and so does not read the meter
+	 * @returns true if the problem is about the meter of a shared budget (METER_CODES), but its board has left that
+	 * `fairShare`, and so no longer reads the meter and cannot tell whether the problem has ended
 	 */
 	isUnwatched({ board, code, name }: Omit<Problem, "text">): boolean {
 		const view = this.runtime.side.local();
@@ -227,8 +234,8 @@ export class ProblemList implements Reader {
 	}
 
 	/**
-	 * Encodes this board's problem report, and shortens its texts to fit the size that the leader relays. If a report
-	 * with raised site-wide alarms still does not fit, a summary of those alarms (summary.ts) is added.
+	 * Encodes this board's problems for the leader, and shortens their texts to the size that it relays to other boards.
+	 * If they include active site-wide alarms and still do not fit, a summary of those alarms (summary.ts) is added.
 	 */
 	encode(own: readonly Finding[]): Uint8Array {
 		if (own[0]?.code !== "SITE_RAISED") {
@@ -297,7 +304,8 @@ export class ProblemList implements Reader {
 		this.isDisowned = isRefused && reason === BAD_REQUEST;
 		if (this.isRemoved && this.hasMajority) this.loseMajority();
 		if (this.isRemoved || isRefused) return;
-		// Below cluster level PROBLEMS_LEVEL, the leader refuses problem reports, so the board lists only its own problems.
+		// While the cluster's feature level is below PROBLEMS_LEVEL, the leader refuses to relay problems between boards,
+		// so this board lists only its own.
 		if (reason !== DONE && !this.hasMajority)
 			host.print(`boards share their problems only from cluster level ${PROBLEMS_LEVEL} on; see \`balsa status\``);
 		if (!this.hasMajority) this.own = undefined;
@@ -328,7 +336,7 @@ export class ProblemList implements Reader {
 		if (this.level >= OPERATIONS_LEVEL) this.parts = silent;
 	}
 
-	/** Stores a new answer from the leader, and decodes only those members' reports that have changed. */
+	/** Stores the leader's latest message with all members' problems, and decodes only the sections that have changed. */
 	private take(answer: typeof this.answer): void {
 		const parts: Part[] = [];
 		let troubled = 0;
@@ -379,8 +387,8 @@ export class ProblemList implements Reader {
 		const list = (this.site?.problems() ?? [])
 			.concat(alarms, others, full, offline, brokenPaths(misses))
 			.map((one) => this.ranked(one));
-		// Publish a list without faults only if it is complete. That takes a leader's answer, a known cluster level (not 0)
-		// and the state of the site-wide alarms, which is in the store.
+		// A problem list without faults means that all is well, so publish one only if nothing can be missing: a leader has
+		// answered, the cluster's feature level is known (not 0), and the site-wide alarms have been read from the store.
 		const isComplete = this.hasMajority && this.level > 0 && site?.isKnown !== false;
 		if (!isComplete && !list.some(isFault)) this.problems = undefined;
 		else if (!this.problems || !isSame(list, this.problems)) this.problems = Object.freeze(list);

@@ -34,7 +34,10 @@ export class Ages extends BackgroundRequest implements Activity {
 		return "ageOf";
 	}
 
-	/** @returns the earliest time at which the write of `revision` may be `ageMs` old; -Infinity if its age is unknown */
+	/**
+	 * @returns the earliest uptime at which the value written at the store's `revision` may reach the age `ageMs`,
+	 * allowing for clock drift; -Infinity if its age is unknown
+	 */
 	reachesMs(revision: number, ageMs: number): number {
 		return this.times.writtenAfterMs(revision) + Math.floor((ageMs * (1000 - DRIFT_PER_MILLE)) / 1000);
 	}

@@ -2,7 +2,10 @@
 
 export const DAY_MS = 86_400_000;
 
-/** @param month from 1 for January to 12, or 13 for January of the next year */
+/**
+ * @param month from 1 for January to 12, or 13 for January of the next year
+ * @returns the first day of that month, in days since 1 January 1970
+ */
 export function firstDayOf(year: number, month: number): number {
 	// In a year that begins with March the leap day comes last, and each five months have 153 days.
 	const years = month > 2 ? year : year - 1;

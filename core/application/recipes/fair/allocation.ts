@@ -13,9 +13,12 @@ const CLEAR_AMOUNT = 2;
 
 export class Allocation {
 	fair = 0;
-	/** The amount that this board has reserved (its claim), or 0 if all claims together exceed a limit that it uses. */
+	/**
+	 * How much of the shared budget this board may use: the amount that it has reserved, or 0 while all boards'
+	 * reservations together exceed a limit, such as a fuse, that applies to its load.
+	 */
 	granted = 0;
-	/** When the budget's capacity in the store, such as a meter's value, becomes older than `maxAgeMs`. */
+	/** When the shared budget's capacity, such as a stored meter reading, becomes too old to trust (`maxAgeMs`). */
 	freshUntilMs = 0;
 	/** The store's revision when the shared budget was last divided. */
 	revision = 0;
@@ -23,19 +26,20 @@ export class Allocation {
 	changes = 0;
 	/** The consumption above which this board's load overloads a limit, such as a fuse, by more than a meter's error. */
 	private overload = Infinity;
-	/** A load counts as overloading a fuse only if it also draws this much more than it is allowed. */
+	/** The allowance for meter error: a load counts as overloading a fuse only if it is this far above its share. */
 	private margin = 0;
-	/** A fingerprint of the queued boards and their demands at the last call of `review`, to detect a change. */
+	/** A fingerprint of the boards that share the budget and their maximum demands, so that `review` detects a change. */
 	private demand = "";
 
-	/** Resets the allocation, as when the board has lost its place in the queue and so knows nothing of the other loads. */
+	/** Resets this board's share of the budget to 0, as when its reservation has expired and the division is unknown. */
 	forget(): void {
 		this.fair = this.granted = this.changes = 0;
 		this.overload = Infinity;
 	}
 
 	/**
-	 * @param bound the load's consumption as last passed to `confirm`; Infinity if there is none
+	 * Checks whether the device that this board controls (its load) consumes too much of a shared budget.
+	 * @param bound the load's consumption as the program last passed it to `confirm`; Infinity if there is none
 	 * @returns true if the load draws more than `amount` and overloads a limit, each by more than a meter's error
 	 */
 	isClearlyExceeded(bound: number, amount: number): boolean {
@@ -43,9 +47,10 @@ export class Allocation {
 	}
 
 	/**
-	 * Divides the budget among the boards again, after the store has changed.
-	 * @returns the amount to which the load must drop before it may rise again, in case the budget's capacity was lower
-	 * at some time since the last call; Infinity if it need not drop
+	 * Recomputes this board's share of a budget, such as a fuse's current, after the store has changed. If the capacity
+	 * dipped since the last call, other boards may have seen that and count on this board to cut its consumption too.
+	 * @returns the amount to which this board's load must therefore drop before it may rise again: its lowest share at
+	 * those interim capacities or, if that is unknown, what the others' reservations leave; Infinity if it need not drop
 	 */
 	review(view: View, { name, position }: ClaimPlace, limits: readonly Limit[], totals: Totals): number {
 		const claims = readClaims(view, name, position, limits);

@@ -51,7 +51,7 @@ export function readClaims(view: View, name: Uint8Array, position: number, limit
 	return { waiters: waiters.sort((one, other) => one.position - other.position), foreign };
 }
 
-/** What a board's key in the budget's queue needs to know of the `fairShare` that owns it. */
+/** The state of a `fairShare` call that is needed to write this board's reservation of a shared budget to the store. */
 interface Claimant {
 	readonly claim: number;
 	readonly most: number;
@@ -64,11 +64,17 @@ export class ClaimPlace extends Place {
 	declare claimant: Claimant;
 	/** The revision of the last write of this board's reserved amount; Infinity until that write has succeeded. */
 	writtenRevision = Infinity;
-	/** After leaving the shared budget's queue, as in a lockout, the board does not enter it again before this time. */
+	/**
+	 * The board does not ask for a part of the shared budget again before this time, for example because its load was
+	 * switched off for drawing too much.
+	 */
 	barredUntilMs = 0;
 	private writtenClaim = 0;
 	private writtenMost = 0;
-	/** When the rate limit allows a full burst of writes again. Each write adds WRITE_MS to this time. */
+	/**
+	 * Rate-limits the writes of this board's budget reservation, like a token bucket that is full again at this time.
+	 * Each write adds WRITE_MS.
+	 */
 	private paidMs = 0;
 
 	protected override get subject(): string {
@@ -80,8 +86,8 @@ export class ClaimPlace extends Place {
 	}
 
 	/**
-	 * @returns how much of the budget a queued key blocks: Infinity for the key of a `lead` or a lock; 0 for the key of a
-	 * `share` or `fairShare`, because `Division` accounts for those
+	 * @returns how much of a shared budget another key in its wait queue blocks: Infinity for an exclusive user (`lead`
+	 * or a lock); 0 for a `share` or `fairShare`, because `Division` counts their amounts separately
 	 */
 	protected override amountOf({ key }: Entry): number {
 		return isSharing(key) ? 0 : Infinity;
