@@ -1,6 +1,7 @@
 /**
- * One `Cluster.watch`. If its view does not remember all changes since the last revision that the watch has reported,
- * the watch compares the keys that it knows with the current ones, and reports the difference.
+ * Implements one `Cluster.watch`, which calls the program for each changed key. If the board's change history does not
+ * reach back to the last revision that the watch has reported, the watch compares the keys that it knows with the
+ * current ones, and reports the difference.
  */
 import { isHidden, mayBeHidden } from "../client/keys";
 import { reasonName } from "../reasons";

@@ -1,6 +1,7 @@
 /**
- * Posts the problems of the site, and a heartbeat. Every member runs a sender. To avoid duplicates, a board waits for
- * the living members with lower ids to post first, and each post is recorded in the store (shards.ts).
+ * Sends HTTP notifications (posts) about the site's problems, and a heartbeat. Every member runs a sender. To avoid
+ * duplicates, a board waits for the living members with lower ids to send first, and each notification about a problem
+ * is recorded in the store (shards.ts).
  */
 import { bytesOf } from "../../client/recipes/names";
 import { OPERATIONS_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
@@ -27,16 +28,22 @@ import { Shards } from "./shards";
 import { Url } from "./urls";
 import { type AlertOptions, checkAlertOptions, Wording } from "./wording";
 
-/** A board delays a post by this time for each living member with a lower id, so that usually only one board sends it. */
+/**
+ * A board delays an HTTP notification by this time for each living member with a lower id, so that usually only one
+ * board sends it.
+ */
 const TURN_MS = 30_000;
-/** If the other boards have not learned of a problem within this time, its own board posts it without waiting for them. */
+/**
+ * The longest that a board waits for another board to send the HTTP notification about one of its own problems, while
+ * the others have not learned of that problem. Then it sends the notification itself.
+ */
 const SHARING_MS = 10_000;
 /** The pause between two pieces of the sender's work, which lets the Raft node run. */
 const STEP_MS = 7;
 const CROWD = 8;
 /**
- * How often a running post is polled. The sooner its success is recorded, the less often a power cut causes a
- * duplicate.
+ * How often to poll for the result of an HTTP notification. The sooner its success is recorded, the less often a power
+ * cut causes a duplicate.
  */
 const POLL_MS = 250;
 const ALIVE_MS = 300_000;
@@ -61,8 +68,8 @@ class Sender implements Activity, Reminders {
 	private readonly ledger = new Ledger();
 	private readonly shards = new Shards(this.ledger);
 	/**
-	 * Tells other boards of posts that the store cannot record. To save RAM, it is created only at the first problem, and
-	 * only from cluster level 7 on.
+	 * Tells other boards which notifications were sent, so that they send no duplicates when the store cannot record
+	 * that. To save RAM, it is created only at the first problem, and only from cluster level 7 on.
 	 */
 	declare private gossip?: Gossip;
 	private readonly savedState: SavedAlertState;
@@ -77,7 +84,7 @@ class Sender implements Activity, Reminders {
 	/** The store revision, as last read, of the key through which `balsa alerts` asks for a test message. */
 	private trialRevision = 0;
 	private trial: Trial | undefined = undefined;
-	/** The list of problems that the ledger has last processed; null if it must process the list again. */
+	/** The list of active problems that was last checked for notifications to send; null forces another check. */
 	private seen: readonly Problem[] | undefined | null = null;
 	private version = 0;
 	private level = 0;
@@ -87,12 +94,12 @@ class Sender implements Activity, Reminders {
 	 * count.
 	 */
 	private lacksKey = false;
-	/** How long this board delays a post, so that boards with lower ids can send it first. */
+	/** How long this board delays an HTTP notification, so that boards with lower ids can send it first. */
 	private waitMs = 0;
 	private lookMs = 0;
 	/** The callback for the result of the HTTP post that is under way. */
 	private onOutcome: ((outcome: number, nowMs: number) => void) | undefined = undefined;
-	/** While a post is under way: when it times out. Otherwise: the earliest time for the next post. */
+	/** While an HTTP notification is being sent: when it times out. Otherwise: the earliest time to send the next. */
 	private untilMs = 0;
 	private lastFailure = 0;
 	private aliveMs = 0;
@@ -150,8 +157,8 @@ class Sender implements Activity, Reminders {
 	}
 
 	/**
-	 * Tells the other boards what has been posted or acknowledged for a problem. A board without a majority skips this,
-	 * because the report would arrive too late.
+	 * Tells the other boards that the owner was notified of a problem or has acknowledged it, so that they do not repeat
+	 * the notification. A board without a majority skips this, because its message would arrive too late.
 	 */
 	private tell(entry: Entry): void {
 		if (!this.lacksMajority) this.gossip?.tell(entry);
@@ -165,8 +172,8 @@ class Sender implements Activity, Reminders {
 	problem(): Finding | undefined {
 		const { backoff, entries } = this.ledger;
 		let text = this.lacksKey ? UNREADABLE : "";
-		// Failing to post a mere warning, such as NO_WIFI, must not raise an alarm, because an alarm switches the pins that
-		// signal a fault.
+		// Raise an alarm if notifications keep failing. An unreachable server does not count for a mere warning, such as
+		// NO_WIFI, because an alarm switches the pins that signal a fault.
 		for (let at = 0; backoff.isFailing && at < entries.length && text === ""; at++)
 			if (entries[at].failed && entries[at].next && (!entries[at].problem.isWarning || this.lastFailure >= NO_STATUS))
 				text = outcomeText(this.lastFailure);
@@ -211,7 +218,8 @@ class Sender implements Activity, Reminders {
 		if (hasCopy || this.lacksMajority) this.lacksKey = this.problemsUrl.isUnreadable || this.aliveUrl.isUnreadable;
 		if (hasCopy) this.followTrial(view, nowMs);
 		if (hasCopy) this.followGossip();
-		// Until the board has its copy of the store, it does not know what the others have posted.
+		// Send no notification until this board has its copy of the store, which says what the others have already sent. A
+		// board without a majority cannot wait for that.
 		if (!this.onOutcome && nowMs >= this.untilMs && (hasCopy || this.lacksMajority) && this.beginNext(nowMs))
 			return true;
 		writer.offer(this.trialKey, this.trialRevision, this.trial?.answer);
@@ -220,8 +228,9 @@ class Sender implements Activity, Reminders {
 	}
 
 	/**
-	 * Makes a post cost one rate-limit token per member while the store cannot record posts, as each member may send a
-	 * copy. The cost returns to 1 only when all posts are recorded, which proves that the store accepts writes again.
+	 * Charges each notification one rate-limit token per member while the store cannot record what was sent, because each
+	 * member may then send a duplicate. The cost returns to 1 only when all sent notifications are recorded, which proves
+	 * that the store accepts writes again.
 	 */
 	private followCost(nowMs: number): void {
 		const { budget, entries } = this.ledger;
@@ -277,8 +286,8 @@ class Sender implements Activity, Reminders {
 	}
 
 	/**
-	 * Works out from the boards' faults which of them can post, and so how long this board waits before it posts or
-	 * retries.
+	 * Works out from the boards' faults which of them can send HTTP notifications. Those boards take turns, so this sets
+	 * how long this board waits before it sends or retries one.
 	 */
 	private followBoards(faults: readonly Problem[], nowMs: number): void {
 		const { host } = this.runtime;
@@ -294,8 +303,8 @@ class Sender implements Activity, Reminders {
 	}
 
 	/**
-	 * @returns the status of a problem that is missing from the list of problems. An alarm that may or may not have ended
-	 * counts as active until it has been posted, so that the owner does not miss it
+	 * @returns the status of a problem that is missing from the list of active problems. An alarm that may or may not
+	 * have ended counts as active until its notification has been sent, so that the owner does not miss it
 	 */
 	private statusOf(entry: Entry): Status {
 		const { isAlarm, problem } = entry;
@@ -307,14 +316,15 @@ class Sender implements Activity, Reminders {
 		return isAlarm && isOwn && this.lacksMajority ? "absent" : "unknown";
 	}
 
-	/** @returns when this board sends a post, unless a board with a lower id has sent it by then */
+	/** @returns when this board sends a problem's notification, unless a board with a lower id has sent it by then */
 	turnMs({ problem, status, statusMs }: Entry, dueMs: number): number {
 		const isOwn = problem.board === this.runtime.host.id;
-		// Some problems are posted only some seconds after their board has booted. For another board, whose boot time is
-		// unknown, count those seconds from when the problem appeared.
+		// For some problems, the notification is held back for some seconds after the affected board has booted. Another
+		// board's boot time is unknown, so count those seconds from when its problem appeared.
 		const bootMs = isOwn ? this.savedState.bootMs : statusMs;
 		const readyMs = this.ledger.hasPriorities ? Math.max(dueMs, bootMs + bootDelayMsOf(problem.code)) : dueMs;
-		// Below this cluster level, a board knows only its own problems, so it need not wait for others to post.
+		// Below this feature level, boards do not share their problems, so no other board could send this notification, and
+		// there is no need to wait for one.
 		if (this.level < PROBLEMS_LEVEL) return readyMs;
 		const isOnlyHere = isOwn && status === "active" && !this.list.isShared(problem);
 		if (isOnlyHere) return readyMs + Math.min(this.waitMs, SHARING_MS);
@@ -327,11 +337,12 @@ class Sender implements Activity, Reminders {
 	 */
 	private beginNext(nowMs: number): boolean {
 		const { ledger, trial } = this;
-		// A board that cannot decrypt the URL posts no problems. Otherwise it would record a problem's end as posted
-		// without sending it, as it does when no URL is set, and no other board would post that end.
+		// A board that cannot decrypt the webhook URL skips all problem notifications. Otherwise it would mark an all-clear
+		// message as sent without sending it, as it does when no URL is set, and no other board would send it.
 		const entry = this.problemsUrl.isUnreadable ? undefined : ledger.due(nowMs, this);
 		if (trial && !trial.answer && nowMs >= trial.sinceMs + this.waitMs) this.postTrial(trial);
-		// The store must record that the problem has ended before the end is posted.
+		// Record a problem's end in the store before sending the all-clear message. If this board dies right after sending
+		// it, the others then still notify the owner when the problem returns.
 		else if (entry?.next === "end" && isSent(entry.recorded)) entry.close();
 		else if (entry?.next) this.postProblem(entry, entry.next);
 		// Each board posts its own heartbeat, because agreeing on one sender would need a store write per heartbeat.
@@ -355,7 +366,8 @@ class Sender implements Activity, Reminders {
 	private postTrial(trial: Trial): void {
 		const board = this.runtime.host.id;
 		this.post(trial.url, this.wording.sign("A trial message", "trial", board), (outcome) => {
-			// Report NO_URL if the URL cannot be decrypted, because an emulated board reports success even without a URL.
+			// Answer the request for a test notification with this board's id and the HTTP result. If the URL cannot be
+			// decrypted, answer NO_URL, because an emulated board reports success even without a URL.
 			trial.answer = bytesOf(`${board} ${trial.url.isUnreadable ? NO_URL : outcome}`);
 		});
 	}
@@ -373,8 +385,8 @@ class Sender implements Activity, Reminders {
 			ledger.settle(entry, kind, outcome, nowMs);
 			if (!entry.failed) this.tell(entry);
 			if (this.lacksMajority && isSent(entry.state)) entry.isSentAlone = true;
-			// This post announced an alarm that is already over. Mark the alarm as ended, so that it is posted again if it
-			// returns.
+			// This notification announced an alarm that is already over. Mark the alarm as ended, so that the owner is
+			// notified again if it returns.
 			if (entry.isSentAlone && isMissed && !isListed && isDelivered(outcome)) {
 				entry.see("unknown", nowMs);
 				entry.close();

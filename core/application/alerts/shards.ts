@@ -20,7 +20,7 @@ import { POSTED } from "./records";
 
 const SHARDS = 6;
 
-/** The revision and size of one of the keys that record posts, as the board last read it. */
+/** The revision and size, as last read, of one of the store keys that record which notifications were sent. */
 interface Shard {
 	readonly revision: number;
 	readonly bytes: number;
@@ -34,27 +34,30 @@ function linesOf(entries: readonly Entry[]): Uint8Array {
 }
 
 export class Shards {
-	/** True if none of the keys that record posts has room for another problem. */
+	/** True if none of the store keys that record sent notifications has room for another problem. */
 	areFull = false;
 	private readonly ledger: Ledger;
 	private readonly shards = new Array<Shard>(SHARDS).fill(UNREAD);
 	private readonly first = bytesOf(POSTED);
 	private readonly later = bytesOf(`${POSTED}/0`);
-	/** The store's revision when the board last finished reading all the keys that record posts. */
+	/** The store's revision when the board last finished reading all the keys that record sent notifications. */
 	private revision = NO_STATE;
 
 	constructor(ledger: Ledger) {
 		this.ledger = ledger;
 	}
 
-	/** @returns the store key of shard number `at`, in a buffer that the next call overwrites */
+	/**
+	 * The record of sent notifications is split over several store keys.
+	 * @returns key number `at`, in a buffer that the next call overwrites
+	 */
 	private keyOf(at: number): Uint8Array {
 		this.later[this.later.length - 1] = 0x30 + at;
 		return at === 0 ? this.first : this.later;
 	}
 
 	/**
-	 * Reads one changed key of the store's record of posts, and only one, so as not to block the main loop.
+	 * Reads one changed key of those that record sent notifications, and only one, so as not to block the main loop.
 	 * @returns false if none has changed
 	 */
 	read(view: View, host: Host, nowMs: number): boolean {
@@ -63,8 +66,8 @@ export class Shards {
 			if (revision === this.shards[at].revision) continue;
 			const value = view.get(this.keyOf(at))?.value ?? new Uint8Array(0);
 			const lines = new Map<string, State>();
-			// After a restore from a backup or a forced recovery, distrust this record of posts, because the old cluster may
-			// have sent more posts after writing it.
+			// After a restore from a backup or a forced recovery, distrust the stored list of sent notifications, because the
+			// old cluster may have sent more after writing it.
 			const isStale = isInherited(host, view.revision - revision);
 			for (const line of textOf(value).match(/^[+?*#=]\d+ \w+ .*$/gm) ?? [])
 				lines.set(line.slice(1), isStale ? UNCERTAIN : (line[0] as State));
@@ -77,8 +80,8 @@ export class Shards {
 	}
 
 	/**
-	 * Writes the next change in the record of posts to the store. New problems are added last and singly, so that a full
-	 * store, which refuses them, does not refuse the other changes too.
+	 * Writes the next change to the stored list of problems that the owner was notified of. New problems are added last
+	 * and singly, so that a full store, which refuses them, does not refuse the other changes too.
 	 */
 	write(writer: Writer, bytesMax: number, nowMs: number): void {
 		const { entries } = this.ledger;
@@ -90,8 +93,8 @@ export class Shards {
 			if (recorded !== UNSENT) surplus--;
 			if (state === recorded) continue;
 			if (recorded !== UNSENT) return this.offer(writer, shard);
-			// Wait before recording a problem whose post may not have arrived, because another board may be about to record
-			// that it has delivered the post.
+			// Record a delivered notification in the store at once. If delivery is uncertain, wait, because another board may
+			// be about to record that it has delivered the same notification.
 			if (isSent(state)) added = entries[at];
 			else if (status !== "active" && nowMs >= statusMs + END_MS / 2) added ??= entries[at];
 		}

@@ -49,7 +49,10 @@ const NO_ROOM_MS = 60_000;
  * How long unwritten events wait for the clock to be set, once the board has a leader. Then they get no time of day.
  */
 const CLOCK_MS = 10_000;
-/** After a gap this long between checks for events, the board no longer assumes that it had a leader all along. */
+/**
+ * If two checks for events are this far apart, the board was stalled and may have missed a loss of the leader. It then
+ * restarts its count of how long it has had a stable leader.
+ */
 const HELD_UP_MS = 5000;
 /**
  * With more active problems than this, the check for events is spread over several main loop passes, so that none
@@ -69,7 +72,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	 * applies from cluster level 7 on.
 	 */
 	private readonly alarmWrites = new TokenBucket(PAUSE_MS);
-	/** The token bucket that the write under way is charged to. */
+	/** The rate limiter that is charged for the current write to the event log: the general one, or that for alarms. */
 	private payer = this.writes;
 	private readonly prefix = bytesOf(EVENTS);
 	/** The store's revision at the last check of the stored events. */
@@ -82,13 +85,16 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	private term = 0;
 	/** How long this board delays a write, so that boards with lower ids go first and the writes do not conflict. */
 	private waitMs = 0;
-	/** The index of a key of the list of events that is missing from the store; -1 for none. */
+	/** The event log is split over numbered store keys. This is the first that has yet to be created; -1 for none. */
 	private missing = -1;
 	/** The earliest time to create a missing key of the list of events. */
 	private createMs = 0;
 	/** The encoded transaction that is now writing to the stored list of events. */
 	private program: Uint8Array | undefined = undefined;
-	/** The store's revision in the answer to this board's last write to the list of events. */
+	/**
+	 * The store's revision after this board's last write to the event log. The next write waits until the board's copy of
+	 * the store has reached it.
+	 */
 	private answered = 0;
 	/** The event whose line the transaction under way adds to the stored list. */
 	private adding: Notice | undefined = undefined;
@@ -243,8 +249,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		const standing = repeats.find(({ end }) => end === STANDING);
 		const serial = 1 + lines.reduce((last, line) => Math.max(last, lastSerialOf(line)), 0);
 		const stamp = stampOf(serial, utcMs ? utcMs - (nowMs - notice.eventMs(this.steadyMs)) : 0);
-		// If a `fairShare` meter's problem ended only because its board stopped reading the meter, mark that by clearing
-		// the event's text.
+		// Add the end time to the problem's event. If a fault of a `fairShare` meter ended only because its board stopped
+		// reading the meter, also clear the event's text, to tell that from a real recovery.
 		const ending = this.list.isUnwatched(notice) ? { end: stamp, text: "" } : { end: stamp };
 		if (standing) return this.write(view, withChange(shards, standing, ending), nowMs);
 		if (notice.isListed) return notices.forget(notice);

@@ -79,7 +79,7 @@ export class SavedKeys {
 	}
 
 	/**
-	 * Begins a planned snapshot at once, whatever the rate limit says.
+	 * If changed keys are waiting to be saved to flash, begins their snapshot at once, ignoring the rate limit.
 	 * @returns true if all changes detected so far are on flash
 	 */
 	saveNow(nowMs: number): boolean {

@@ -26,7 +26,8 @@ import { LINKS_KEY } from "./protocol";
 import type { Reply, Site } from "./server";
 
 /**
- * The content of an entities file (docs/entities.md): an entity for each key, and perhaps the names of the `boards`.
+ * The content of an entities file (docs/entities.md). It declares how each store key is shown, for example as a switch
+ * or a sensor. The optional entry `boards` has the boards' names.
  */
 export type Entities = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
@@ -57,7 +58,10 @@ function checkWriter({ mayWrite }: Pass): void {
 export class Overview implements Site {
 	private readonly runtime: Runtime;
 	private readonly name: string;
-	/** The declared entities. They stay in flash: to save RAM, defaults are filled in only while an entity is used. */
+	/**
+	 * The declarations of the page's controls and sensors, by store key. They stay in flash: to save RAM, defaults are
+	 * filled in only while a declaration is used.
+	 */
 	private readonly entities: Entities;
 	private readonly keys: readonly string[];
 	private readonly gate: Gate;
@@ -173,7 +177,7 @@ export class Overview implements Site {
 		yield `],${events ? `"events":${jsonOf(events.text)},` : ""}"entities":[`;
 		for (let at = 0; at < this.keys.length; at += ROWS) {
 			const view = this.runtime.side.local();
-			// It is safe to stop here, because the browser discards a truncated reply.
+			// If this board's copy of the store has become unreadable, stop midway. The browser discards a truncated reply.
 			if (view === undefined) return;
 			const rows = this.keys.slice(at, at + ROWS).map((key) => this.row(view, this.entity(key)));
 			yield pieceOf(rows, at);
@@ -190,8 +194,8 @@ export class Overview implements Site {
 	}
 
 	/**
-	 * Computes how long a user's change may still take before it expires.
-	 * @param seen the board's uptime in the state that the user saw
+	 * Computes the time left to apply a change made on the web page, which expires CHANGE_MS after the page's refresh.
+	 * @param seen the board's uptime when it sent the values that the user saw
 	 * @throws Refusal if the change has expired
 	 */
 	private leftMs(seen: string | undefined): number {

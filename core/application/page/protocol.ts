@@ -32,12 +32,15 @@ export interface State {
 	/** True if the site's owner will get a reminder alert for at least one of the active problems. */
 	readonly reminds?: boolean;
 	readonly problems: readonly Problem[];
-	/** The entities with their values. */
+	/** The controls and sensors that the web page shows, each with the current value of its store key. */
 	readonly entities: readonly (Entity & {
 		readonly value?: string;
-		/** The label of the board that holds the job named by the entity's `job`. */
+		/** The label of the board that now runs the failover job named in this control's or sensor's `job` field. */
 		readonly holder?: string;
-		/** For an "output" entity, the fencing token of the board that holds its job; 0 if no board does. */
+		/**
+		 * For an entity that shows an output pin, the fencing token of the board that holds the job which drives the pin; 0
+		 * if no board does.
+		 */
 		readonly front?: number;
 	})[];
 	/** The event log, in the format of ../events/lines.ts. It is present only if the program calls `keepEvents`. */

@@ -21,11 +21,14 @@ import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { isPendingMarker } from "./lasting";
 import { NONE, ownProblems, type ProgramFailure, withPending } from "./own";
 
-/** The reporter's hooks for the site's list of problems (list.ts). Only programs that use the list include its code. */
+/**
+ * The callbacks through which the cluster-wide list of problems (list.ts) joins in a board's exchange of problems with
+ * the leader. They keep the list's code out of programs that do not use it.
+ */
 export interface Reader {
 	/** @returns this board's problems, encoded as its report to the leader */
 	encode(own: readonly Finding[]): Uint8Array;
-	/** @returns the board's own problems, together with what it reports about site-wide alarms */
+	/** @returns what to send to the leader: the problems in `own`, plus this board's state of the site-wide alarms */
 	look(own: readonly Finding[]): readonly Finding[];
 	turn(own: readonly Finding[], nowMs: number): void;
 	/** Processes the leader's answer to this board's problem report: the members' reports, or an error in `reason`. */
@@ -46,7 +49,10 @@ export function isSame(one: readonly Partial<Problem>[], other: readonly Partial
 	return true;
 }
 
-/** A request that gives the leader this board's report to relay, and fetches the other members' reports. */
+/**
+ * A request that uploads this board's status, such as its problems, to the leader, and fetches what the other members
+ * have uploaded.
+ */
 export abstract class RelayRequest extends Request {
 	protected readonly runtime: Runtime;
 	/** Lets the leader tell this board from one that it has replaced, which had the same member id. */
@@ -104,8 +110,8 @@ export class Reporter extends RelayRequest implements Activity {
 	}
 
 	problemReport(): Uint8Array {
-		// Omit the markers of faults that are still being debounced. They reuse the code SITE_CLEARED, so a computer that
-		// reads this report would show them as cleared alarms.
+		// Omit the placeholder entries for faults that are still being debounced. They reuse the code SITE_CLEARED, so a
+		// computer that asks this board for its problems would show them as cleared alarms.
 		const shown = this.own.filter((one) => !isPendingMarker(one));
 		return encodeReport(shown, RECORD_BYTES_MAX);
 	}

@@ -14,7 +14,10 @@ import { SavedKeys } from "../member/saved-keys";
 import type { Activity, Runtime } from "../runtime";
 
 const SECONDS = 10;
-/** How many times within the option `seconds` the board asks the leader for the store's revision. */
+/**
+ * How many times the board asks the leader for the store's revision, to confirm that its settings are up to date, in
+ * each period for which a confirmation is valid (the option `seconds`).
+ */
 const PROBES = 4;
 /** How long `lastKnown` tries to save the settings in a snapshot after `close`. */
 const CLOSING_MS = 10_000;
@@ -29,7 +32,7 @@ export interface LastKnownOptions {
 	onChange?(): unknown;
 }
 
-/** The settings that `lastKnown` keeps. */
+/** The result of `lastKnown`: this board's copy of some settings, which is readable even without a leader. */
 export interface LastKnown {
 	/**
 	 * Returns the last committed value of a key that this board knows. Unlike `Cluster.get`, it also works before a
@@ -44,7 +47,7 @@ export interface LastKnown {
 	 * until a leader has answered since the boot.
 	 */
 	readonly ageMs: number;
-	/** True while `ageMs` is below `seconds`. */
+	/** True while this board's copy of the settings counts as up to date: `ageMs` is below the option `seconds`. */
 	readonly isCurrent: boolean;
 	/** Saves a change that is not on flash yet, and stops asking the leader, taking snapshots and calling `onChange`. */
 	close(): void;
@@ -62,12 +65,12 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 	private confirmedMs = -Infinity;
 	/** The send time of the latest answered request for the leader's revision. */
 	private askedMs = -Infinity;
-	/** The revision that the leader has last reported. */
+	/** The store revision that the leader last reported. This board's copy is confirmed once it has reached it. */
 	private askedRevision = 0;
 	private wasCurrent = false;
 	/** The value of `Runtime.closings` when this object was made. A change means that the whole `Cluster` was closed. */
 	private readonly closings: number;
-	/** After `close`, the board tries to save the last change until this time. */
+	/** The deadline for saving the last changed settings to flash after `close`; Infinity until `close` is called. */
 	private endMs = Infinity;
 	/** After `close`, true while the board still watches the settings for further changes to save. */
 	private isLooking = true;

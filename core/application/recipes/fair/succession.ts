@@ -1,7 +1,8 @@
 /**
- * A safe amount (what a board may use without a majority) belongs to a member id, so it passes to the board that
- * replaces a member. The new board starts to use the amount as soon as it is a learner, and the old board must stop
- * then. A board that is merely removed or cut off keeps its safe amount, because it may have no successor.
+ * Detects that this board was replaced. In `fairShare`, the safe amount is how much of a shared resource a board may
+ * use without a majority. It belongs to a member id, so a replacement board starts to use it as soon as it is a Raft
+ * learner, and the old board must stop then. A board that is merely removed or cut off keeps its safe amount, because
+ * it may have no successor.
  */
 import { NOBODY } from "../../../configuration";
 import type { Host } from "../../host";
@@ -18,7 +19,7 @@ export function wasReplaced({ memos }: Host): boolean {
 
 /**
  * @param before the previous result of this function; for the first call, the result of `wasReplaced`
- * @returns true if a later incarnation of this board's member is in a committed configuration
+ * @returns true if a committed Raft configuration has given this board's member id to a newer board
  */
 export function isReplaced({ memos, node }: Host, before: boolean): boolean {
 	if (!node?.member) return before;
