@@ -27,11 +27,14 @@ export const TTL_SECONDS_MAX = 31_536_000;
 /** The speeds of two clocks that each drift by up to 1 % differ by less than this factor. */
 export const DRIFT = 1.021;
 
-/** The value of the key through which writers find the shared lease, while that lease is being requested. */
+/** Expiring values share a lease, which writers look up in a key. This value there means "lease being requested". */
 const GRANTING = "?";
-/** The value of the key through which writers find the shared lease, once that lease has been granted. */
+/** Expiring values share a lease, which writers look up in a key. This value there means "lease granted". */
 const GRANTED = "~";
-/** How long a writer waits for another writer that has announced its request for the shared lease. */
+/**
+ * Values with a time to live share a lease. If another writer has announced that it is requesting that lease, a put
+ * waits this long before it requests one itself.
+ */
 const PATIENCE_MS = 3000;
 /**
  * The maximum random delay before a client asks for a lease. It spreads the requests, because each takes one of the
@@ -60,7 +63,10 @@ class Granting implements Activity {
 	close(): void {}
 }
 
-/** @returns true while this board may have been granted a shared lease whose id it has not yet written to the store */
+/**
+ * @returns true while this board is requesting a lease for values with a time to live, or is still storing that lease's
+ * id so that other writers can share it
+ */
 export function isGranting({ activities }: Runtime): boolean {
 	return activities.some((one) => one instanceof Granting);
 }
@@ -92,7 +98,7 @@ export class Expiry extends Wait {
 		}
 	}
 
-	/** @returns the id of a shared lease that lives for at least `seconds` more */
+	/** Finds or requests a lease for expiring values to share, with at least `seconds` left. Returns its id. */
 	private async lease(seconds: number): Promise<number> {
 		const { runtime } = this;
 		const key = bytesOf(`${runtime.prefix}${RECEIPTS}t${31 - Math.clz32(seconds)}`);
@@ -110,7 +116,8 @@ export class Expiry extends Wait {
 	}
 
 	/**
-	 * @returns how long to wait for another writer to get the next lease; at most half of the time that the put has left
+	 * @returns how long a put with a time to live delays its own request for a lease, in case another writer gets one
+	 * that it can share; at most half of the put's remaining timeout
 	 */
 	private patienceMs(found: Entry | undefined): number {
 		const { host, side } = this.runtime;
@@ -144,7 +151,8 @@ export class Expiry extends Wait {
 	}
 
 	private leftMs(lease: number): Promise<number | undefined> {
-		// The answer also lists the lease's keys from a start key on. The start key 0xff keeps that list empty.
+		// Only the lease's remaining time is needed, but the reply also lists the keys attached to the lease, beginning at
+		// a given key. Beginning at 0xff keeps that list empty.
 		return this.call(
 			(client, call) => timeToLive(client, call, lease, Uint8Array.of(255), 0, 1),
 			(call) => call.leaseRemainingMs,

@@ -23,16 +23,16 @@ const RESERVE_PAUSE_MS = 7_200_000;
 const QUOTA = 12;
 const QUOTA_PAUSE_MS = 2_400_000;
 /**
- * While each member may send its own copy of a post, the token buckets of the program's alarms refill more slowly, but
- * by at most this factor. Each bucket then still gains twelve tokens a day.
+ * While each member may send its own copy of an alert notification, the token buckets that rate-limit the program's
+ * alarms refill more slowly, but by at most this factor. Each bucket then still gains twelve tokens a day.
  */
 const SLOWDOWN_MAX = 3;
-/** How many problems a cut-off board must be able to post: the maximum of 16 alarms, plus NO_MAJORITY. */
+/** The rate limit must let a cut-off board send alerts for this many problems: up to 16 alarms, plus NO_MAJORITY. */
 const OWN_PROBLEMS = 17;
 
 /**
- * The priorities of posts, the most urgent first. NEWS announces a problem of which the owner has not heard from any
- * board.
+ * The priorities of alert notifications, the most urgent first. NEWS is for a problem about which no board has notified
+ * the site's owner yet.
  */
 export const NEWS = 0;
 export const BEGIN = 1;
@@ -57,18 +57,18 @@ export class Budget {
 	private readonly reserve = new TokenBucket(RESERVE_PAUSE_MS);
 	private readonly quotas = [BEGIN, REMINDER, END].map(() => new TokenBucket(QUOTA_PAUSE_MS));
 	/**
-	 * Checksums of the problems (code and name) that have taken a token from the reserve bucket. Each problem may do so
-	 * only once.
+	 * Checksums of the problems (code and name) whose alert has used the reserve token bucket, which lets new problems
+	 * through when the normal rate limit is reached. Each problem may use it only once.
 	 */
 	private reserveUsers: number[] = [];
 	/**
-	 * The tokens that a new problem's post costs. It is 1, or the number of members while the store cannot record posts,
-	 * because each member may then send its own copy.
+	 * How many rate-limit tokens the alert for a new problem costs. It is 1, or the number of members while the store
+	 * cannot record which alerts were sent, because each member may then send its own copy.
 	 */
 	cost = 1;
 	/**
-	 * How many delivered posts the store has not recorded yet. Each has cost one token, and `raiseCost` charges it again
-	 * for the copies that other members may send.
+	 * How many alert notifications were delivered but are not yet marked as sent in the store. Each has cost one
+	 * rate-limit token, and `raiseCost` charges it again for the duplicates that other members may send.
 	 */
 	unrecorded = 0;
 
@@ -100,8 +100,8 @@ export class Budget {
 	}
 
 	/**
-	 * Makes each post cost one token per member. Call it while the store cannot record posts, because each member may
-	 * then send its own copy.
+	 * Makes each alert notification cost one rate-limit token per member. Call it while the store cannot record which
+	 * alerts were sent, because each member may then send its own copy.
 	 */
 	raiseCost(members: number, nowMs: number): void {
 		this.setCost(members, nowMs);
@@ -109,7 +109,10 @@ export class Budget {
 		this.unrecorded = 0;
 	}
 
-	/** Changes the tokens that a post costs, and rescales the alarms' token buckets to allow as many posts as before. */
+	/**
+	 * Sets how many rate-limit tokens an alert notification costs. The token buckets of the program's alarms are
+	 * rescaled, so that they have as many notifications left as before.
+	 */
 	setCost(cost: number, nowMs: number): void {
 		if (cost === this.cost) return;
 		const before = this.quotaCost;
@@ -122,27 +125,30 @@ export class Budget {
 		return Math.min(this.cost, SLOWDOWN_MAX);
 	}
 
-	/** @returns the earliest time at which the rate limit allows a post of this priority */
+	/** @returns the earliest time at which the rate limit allows an alert notification of priority `rank` */
 	freeMs(rank: number, hasQuota = false): number {
 		const { common, cost, reserve } = this;
 		if (hasQuota) return Math.min(this.freeMs(rank), this.quotaMs(rank));
 		const commonMs = common.freeMs(rank > BEGIN ? BURST_OF_REPEATS : BURST - (cost - 1));
-		// Enlarge the reserve bucket (for problems that no board has posted) if a post costs several tokens, so that a
-		// cut-off board can post all its problems.
+		// The first alert for a problem may also use the reserve token bucket. Enlarge that bucket if an alert costs
+		// several tokens, so that a cut-off board can still send one for each of its problems.
 		return rank > NEWS ? commonMs : Math.min(commonMs, reserve.freeMs(Math.max(RESERVE, OWN_PROBLEMS * cost - BURST)));
 	}
 
 	/**
 	 * @param hasQuota true if the program's alarms have token buckets of their own
-	 * @param isFirstReturn true gives the post the priority of a new problem; ignored with `hasQuota`
-	 * @returns the earliest time at which an alarm that has ended and returned can be posted again
+	 * @param isFirstReturn true gives the notification the priority of a new problem; ignored with `hasQuota`
+	 * @returns when the rate limit next allows a notification for an alarm that was cleared and has been raised again
 	 */
 	recurrenceMs(hasQuota: boolean, isFirstReturn: boolean): number {
 		if (hasQuota) return Math.min(this.freeMs(END), this.quotaMs(BEGIN));
 		return this.freeMs(isFirstReturn ? BEGIN : END);
 	}
 
-	/** Charges a post to the token buckets. Other boards' posts are charged too, so a bucket may go into debt. */
+	/**
+	 * Takes the tokens for a sent alert notification from the rate limit's buckets. Other boards' notifications are
+	 * charged too, so a bucket's balance may become negative.
+	 */
 	spend(subject: string, rank: number, tokens: number, nowMs: number, hasQuota = false): void {
 		const { common, quotaCost } = this;
 		const isBorrowed = nowMs < this.freeMs(rank) && nowMs >= this.freeMs(rank, hasQuota);
@@ -154,7 +160,10 @@ export class Budget {
 		this.reserveUsers = [...this.reserveUsers.slice(1 - RESERVE), checksumOf(subject)];
 	}
 
-	/** @returns when the token bucket for the program's alarms of this priority allows one post */
+	/**
+	 * Notifications for the program's alarms have an extra token bucket, or quota, for each priority.
+	 * @returns the earliest time at which the bucket for priority `rank` allows a notification
+	 */
 	private quotaMs(rank: number): number {
 		return this.quotaOf(rank).freeMs((QUOTA - 1) * this.quotaCost + 1);
 	}

@@ -44,8 +44,8 @@ export function noteLasting(runtime: Runtime, code: ProblemCode, name: string, t
 }
 
 /**
- * @returns the name of the entry in a problem report that tells other boards of a fault that is still being debounced.
- * The entry borrows the code SITE_CLEARED, so that boards on release 0.6.0 do not list it as a problem
+ * Returns the name under which a board tells other boards, in its list of problems, of a fault that is still being
+ * debounced. That entry has the code SITE_CLEARED, so that boards on release 0.6.0 do not show it as a problem.
  */
 export function pendingName(code: string): string {
 	return `\t${code}`;

@@ -34,7 +34,10 @@ class RestWatch {
 	private startedMs = 0;
 	/** When the job last moved to another board, or started or stopped on this board. */
 	private changedMs: number;
-	/** The start of the output's wait to switch on: the last time at which its minimum off time may have been over. */
+	/**
+	 * The last time at which the output may have been free to switch on, because its minimum off time had passed. If that
+	 * is too long ago, the output is reported as stuck off.
+	 */
 	private freeMs: number;
 	private savedSteps: number;
 

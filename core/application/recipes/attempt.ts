@@ -21,7 +21,7 @@ export class Attempt implements Activity {
 	private readonly lease: Lease;
 	private readonly leaseId: number;
 	private readonly noteKey: Uint8Array;
-	/** The time of the last turn of the main loop in which the board could rely on its lease. */
+	/** When the main loop last ran and found the board's lease valid. It is used to detect that the program has hung. */
 	private aliveMs: number;
 	/**
 	 * How long the main loop paused just before the lease was found lost; -1 while the lease is valid. A long pause means
@@ -80,8 +80,8 @@ export class Attempt implements Activity {
 	}
 
 	/**
-	 * Subtracts this board's failure from the item's stored failure count. It retries, because another board may change
-	 * the count meanwhile.
+	 * Undoes the failed try that was counted in advance when this board took the queue item, because an outage is not the
+	 * item's fault. The compare-and-swap is retried if another board changes the stored count meanwhile.
 	 */
 	private async forgive(wait: Wait): Promise<void> {
 		const letter = letterOf(wait.runtime.host.id);

@@ -60,7 +60,10 @@ export interface Offer {
 	readonly note: Note;
 	/** The modification revision of the key that counts the item's tries; 0 if that key does not exist. */
 	readonly noteRevision: number;
-	/** When the item's backoff ends. It is set only if the board has waited out the backoff before claiming the item. */
+	/**
+	 * When the queue item's retry delay after a failure ends. It is set only if this board has waited for that time
+	 * before taking the item.
+	 */
 	readonly dueMs?: number;
 }
 
@@ -73,11 +76,14 @@ export interface Terms extends Patience {
 	 * are forgotten.
 	 */
 	readonly usedMs: number;
-	/** Requests for a taken item are cancelled once the count of `Cluster.close` calls exceeds this number. */
+	/**
+	 * The highest count of `Cluster.close` calls at which a taken queue item can still be finished or released. A further
+	 * call of `close` cancels those requests.
+	 */
 	readonly closings: number;
 }
 
-/** @returns the id of the board that holds a claim, parsed from the value of the claim's key */
+/** @returns the id of the board that has taken a queue item, parsed from `mark`, the value of the item's lock key */
 export function boardOf(mark: string): number {
 	return Number(mark.split(" ")[1]);
 }
@@ -91,11 +97,17 @@ export class Claim<Value> implements Item<Value> {
 	readonly #receipts: Receipts;
 	readonly #offer: Offer;
 	readonly #terms: Terms;
-	/** The id of the lease to which the claim is attached; 0 once the item is given up. */
+	/** The id of the lease under which this board has locked the queue item; 0 once the item is finished or given up. */
 	#leaseId: number;
-	/** The value of the key that claims the item. It distinguishes this claim from a later claim of the same item. */
+	/**
+	 * The value of the key that locks the queue item for this board: the board's id and a random token. The token
+	 * distinguishes this lock from a later lock on the same item.
+	 */
 	readonly #mark: Uint8Array;
-	/** The item's record of tries, including this try. It is kept here only if the store had no room for it. */
+	/**
+	 * The queue item's counts of tries and failures, including this try, if the store was too full to save them. They are
+	 * then written when the item returns to the queue.
+	 */
 	#unstored: Note | undefined;
 	#attempt: Attempt | undefined;
 
@@ -137,8 +149,8 @@ export class Claim<Value> implements Item<Value> {
 		const note = afterFailure(this.#offer.note, letterOf(runtime.host.id));
 		let holds = await this.#send(wait, note).catch(ignoring("NO_SPACE"));
 		if (holds === undefined) {
-			// In a full store, delete a receipt (an idempotency record) to make room. If that is not enough, count the try in
-			// RAM until the item is released.
+			// The store is too full to mark the queue item as taken and count this try, so delete an idempotency record to
+			// make room. If that is not enough, count the try in RAM until the item is released.
 			const spare = await this.#receipts.spare(wait);
 			if (spare) holds = await this.#send(wait, note, spare).catch(ignoring("NO_SPACE"));
 			// If `tries` is a strict limit, fail instead, because a crash or a cluster outage would lose a count in RAM.
@@ -150,8 +162,8 @@ export class Claim<Value> implements Item<Value> {
 		wait.isInDoubt = false;
 		if (!isOwn) return false;
 		this.#attempt = new Attempt(this.#receipts, this.#terms.lease, this.#leaseId, this.#key(NOTE));
-		// With `countOutages`, a try that a cluster outage interrupts must stay counted. So disable the `Attempt`, which
-		// would undo that count.
+		// Taking a queue item counts as a failed try in advance, and `Attempt` undoes that if a cluster outage interrupts
+		// the work. With the option `countOutages` the failure must stay counted, so disable the `Attempt`.
 		if (this.#terms.countsOutages) this.#attempt.isOver = true;
 		else runtime.begin(this.#attempt);
 		return true;
@@ -168,8 +180,8 @@ export class Claim<Value> implements Item<Value> {
 		} catch (error) {
 			if (!spare) throw error;
 			ignoring("REQUEST_TOO_LARGE")(error);
-			// The request is too large, so delete the receipt (idempotency record) in a request of its own. Another writer
-			// may then take the room that this frees.
+			// Taking the queue item and deleting an idempotency record to make room for that do not fit into one request. So
+			// delete the record first, at the risk that another writer uses the freed room.
 			return this.#receipts.tidy(wait, removing(this.#draft(), spare)).then(() => this.#send(wait, note));
 		}
 		return this.#receipts.send(wait, draft);
@@ -207,8 +219,8 @@ export class Claim<Value> implements Item<Value> {
 			await receipts.enter(wait);
 			isFinished = await receipts.write(wait, write);
 		} catch (error) {
-			// If the program's changes fill the request, leave the key that counts the item's tries behind. The next board
-			// that takes an item deletes that key.
+			// The changes passed to `finish` leave no room in the request to delete the key that counts the queue item's
+			// tries. Retry without that deletion, which the next board that takes an item will make.
 			ignoring("REQUEST_TOO_LARGE")(error);
 			removesNote = false;
 			isFinished = await receipts.write(wait, write);
@@ -239,12 +251,12 @@ export class Claim<Value> implements Item<Value> {
 	}
 
 	/**
-	 * Gives the item back as soon as the cluster answers.
-	 * @param note replaces the item's stored record of tries, in which this try is counted as failed
+	 * Returns the item to the queue in the background, as soon as the cluster answers.
+	 * @param note the counts of tries and failures to store for the item. By default, this try is counted as failed
 	 */
 	abandon(note = this.#unstored): void {
 		this.#attempt?.end();
-		// Giving the item back fails when the `Cluster` has been closed. The claim then ends with its lease.
+		// Returning the item to the queue fails after `Cluster.close`. It then returns when this board's lease ends.
 		if (!this.isOver) this.#giveBack(this.#wait("releasing the item", {}), note).catch(() => {});
 		this.#leaseId = 0;
 	}
@@ -254,8 +266,8 @@ export class Claim<Value> implements Item<Value> {
 		const { item } = this.#offer;
 		const move = async (draft: Draft) => this.#receipts.tidy(wait, draft.remove(item.key).set(key, item.value));
 		const fenced = this.#draft().expect(this.#key(CLAIM), TARGET_LEASE, this.#leaseId);
-		// If the request is too large, omit the check that this board still holds the claim. The risk is that, after an
-		// outage, it sets aside an item that another board has finished.
+		// If the request is too large, retry without the check that this board still holds the queue item. The risk is
+		// that, after an outage, an item that another board has finished becomes a dead letter.
 		await move(fenced).catch((error) => ignoring("REQUEST_TOO_LARGE")(error) ?? move(this.#draft()));
 		this.abandon({ ...this.#offer.note, takes: 0 });
 	}

@@ -14,7 +14,7 @@ const SECONDS_MAX = 86_400;
 /** After each failed write, the pause before the next write doubles, up to this time. */
 const BACKOFF_MS_MAX = 60_000;
 
-/** This board's part in a counter. `pulseCounter` returns it. */
+/** The handle through which this board adds pulses to a counter in the store. `pulseCounter` returns it. */
 export interface PulseCounter {
 	/** Counts a pulse, or any whole number of them. It returns at once and allocates nothing, also in an outage. */
 	add(amount?: number): void;

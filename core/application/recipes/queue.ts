@@ -42,7 +42,8 @@ import { Worker } from "./worker";
 const OWN_BYTES = 1 + SORTABLE_BYTES + CLAIM.length;
 const CAPACITY = 32;
 /**
- * An upper bound for the store's bytes per key of a pushed item, not counting the queue's name and the item's value.
+ * An upper bound for the storage overhead of each key that a queue item needs, beyond the queue's name and the item's
+ * value. `push` uses it to estimate whether the store has room.
  */
 const KEY_BYTES = 48;
 /**
@@ -51,14 +52,14 @@ const KEY_BYTES = 48;
  */
 const TIGHT_ITEMS = 16;
 /**
- * Item keys are named after revisions. A push into a nearly full store checks the keys within this many revisions of
- * its own for a concurrent push. At three keys per item, that stays below the 256 keys that one command may compare in
- * memory profile F.
+ * A queue item's key contains the store's revision at its push. In a nearly full store, a push detects concurrent
+ * pushes by checking for new keys within this many revisions of its own. At three keys per item, that range stays below
+ * the 256 keys that one command may compare in memory profile F.
  */
 const GUARD_REVISIONS = 40;
 /**
- * The most bytes of keys and values in a push that also checks for concurrent pushes. It is what fits into one request
- * in memory profile A, with revisions of 48 bits.
+ * A push whose keys and values exceed this many bytes omits the check for concurrent pushes. With the check, it might
+ * not fit into one request in memory profile A, assuming revisions of 48 bits.
  */
 const GUARDED_BYTES_MAX = 397;
 /** The most bytes that an item's expiry time adds to the request of a push, besides a copy of the item's key. */
@@ -175,8 +176,8 @@ class Push extends Queued<void> {
 		const { clocks, runtime } = receipts;
 		const { expiresMs = Infinity } = this;
 		const expires = expiresMs < Infinity;
-		// Count the keys that need room: the item, its later claim, and perhaps its expiry time and this board's receipt
-		// (idempotency record).
+		// Count the new keys for which a push needs room: the item, the lock key of the board that will take it, its expiry
+		// time if it has one, and this board's idempotency record if that does not exist yet.
 		const keys = 2 + (expires ? 1 : 0) + (hasReceipt ? 0 : 1);
 		const { length } = bytesOfKept(this.value);
 		const size = length + keys * (prefix.length + KEY_BYTES);
@@ -222,7 +223,8 @@ class Push extends Queued<void> {
 		let followsItem = false;
 		let expired = undefined as Entry | undefined;
 		const visit = (entry: Entry) => {
-			// The keys sort as item, claim, note (tries and expiry). So an item that its note follows directly is unclaimed.
+			// Look for an expired item that no board has taken. An item's keys sort as value, lock, note (tries and expiry),
+			// so if the note directly follows the value, the item has no lock.
 			if (followsItem && isNote(entry) && clocks.hasExpired(noteOf(entry.value), this.runtime.nowMs)) expired ??= entry;
 			followsItem = isItem(entry.key, prefix);
 			if (followsItem || isAside(entry.key, prefix)) items++;

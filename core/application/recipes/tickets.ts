@@ -15,14 +15,17 @@ import type { Entry } from "../view";
 import { ignoring, type Wait } from "../waiting";
 
 /**
- * Marks a writer's receipt (its idempotency record) as a ticket, a request to write next. It is the first character of
- * the value, and a bit mask of the hashes of the keys to write follows.
+ * A writer that has lost a compare-and-swap asks other writers to let it go next by storing a ticket in the key of its
+ * idempotency record. A ticket is this character, followed by a bit mask of the hashes of the keys to write.
  */
 export const TICKET = "?";
-/** How long a board waits for a writer that has asked to go first. That writer may have died. */
+/** How long a board delays its write for a competing writer that has asked to go first, but may have died since. */
 const PATIENCE_MS = 2000;
 const POLL_MS = 50;
-/** How long this board's last write, or its last conflict with another writer, counts as recent. */
+/**
+ * For this long after a write conflict, a board assumes that other writers still compete with it. For this long after
+ * its own write, it checks before writing again whether another writer has asked to go first.
+ */
 const RECENT_MS = 5000;
 
 function maskOf(keys: readonly Uint8Array[]): number {
@@ -56,7 +59,7 @@ export class Tickets {
 		return nowMs < this.lostMs + RECENT_MS;
 	}
 
-	/** If this board has recently lost a write conflict, restarts the time for which that loss counts as recent. */
+	/** Restarts the period in which `hasLost` reports a recently lost compare-and-swap, unless it has already ended. */
 	prolong(nowMs: number): void {
 		if (this.hasLost(nowMs)) this.lostMs = nowMs;
 	}

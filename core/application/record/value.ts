@@ -11,13 +11,16 @@ export interface RecordValue {
 	readonly state: OutputState;
 	readonly starts: number;
 	readonly seconds: number;
-	/** The position, in the job's queue, of the board that has written the output's state. */
+	/** Identifies the board that has written the output's state, by its position in the queue to run the job. */
 	readonly holder: number;
-	/** All waiters for the job up to this queue position have promised to record the output's state in this record. */
+	/**
+	 * Boards queue up to run the output's job. All boards up to this queue position have promised to store the output's
+	 * state whenever they switch it, so a stored "off" can be trusted while one of them runs the job.
+	 */
 	readonly enrolled: number;
 }
 
-/** An output's record as it is shown to people. If no record is stored, `hours` and `starts` are missing. */
+/** An output's state, running hours and number of starts, for display. The counts are missing if none are stored. */
 export interface OutputReading {
 	readonly state: OutputState;
 	readonly hours?: number;
@@ -26,7 +29,7 @@ export interface OutputReading {
 
 const COUNT_MAX = 9_999_999_999;
 
-/** @returns the fields of an output's stored record; undefined if the text has another format */
+/** Parses the stored text with an output's state, starts and running time. Returns undefined for another format. */
 export function recordOf(text = ""): RecordValue | undefined {
 	const found = /^(on|off|resting|unknown) +(\d+) starts (\d+) s ([\da-f]+) ([\da-f]+)$/.exec(text);
 	if (!found) return undefined;
@@ -52,7 +55,7 @@ export function isOff(state: OutputState | undefined): boolean {
 /**
  * Returns the output's current state. The stored state is valid only while the board that wrote it holds the job. "Off"
  * is also valid while no board holds the job.
- * @param front the queue position of the job's oldest waiter; 0 if there is none
+ * @param front the position of the first board in the queue to run the output's job; 0 if that queue is empty
  */
 export function presentState(value: RecordValue | undefined, front: number): OutputState {
 	if (front === 0) return isOff(value?.state) ? "off" : "unknown";
@@ -60,8 +63,8 @@ export function presentState(value: RecordValue | undefined, front: number): Out
 }
 
 /**
- * Turns an output's stored record into the state, hours and starts that are shown to people.
- * @param front the queue position of the job's oldest waiter; 0 if there is none
+ * Turns the text that is stored for an output into its state, running hours and number of starts, for display.
+ * @param front the position of the first board in the queue to run the output's job; 0 if that queue is empty
  */
 export function outputReading(text: string | undefined, front = 0): OutputReading {
 	const value = recordOf(text);

@@ -97,7 +97,10 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	private readonly allocation = new Allocation();
 	/** Tracks how long the load has drawn too much. To save RAM, the field is created at the first excess. */
 	declare private excess?: Excess;
-	/** This board's previous share of the same budget, while its electrical load may still be ramping down. */
+	/**
+	 * This board's previous, closed `fairShare` of the same budget, while its electrical load may still be ramping down.
+	 * Until it has stopped, the new share may draw nothing without a reservation.
+	 */
 	private earlier: FairCampaign | undefined;
 	most: number;
 	private isLeaving = false;
@@ -145,8 +148,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	override problem(): Finding | undefined {
 		if (this.terms.tolerance !== undefined && this.isOpen) this.watchMeter();
 		const found = this.totals.problem(this.allocation.freshUntilMs);
-		// Report a refused write rather than a stale capacity (STALE_TOTAL). Cluster levels below SITE_LEVEL drop
-		// STALE_TOTAL, so neither problem would be shown.
+		// If the store has refused a write, report that rather than STALE_TOTAL, which says that the budget's total is out
+		// of date. A cluster whose feature level is below SITE_LEVEL hides STALE_TOTAL, and would show neither problem.
 		return found?.code === "SHARE_TOTAL" ? found : (super.problem() ?? found);
 	}
 
@@ -233,7 +236,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	private follow(nowMs: number): void {
 		const { allocation, place } = this;
 		const { lease } = place;
-		// Never move the end of the reservation into the past, because the load's time to ramp down counts from that end.
+		// If this board has lost its reservation of power, treat it as ending now, unless it had already expired.
+		// Backdating the end would shorten the time that the electrical load gets to ramp down.
 		const endedMs = Math.min(this.trustedUntilMs, nowMs);
 		if (nowMs >= place.firstUntilMs) {
 			this.trustedUntilMs = endedMs;
@@ -248,7 +252,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	}
 
 	/**
-	 * @returns `timeMs`, capped at when the board's reservation ends, if the load's amount depends on that reservation
+	 * @returns `timeMs`, or the expiry of this board's reservation of power if that is earlier. The expiry is ignored
+	 * while the electrical load's limit is within the safe amount, which needs no reservation
 	 */
 	private reliedUntilMs(timeMs: number): number {
 		return this.amount > this.safeAmount ? Math.min(timeMs, this.trustedUntilMs) : timeMs;
@@ -261,7 +266,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	}
 
 	/**
-	 * Moves the load's allowed draw towards its fair part of the budget: down at once, and up only as far as reserved.
+	 * Moves the electrical load's limit towards its fair part of the shared budget. The limit falls at once, but rises
+	 * only as far as this board has reserved capacity in the store.
 	 */
 	private adjust(nowMs: number): void {
 		if (this.isLeaving || !this.isWilling(nowMs)) return this.amount > 0 ? this.tell(0, nowMs) : undefined;
@@ -287,8 +293,8 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	}
 
 	/**
-	 * Switches off a load that has not confirmed a lower amount in time. That is an error, unless the share is being
-	 * closed.
+	 * Switches the electrical load off because its limit was lowered and the program has not called `confirm` in time to
+	 * show that the load obeys. That is reported as an error, unless the `fairShare` is being closed.
 	 */
 	private drop(): void {
 		if (this.isLeaving) return this.load.cut();
@@ -299,7 +305,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		this.stopAtOnce(error);
 	}
 
-	/** @returns true if the load draws too much */
+	/** Tracks for how long the electrical load has drawn more than it is allowed. Returns true if it does so now. */
 	private noteExcess(nowMs: number): boolean {
 		const { allocation, load } = this;
 		const hasMeter = this.terms.tolerance !== undefined;
