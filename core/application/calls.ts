@@ -33,7 +33,11 @@ export interface Caller {
 	route(calls: Calls): Route;
 	/** @returns true if this board's copy of the store shows that the client session with this id has been evicted */
 	hasEvicted(session: number): boolean;
-	/** @returns the Raft term if the node has heard from a leader since `sinceMs`, otherwise -1; always 0 on a client */
+	/**
+	 * Tells whether a leader is alive.
+	 * @returns the Raft term if this board has heard from a leader since `sinceMs`, otherwise -1; always 0 on a client
+	 * board, which runs no Raft node
+	 */
 	termSince(sinceMs: number): number;
 }
 
@@ -87,7 +91,7 @@ export class Calls {
 	count = 0;
 	/** When the queue of calls must be served next, by a call of `turn`. */
 	dueMs = Infinity;
-	/** The time at which `tick` last advanced this queue's clock. */
+	/** The current time for request timeouts: the board's uptime at the last call of `tick`. */
 	nowMs = 0;
 	private first: Request | null = null;
 	private numbers = 0;

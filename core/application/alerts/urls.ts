@@ -1,4 +1,7 @@
-/** A URL for posts, which a board reads from the store and decrypts whenever it changes. */
+/**
+ * A webhook URL to which HTTP notifications are sent. It is kept encrypted in the store, and a board reads and decrypts
+ * it whenever it changes.
+ */
 import { keyOf } from "../../client/recipes/names";
 import type { Entropy } from "../../ports";
 import { CURRENT, type Keys, NO_KEY } from "../../secure/keys";
@@ -13,8 +16,9 @@ export class Url {
 	revision = 0;
 	private sealed: Uint8Array | undefined = undefined;
 	/**
-	 * The id of this board's cluster key when the board last found the URL encrypted with it. The board does not encrypt
-	 * the URL with that key again, or boards with different keys would undo each other's writes during a key rotation.
+	 * The id of this board's cluster key when the board last found the stored webhook URL encrypted with it. If another
+	 * board then re-encrypts the URL, this board does not change it back. Otherwise boards with different keys would keep
+	 * undoing each other's writes during a key rotation.
 	 */
 	private settledKeyId = 0;
 

@@ -76,8 +76,8 @@ export class Link implements Network {
 		const keys = node?.status.sealed?.keys;
 		if (keys !== undefined) {
 			this.key = { id: 0, user: 0, bytes: keys.clients[CURRENT] };
-			// The seal (authentication layer) needs no retransmission buffer: when a node asks for a datagram again, the
-			// client resends its calls.
+			// Give the authentication layer a retransmission buffer of size 0. If a node asks for a datagram again, the
+			// client resends its pending requests instead.
 			this.seal = new ClientSeal(keys.cipher, entropy, this.key, 0);
 		}
 		// The client needs room for only one member, the leader, whose address is read from the node at each send.

@@ -18,19 +18,24 @@ import { Refusal } from "./http";
 import { LINKS_KEY, tokensOf } from "./protocol";
 
 /**
- * HTTP requests within this interval share one read from the leader. So a revoked link can still read for this long.
+ * How long the board trusts its copy of the store to check the web page's access tokens, before it asks the leader
+ * again. So a revoked token can still read for this long.
  */
 const FRESH_MS = 1000;
 /** How long an HTTP request waits for a leader's answer. This is long enough for an election. */
 const PATIENCE_MS = 3000;
 /**
- * How many reads from the leader may be under way at once: for the web page, the problem report and a lease renewal.
+ * How many reads from the leader this board may have under way at once: one each for serving the web page, reporting
+ * the board's problems, and renewing a lease.
  */
 const READS = 3;
 
 export type Waiting<Result> = Generator<undefined, Result, undefined>;
 
-/** A request of the page to the cluster. It does not count towards the program's limit of eight waiting calls. */
+/**
+ * A request that the board's web server sends to the cluster. It does not count towards the limit of eight waiting
+ * calls that applies to the user's program.
+ */
 export class PageRequest extends Request {
 	readonly startMs: number;
 	/** The call's result code, such as DONE. It is undefined until the call has ended. */
@@ -63,7 +68,7 @@ export class PageRequest extends Request {
 
 export interface Pass {
 	readonly mayWrite: boolean;
-	/** The salt from which the token was derived. It is the value of the key LINKS_KEY in the store. */
+	/** The salt from which the web page's access token was derived. It is the value of LINKS_KEY in the store. */
 	readonly salt: Uint8Array;
 }
 
@@ -97,7 +102,7 @@ export class Gate {
 	}
 
 	/**
-	 * Checks a link's token against an up-to-date copy of the store.
+	 * Authorizes an HTTP request: checks the access token from its URL against an up-to-date copy of the store.
 	 * @throws Refusal if the token is invalid, or no leader answers
 	 */
 	*admit(token = ""): Waiting<Pass> {
@@ -119,7 +124,10 @@ export class Gate {
 		this.saved.save(nowMs);
 	}
 
-	/** @returns true if the board has no leader, and the token is valid according to the last state that the board knows */
+	/**
+	 * Authorizes a request for the web page while the board is cut off from the cluster.
+	 * @returns true if the board has no leader, and the access token is valid by the last state that the board knows
+	 */
 	admitsAlone(token = ""): boolean {
 		const { calls, host } = this.runtime;
 		const keys = clusterKeysOf(host);

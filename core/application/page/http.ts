@@ -1,7 +1,7 @@
 /**
- * The part of HTTP/1.1 that the page needs. A request's first line has all that the server needs, so headers and
- * cookies are dropped unread. Each connection carries one request, and closing the connection marks the end of the
- * reply.
+ * The subset of HTTP/1.1 with which a board serves its web page. A request's first line has all that the server needs,
+ * so headers and cookies are dropped unread. Each connection carries one request, and closing the connection marks the
+ * end of the reply.
  */
 import { asciiOf, textFrom } from "../../bytes";
 import { bytesOf } from "../../client/recipes/names";

@@ -1,7 +1,7 @@
 /**
- * The names of all site-wide alarms may not fit into a board's problem report. Such a report begins with a summary,
- * which has a short hash for each alarm that the board raises or clears. So truncation neither ends an alarm nor
- * prevents its end.
+ * Each board reports its problems in a list of limited size, which may be too short to name all site-wide alarms. Such
+ * a list begins with a summary, which has a short hash for each alarm that the board raises or clears. So a reader
+ * still learns the state of an alarm whose own entry was cut off.
  *
  * The summary is sent as the name of a SITE_CLEARED entry. Release 0.6.0 ignores that entry.
  */

@@ -22,7 +22,10 @@ interface Reading {
 	readonly revision: number;
 }
 
-/** Finds the leader with a read, and then asks it for its clock. A failure restarts both steps. */
+/**
+ * A request for the leader's clock. It first reads a key, which makes the client find the leader, and then asks that
+ * member for its uptime. A failure restarts both steps.
+ */
 class Question extends KeyRequest<Reading | undefined> {
 	private readonly clocks: Clocks;
 	/** The store's revision, from the read that finds the leader; -1 until that read is answered. */
@@ -61,7 +64,10 @@ class Question extends KeyRequest<Reading | undefined> {
 
 export class Clocks {
 	private reports: Report[] = [];
-	/** The id of the clock that `meet` last tried to read, so that a failed read is not repeated. */
+	/**
+	 * A queue item's expiry time refers to one leader's clock. This is the id of the last such clock that `meet` tried to
+	 * read, kept so that a failed read is not repeated.
+	 */
 	private met = "";
 
 	/**
@@ -93,7 +99,10 @@ export class Clocks {
 	}
 }
 
-/** @returns the note (tries and expiry) of a new item that expires `leftMs` from now at the latest */
+/**
+ * @returns the metadata of a new queue item: no delivery attempts yet, and an expiry time on the leader's clock that is
+ * at most `leftMs` from now
+ */
 export function expiringNote({ clock, uptimeMs }: Report, leftMs: number): Note {
 	return { takes: 0, failures: 0, boards: "", clock, endMs: uptimeMs + Math.floor(Math.max(0, leftMs) / DRIFT) };
 }

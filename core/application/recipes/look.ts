@@ -1,6 +1,6 @@
 /**
- * One pass over the head of a queue, up to the first item that this board may claim. The pass may be spread over
- * several turns of the main loop.
+ * Scans a work queue from its oldest item to the first one that this board may lock and process. The scan may be spread
+ * over several iterations of the main loop.
  */
 import { CLAIM, isItem, isNote, NOTE, noteOf, spellingOf } from "../../client/keys";
 import { endOf, keyOf, SORTABLE_BYTES } from "../../client/recipes/names";
@@ -18,13 +18,22 @@ const DELAYED_MAX = 8;
 export class Look {
 	/** The revision of this board's copy of the store when this scan of the queue began. */
 	readonly revision: number;
-	/** The oldest item that this board may claim at once, or the leftover try counter of a deleted item. */
+	/**
+	 * The result of the queue scan: the oldest item that this board may take at once, or a key to clean up, because it
+	 * counts the delivery attempts of an item that has been deleted.
+	 */
 	found: Offer | Entry | undefined = undefined;
 	/** Of the items that the scan has passed because they are in backoff, the one with the fewest failures. */
 	delayed: Offer | undefined = undefined;
-	/** The values of the claims that the scan has passed. Each names a board that is busy with an item. */
+	/**
+	 * A board locks a queue item with a key whose value names the board. These are the values of the locks that the scan
+	 * has passed, so they show which boards are busy.
+	 */
 	readonly marks: string[] = [];
-	/** The result of the scan depends on no key after this one. */
+	/**
+	 * The last key that matters to a queue scan that stopped early. A partial copy of the queue must reach this key for
+	 * the scan's result to be valid.
+	 */
 	lastKey: Uint8Array | undefined = undefined;
 	private delayedCount = 0;
 	private readonly receipts: Receipts;
@@ -72,8 +81,8 @@ export class Look {
 		const stored = this.view.get(keyOf(item.key, NOTE));
 		// Ignore a try counter that is older than the item, because it belongs to an earlier item with the same key.
 		let note = noteOf(stored && stored.modRevision >= item.createRevision ? stored.value : undefined);
-		// This board's option `countOutages` limits an item's deliveries. The stored `failures` may lack tries that an
-		// outage interrupted on boards without the option, so use the number of deliveries (`takes`) instead.
+		// With the option `countOutages`, every delivery of a queue item counts towards its retry limit. Boards without the
+		// option may leave attempts that an outage interrupted out of `failures`, so use the delivery count `takes`.
 		if (boundsDeliveries(this.patience)) note = { ...note, failures: note.takes };
 		const offer = { item, note, noteRevision: stored?.modRevision ?? 0 };
 		if (isFreeFor(note, letterOf(this.receipts.runtime.host.id), this.patience)) this.found = offer;
@@ -81,14 +90,14 @@ export class Look {
 	}
 }
 
-/** @returns the key of an item, given the key that counts its tries */
+/** @returns the key of a queue item, given the companion key that counts the item's delivery attempts */
 export function itemOf({ key }: Pick<Entry, "key">): Uint8Array {
 	return key.slice(0, -NOTE.length);
 }
 
 /**
- * @returns for a key that belongs to no item, such as `NAME/aside/…`, the end of the range of similar keys that a scan
- * can skip; undefined for the key of an item
+ * Lets a scan of a queue skip keys that have the queue's prefix but belong to no queued item, such as `NAME/aside/…`.
+ * @returns the end of the range of such keys that contains `key`; undefined if `key` belongs to an item
  */
 export function endOfForeign(key: Uint8Array, prefix: Uint8Array): Uint8Array | undefined {
 	const at = spellingOf(key.subarray(prefix.length, prefix.length + SORTABLE_BYTES)).search(/[^0-9a-f]/);

@@ -33,12 +33,13 @@ import { TICKET, Tickets, ticketFor } from "./tickets";
  * deletion. Release 0.3.0 writes its receipts without this character, so other writers leave them alone.
  */
 const SWEEPABLE = "~";
-/** The upper bound of the random backoff after repeated conflicts. */
+/** The upper bound of the random backoff after a transaction has repeatedly conflicted with another writer's. */
 const BACKOFF_MS = 250;
 /**
- * The kinds of writers: members, client boards, and processes on computers. `pattern` matches the id at the end of
- * their receipts' keys. `part` is the fraction of the store's keys that their receipts may take under one prefix. It is
- * generous, because deleting the receipt of a live writer can leave the outcome of its write unknown.
+ * The kinds of writers: members, client boards, and processes on computers. Each writer keeps a receipt (idempotency
+ * record) in the store, and `pattern` matches the writer's id at the end of that key. `part` is the fraction of the
+ * store's keys that one kind's receipts may take under one prefix. It is generous, because deleting the receipt of a
+ * live writer can leave the outcome of its write unknown.
  */
 const KINDS = Object.freeze([
 	Object.freeze({ pattern: "/\\d+$", part: 0 }),
@@ -46,15 +47,15 @@ const KINDS = Object.freeze([
 	Object.freeze({ pattern: "/c\\d{6,}$", part: 1 / 4 }),
 ]);
 /**
- * The least quota of receipts (idempotency records) for each kind of writer, such as client boards. A nearly full
- * store, with at most this many free keys, allows only this quota.
+ * Old receipts (idempotency records) are evicted only once one kind of writer, such as client boards, has this many. A
+ * nearly full store, with at most this many free keys, evicts them down to this number.
  */
 const RECEIPTS_MIN = 8;
 /** The most receipts (idempotency records) that client boards, or processes on computers, keep in any store. */
 const RECEIPTS_MAX = 256;
 
 export interface Write<Result> {
-	/** The keys for which other writers may compete. */
+	/** The keys that other boards may write at the same time. After a conflict, this board asks for priority on them. */
 	readonly contested: readonly Uint8Array[];
 	/**
 	 * True if the conditions that `plan` adds can hold only once. The write then needs no extra condition against being
@@ -62,7 +63,8 @@ export interface Write<Result> {
 	 */
 	readonly holdsOnce?: boolean;
 	/**
-	 * Reads what the write depends on, and adds conditions and changes to the draft.
+	 * Builds one attempt at the write: reads the keys that it depends on, and adds conditions and changes to the
+	 * transaction `draft`.
 	 * @returns undefined to abandon the write
 	 */
 	plan(draft: Draft, hasReceipt: boolean): Promise<Result | undefined>;
@@ -77,14 +79,16 @@ function hasStamp(receipt: Entry | undefined, stamp: string): boolean {
 }
 
 /**
- * Notes that an attempt to send a transaction has failed. Await the result outside the `catch`, as for `Wait.recover`.
+ * Decides whether to retry a transaction after `error`, and records in `wait` whether it may have been applied. Await
+ * the result outside the `catch`, as for `Wait.recover`.
  * @returns the pause before the next attempt; undefined if no attempt follows, and only a read can show whether the
  * transaction was applied
  */
 function pauseAfter(wait: Wait, error: unknown): Promise<void> | undefined {
 	if (!(error instanceof ClusterError)) throw error;
 	wait.isInDoubt ||= error.mayHaveHappened;
-	// Do not throw if the cluster refuses a retry for good, because an unanswered attempt may have been applied.
+	// A permanent error on a retry does not prove that the transaction failed, because an earlier, unanswered attempt may
+	// have been applied. So return undefined instead of throwing, and let the caller find out with a read.
 	return wait.isInDoubt && !error.isPassing && error.code !== "CLOSED" ? undefined : wait.recover(error);
 }
 
@@ -95,7 +99,7 @@ export class Receipts {
 	/** This board's writes in order: the first may run, and the others wait for their turn. */
 	readonly line: Wait[] = [];
 	private readonly cluster: Cluster;
-	/** The number of calls that `admit` has accepted and that have not ended. */
+	/** The number of the program's writes that are queued or running. `admit` limits it to CALLS_MAX. */
 	private count = 0;
 
 	private constructor(cluster: Cluster, runtime: Runtime) {
@@ -103,7 +107,7 @@ export class Receipts {
 		this.runtime = runtime;
 	}
 
-	/** @returns the board's only `Receipts`, which the first call makes */
+	/** @returns the singleton that runs this board's exactly-once writes. It is created on first use */
 	static of(cluster: Cluster, verb: string): Receipts {
 		const runtime = Cluster.runtimeOf(cluster, verb, false);
 		runtime.receipts ??= new Receipts(cluster, runtime);
@@ -131,8 +135,8 @@ export class Receipts {
 	}
 
 	/**
-	 * Waits for the board's earlier writes. The caller's turn lasts until `leave`. Call `leave` even if this promise
-	 * rejects.
+	 * Acquires the lock that makes this board's writes run one at a time, in order. `leave` releases it. Call `leave`
+	 * even if this promise rejects.
 	 */
 	enter(wait: Wait): Promise<void> {
 		this.line.push(wait);
@@ -184,8 +188,9 @@ export class Receipts {
 				await this.sweep(wait);
 				receipt = (await this.mark(wait, receipt, SWEEPABLE)) ?? (await wait.read(key));
 			}
-			// A full store may have had no room to create this board's receipt (idempotency record). Only the condition that
-			// the receipt is missing then stops a duplicate of this write, so other writers must not delete the receipt.
+			// Let other writers evict this board's receipt (idempotency record) only if that cannot apply the write twice. If
+			// a full store had no room to create the receipt beforehand, the write's only guard may be "the receipt does not
+			// exist", which an eviction would make true again.
 			const text = receipt || holdsOnce ? SWEEPABLE + stamp : stamp;
 			if (!holdsOnce) draft.expect(key, TARGET_MOD_REVISION, receipt?.modRevision ?? 0);
 			draft.set(key, bytesOf(text));
@@ -203,7 +208,8 @@ export class Receipts {
 			}
 			if (wait.isInDoubt || !receipt || !isContested) receipt = await this.reread(wait, receipt, stamp);
 			tickets.lostMs = runtime.nowMs;
-			// A second conflict shows that the other writer ignores this board's request to go first, so back off randomly.
+			// After one write conflict, this board asks other writers to let it go first. A second conflict shows that one of
+			// them ignores that, so back off for a random time.
 			if (++losses > 1) await wait.pause(entropy.random32() % BACKOFF_MS).catch(() => {});
 		}
 		return result;
@@ -229,7 +235,7 @@ export class Receipts {
 	}
 
 	/**
-	 * Reads the receipt to learn whether an attempt without an answer was applied.
+	 * Reads this board's receipt (idempotency record) to learn whether a write that got no answer was applied.
 	 * @throws ClusterError OUTCOME_UNKNOWN if the receipt was deleted or overwritten, so that it no longer shows the
 	 * outcome
 	 */
@@ -290,16 +296,19 @@ export class Receipts {
 		return found;
 	}
 
-	/** Sends a transaction that is safe to repeat, and whose outcome does not concern the program. */
+	/**
+	 * Sends an idempotent housekeeping transaction, such as deleting a stale key, with retries. The user's program does
+	 * not depend on its outcome.
+	 */
 	tidy(wait: Wait, draft: Draft): Promise<boolean> {
 		return wait.insist(() => this.cluster.transaction(draft, { timeoutMs: wait.timeoutMs }));
 	}
 }
 
 /**
- * A call by the user's program that writes, such as `add` or `push`. Such calls pile up in an outage, so until its turn
- * a call is only this record and its promise, without a closure or an async function. It saves slots of the JavaScript
- * heap in the ways that promised.ts lists.
+ * A call by the user's program that writes, such as `add` or `push`, queued behind the board's earlier writes. Such
+ * calls pile up in an outage, so a waiting call is only this object and its promise, without a closure or an async
+ * function. promised.ts lists the ways in which it saves slots of the JavaScript heap.
  */
 export abstract class Queued<Result> extends Wait implements Activity {
 	/** True once the call has stopped waiting for this board's earlier writes. */
@@ -312,7 +321,8 @@ export abstract class Queued<Result> extends Wait implements Activity {
 	}
 
 	/**
-	 * Retries a request without the async function `Wait.insist`, for which a board with many waiting writes has no RAM.
+	 * Sends a request that retries itself. This override saves RAM: it avoids the async function `Wait.insist`, which a
+	 * board with many queued writes cannot afford.
 	 */
 	protected override request<Answer>(make: () => Step<Answer>): Promise<Answer> {
 		return make().insist();
@@ -321,7 +331,10 @@ export abstract class Queued<Result> extends Wait implements Activity {
 	/** Does the call's reads and writes once the board's earlier writes have ended, and sets `result`. */
 	protected abstract act(): Promise<unknown>;
 
-	/** @throws ClusterError BUSY if too many writes wait */
+	/**
+	 * Queues this write behind the board's earlier writes.
+	 * @throws ClusterError BUSY if too many writes wait
+	 */
 	submit(): Promise<Result> {
 		const { receipts, runtime } = this;
 		receipts.admit(this);
@@ -343,7 +356,10 @@ export abstract class Queued<Result> extends Wait implements Activity {
 		return Infinity;
 	}
 
-	/** @param reason DONE if this board's earlier writes have ended, and otherwise why the call has stopped waiting */
+	/**
+	 * Performs this queued write, settles its promise, and lets the board's next write start.
+	 * @param reason DONE if the earlier writes have ended; otherwise an error code, with which this write fails unsent
+	 */
 	protected async run(reason: number): Promise<void> {
 		try {
 			if (reason !== DONE) throw this.error(reason);

@@ -51,8 +51,8 @@ export class Keeper extends Request implements Activity {
 	/** True once this board's first request for the leader's time of day has ended, with or without an answer. */
 	hasAsked = false;
 	/**
-	 * True if, at the last comparison, the leader's time came from the same time server reading as this board's, or from
-	 * a newer one.
+	 * True if this board's time of day is synchronized with the leader's: at the last comparison, the leader had the same
+	 * time server reading as this board, or a newer one that this board adopted.
 	 */
 	isShared = false;
 	/** The reason code with which the leader refuses to share the time of day with this board; DONE if it does not. */
@@ -68,7 +68,7 @@ export class Keeper extends Request implements Activity {
 	private offerLength = 0;
 	/** When to ask the leader for its time of day; Infinity while a request is under way. */
 	private dueMs = 0;
-	/** The node's Raft term at the last request to the leader. */
+	/** The Raft term in which this board last asked the leader for the time. In a new term it asks again at once. */
 	private term = 0;
 	private discards = 0;
 	private hasWarned = false;
@@ -135,7 +135,7 @@ export class Keeper extends Request implements Activity {
 	private askLeader(nowMs: number): number {
 		const { calls, side } = this.runtime;
 		if (this.dueMs === Infinity || !calls.link.hasLeader) return Infinity;
-		// Compare at once after an election, because the new leader may not know the time.
+		// A new Raft term means an election. Then compare the time of day at once, as the new leader may not know it.
 		const { term } = side;
 		if (nowMs < this.dueMs && term === this.term) return this.dueMs;
 		this.term = term;
@@ -162,8 +162,9 @@ export class Keeper extends Request implements Activity {
 		this.hasAsked = true;
 		this.dueMs = nowMs + RETRY_MS;
 		if (isLasting(reason) || reason === LEVEL_NOT_SPOKEN) {
-			// A leader with older firmware refuses the unknown time query with varying codes. Report them all as
-			// LEVEL_NOT_SPOKEN (cluster level too low). Only a refused offer of this board's time keeps its code.
+			// A leader with older firmware does not know the time query, and refuses it with varying codes. Report them all
+			// as LEVEL_NOT_SPOKEN, which means that the cluster's protocol version is too old. Keep the leader's code only if
+			// the refused request was sending this board's time to the leader.
 			this.refusal = wasOffer ? reason : LEVEL_NOT_SPOKEN;
 			this.dueMs = nowMs + COMPARE_MS;
 			if (!wasOffer) this.warnOfLevel();

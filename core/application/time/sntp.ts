@@ -7,7 +7,7 @@ import type { TimeSocket } from "../host";
 const PACKET_BYTES = 48;
 export const ORIGINATE_AT = 24;
 export const TRANSMIT_AT = 40;
-/** NTP counts seconds from 1900 in 32 bits, which wrap in 2036. */
+/** The offset from NTP time to Unix time. NTP counts seconds from 1900 in 32 bits, which wrap in 2036. */
 export const SECONDS_BEFORE_1970 = 2_208_988_800;
 export const FRACTIONS_PER_MS = 4_294_967.296;
 /** The first byte of a request: version 4, and the mode of a client. */

@@ -23,7 +23,10 @@ export class Excess implements ProblemSource, Finding {
 	text = "";
 	/** When the problem LOAD_EXCEEDS clears. A load that draws too much after that gets the shortest lockout again. */
 	untilMs = 0;
-	/** When the load will have drawn too much for too long; Infinity while it stays within its limit. */
+	/**
+	 * When the leaky bucket that counts an electrical load's time above its limit will overflow, which locks the load
+	 * out; Infinity while the load stays within its limit.
+	 */
 	overflowsMs = Infinity;
 	private readonly capacityMs: number;
 	/** When the leaky bucket that counts a load's time above its limit will be empty, if the load obeys from now on. */
@@ -35,7 +38,10 @@ export class Excess implements ProblemSource, Finding {
 		this.capacityMs = capacityMs;
 	}
 
-	/** Notes whether the load draws too much from now on. Does nothing once the load has done so for too long. */
+	/**
+	 * Starts or stops counting the time that an electrical load spends above its limit. Does nothing once the allowed
+	 * time is used up.
+	 */
 	note(isTooHigh: boolean, nowMs: number): void {
 		const { capacityMs, emptyMs, overflowsMs } = this;
 		if (isTooHigh === overflowsMs < Infinity || nowMs >= overflowsMs) return;

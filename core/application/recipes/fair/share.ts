@@ -1,6 +1,6 @@
 /**
- * A budget that is divided fairly among boards. Each board's amount changes over time. campaign.ts explains why the
- * loads stay within the total.
+ * Divides a budget, such as the current of a shared fuse, fairly among boards. Each board's allocation changes over
+ * time. campaign.ts explains why the devices that the boards control never draw more than the total.
  */
 import { checkCampaign, type Job } from "../../campaign";
 import { Cluster } from "../../cluster";
@@ -9,7 +9,10 @@ import { FairCampaign } from "./campaign";
 import { checkLeast, limitsOf, usedOf } from "./limits";
 import { totalKey } from "./totals";
 
-/** IEC 61851-1 gives a car five seconds to follow a lower current limit, and the program needs a moment to confirm. */
+/**
+ * The default time in which the program must confirm that its device obeys a lower limit. IEC 61851-1 gives a charging
+ * car five seconds to reduce its current, and the program needs a moment to confirm.
+ */
 const FOLLOW_SECONDS = 6;
 const FOLLOW_SECONDS_MAX = 60;
 const TOTAL_MAX = 1_000_000_000;
@@ -18,13 +21,13 @@ const TOTAL_MAX = 1_000_000_000;
 export interface FairShareOptions {
 	/** The budget of all boards together, the same on every board. The key `NAME/total` can lower it. */
 	readonly total: number;
-	/** The least amount that this board can use. If that does not fit, the board waits. By default 1. */
+	/** The smallest part of the budget that this board can use. If less is available, it waits. By default 1. */
 	readonly least?: number;
-	/** The most that this board can use. By default the total. */
+	/** The largest part of the shared budget that this board can use. By default `total`. */
 	readonly most?: number;
 	/**
-	 * By member id: an amount that the board may always use, also without a majority. The others leave room for it at all
-	 * times. Give the same list on every board.
+	 * The safe amounts, by member id: the part of the budget that a board may always use, even when it is cut off from
+	 * the majority. The other boards keep that part free at all times. Give the same list on every board.
 	 */
 	readonly safe?: Readonly<Record<number, number>>;
 	/**
@@ -45,8 +48,9 @@ export interface FairShareOptions {
 	 */
 	readonly tolerance?: number;
 	/**
-	 * If the key `NAME/total` is missing or older than this, the load gets only its safe amount. Choose several times the
-	 * interval at which your meter writes that key, and at least 5,000. By default `Infinity`.
+	 * The maximum age of the key `NAME/total`, to which your meter writes the available budget. If the key is missing or
+	 * older, this board gets only its fallback amount from the option `safe`. Choose several times the meter's write
+	 * interval, and at least 5,000. By default `Infinity`.
 	 *
 	 * The option uses `ageOf` and its memory. The age of a value from before the boot is unknown, so the first share
 	 * after a boot waits for the meter's next write.
@@ -65,21 +69,23 @@ export interface FairShareOptions {
 	 */
 	readonly limits?: Readonly<Record<string, Partial<Pick<FairShareOptions, "total" | "safe" | "maxAgeMs">>>>;
 	/**
-	 * The names of the limits that this load draws from. It gets one amount on all of them. By default all limits.
+	 * The names of the `limits`, such as mains phases, that this board's device draws from. It gets the same amount on
+	 * each of them. By default all limits.
 	 *
-	 * To switch phases, close the share, and ask again only when the load has stopped. Otherwise its contactor opens
-	 * under load.
+	 * To switch phases, close the share, and call `fairShare` again only when the device has stopped. Otherwise its
+	 * contactor opens under load.
 	 */
 	readonly uses?: readonly string[];
 	/**
-	 * The time in which the program must confirm a lower amount: 1 to 60, by default 6. Choose a second more than the load
-	 * needs to follow.
+	 * After this board's part of the budget is lowered, the program has this many seconds to `confirm` that its device
+	 * obeys: 1 to 60, by default 6. Choose a second more than the device needs to reduce its draw.
 	 */
 	readonly followSeconds?: number;
-	/** The length of the lease, as for `lead`: 3 to 300, by default 5. */
+	/** The length of the lease that holds this board's part of the budget, as for `lead`: 3 to 300, by default 5. */
 	readonly seconds?: number;
 	/**
-	 * Is called whenever this board's amount changes. Pass the amount on to the load. If it throws, the outputs go off.
+	 * Is called whenever this board's part of the budget changes. Set it as the limit of your device, such as a charger.
+	 * If this callback throws, the share's outputs go off.
 	 * @param amount from `least` to `most`, or 0
 	 */
 	onAmount(amount: number): unknown;
@@ -87,7 +93,7 @@ export interface FairShareOptions {
 
 /** This board's part in a budget that is divided fairly. `fairShare` returns it. */
 export interface FairShare extends Pick<Job, "output"> {
-	/** The amount that `onAmount` got last. */
+	/** The part of the budget that this board may use now, as last passed to `onAmount`. */
 	readonly amount: number;
 	/**
 	 * Says that the load uses no more than this now. Call it after each lower amount, or with each measurement. Other
