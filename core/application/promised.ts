@@ -38,8 +38,8 @@ export function promise<Result>(runtime: Runtime, order: Order<Result>): Promise
 }
 
 /**
- * Turns an exception into a rejection, as `async` does. An async function that only returns a promise would hold two
- * more promises for as long as the call waits.
+ * Calls `begin`, and turns an exception into a rejected promise. This uses less RAM than an `async` wrapper, which
+ * would hold two more promises for as long as the result is pending.
  */
 export function rejecting<Result>(begin: () => Promise<Result>): Promise<Result> {
 	try {
@@ -187,8 +187,8 @@ export class Read extends KeyCall<string | Uint8Array | undefined> {
 }
 
 /**
- * Stops the board from rewriting these keys, as it does for ephemeral keys after a lost lease, because a later call may
- * have changed them.
+ * Cancels the automatic restore of these keys. The board rewrites its ephemeral keys after a lost lease, which would
+ * undo a newer put or delete of them.
  */
 function forget({ activities }: Runtime, keys: readonly Uint8Array[]): void {
 	for (const one of activities) if (one instanceof Presence) for (const key of keys) one.forget(key);

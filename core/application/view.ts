@@ -1,12 +1,12 @@
 /**
- * All that watches, jobs and recipes know of the store: some of its keys at one revision, and their changes. A member
- * serves a view from its own store (member/copy.ts). A process that is a client serves it over the network
- * (platform/node/client/remote-view.ts). A view may be behind, but it never goes back.
+ * A view is a read-only copy of some of the store's keys at one revision, with their changes. It is all that watches,
+ * jobs and recipes know of the store. A member serves a view from its own store (member/copy.ts). A client process
+ * fetches it over the network (platform/node/client/remote-view.ts). A view may be behind, but it never goes back.
  */
 import type { Pair } from "../client/keys";
 import { copyOf } from "../client/recipes/names";
 
-/** Used instead of a revision while a view cannot be read, for example before it has caught up. */
+/** Stands for the revision while a local copy of the store cannot be read, for example before it has caught up. */
 export const NO_STATE = -1;
 
 export interface Revisions {
@@ -33,7 +33,7 @@ export interface Listener {
 }
 
 export interface View {
-	/** The view has all changes up to this revision. Over the network, some keys may already be in a later state. */
+	/** This copy of the store has all changes up to this revision. On a client, some keys may already be newer. */
 	readonly revision: number;
 	/** A counter that changes whenever a key or a lease may have changed. */
 	readonly changes: number;
@@ -41,16 +41,16 @@ export interface View {
 	readonly leaseIdMax: number;
 	/** The reason code, if the cluster refuses to let this client read the view's keys. */
 	readonly refusal?: number;
-	/** @returns true if the view has this revision or a later one. Otherwise the view starts to catch up */
+	/** @returns true if this copy of the store is at `revision` or later. Otherwise it starts to catch up */
 	reach(revision: number): boolean;
-	/** Finds a key without allocating. The result is valid until the next use of any view. */
+	/** Looks up a key's revisions without allocating. The next use of any `View` may overwrite the result. */
 	find(key: Uint8Array): Revisions | undefined;
 	get(key: Uint8Array): Entry | undefined;
 	/** @returns the keys of a range, in the order of their bytes. Without `to`, those that begin with `from` */
 	entries(from: Uint8Array, to?: Uint8Array): Iterable<Entry>;
 	/**
-	 * Like `entries`, for a view that may have to skip thousands of deleted keys on flash. It yields undefined when the
-	 * skipping has used up the work budget of a turn. The caller then continues in a later turn, once the view's
+	 * Like `entries`, for a store that may have to skip thousands of deleted keys on flash. It yields undefined when the
+	 * skipping has used up the work budget of one main loop pass. The caller then continues in a later pass, once
 	 * `revision` is not NO_STATE.
 	 */
 	scan?(prefix: Uint8Array): Iterable<Entry | undefined>;
@@ -62,23 +62,25 @@ export interface View {
 	 */
 	replay(prefix: Uint8Array, revision: number, listener: Listener): boolean;
 	/**
-	 * @param id a lease id that is spelled in the name of a key of this view, as in a waiter's key (core/client/keys.ts)
+	 * @param id a lease id that is part of the name of a key in this view, such as a board's key in a job's queue
+	 * (core/client/keys.ts)
 	 * @returns true if the lease exists
 	 */
 	hasLease(id: number): boolean;
 	/**
-	 * Makes a client's view load its keys lazily: a few at first, and more when `covers` asks. Call it before `reach`.
+	 * Makes a client download this range of keys lazily: a few at first, and more when `covers` asks for them. Call it
+	 * before `reach` starts the download.
 	 * @param endOfGap returns, for a key that the caller does not need, the later key to skip ahead to
 	 */
 	skim?(endOfGap: (key: Uint8Array) => Uint8Array | undefined): void;
 	/**
-	 * @returns true if the view has read its keys up to `key`, or all its keys if `key` is undefined. Otherwise the view
-	 * starts to read more keys
+	 * @returns true if a client has downloaded this range of keys up to `key`, or all of it if `key` is undefined.
+	 * Otherwise it starts to download more keys
 	 */
 	covers?(key: Uint8Array | undefined): boolean;
 	/**
-	 * Starts or stops the watch that keeps a client's view up to date. Stopping frees one of the member's few watch
-	 * slots, and then only `reach` updates the view.
+	 * Starts or stops the watch that keeps a client's cache of these keys up to date. Stopping frees one of the serving
+	 * member's few watch slots. The cache is then updated only by calls of `reach`.
 	 */
 	listen?(isOn: boolean): void;
 	close?(): void;
@@ -89,7 +91,10 @@ export function entryAt(bytes: Uint8Array, at: Located): Entry {
 	return entryOf(copyOf(bytes, at.keyOffset, at.keyLength), copyOf(bytes, at.valueOffset, at.valueLength), at);
 }
 
-/** Makes an entry. It is separate from `entryAt`, because an object literal would force `entryAt` to be interpreted. */
+/**
+ * Makes a key-value entry. It is separate from `entryAt`, because an object literal would keep `entryAt` from being
+ * compiled to native code.
+ */
 function entryOf(
 	key: Uint8Array,
 	value: Uint8Array,

@@ -22,8 +22,8 @@ import { type Entry, entryAt } from "./view";
 const PAUSE_MS = 250;
 
 /**
- * As the argument `closings` of a `Wait`, this lets the wait go on after the `Cluster` is closed. It is for work that
- * must finish before a planned restart.
+ * Pass this as `closings` to a `Wait`, so that closing the `Cluster` never cancels that multi-step call. It is for work
+ * that must finish before a planned restart.
  */
 export const OUTLASTING = 0x7fffffff;
 
@@ -45,8 +45,9 @@ export class Wait {
 	private readonly closings: number;
 
 	/**
-	 * @param subject names the call in its error; empty if a subclass does that
-	 * @param closings the wait ends when the `Cluster` has been closed more often than this
+	 * @param subject names this multi-step call in its error message; empty if a subclass supplies the name
+	 * @param closings the call is cancelled once the `Cluster` has been closed more than this many times in total. By
+	 * default, the next close cancels it
 	 */
 	constructor(runtime: Runtime, subject: string, options: WaitOptions = {}, closings = runtime.closings) {
 		this.runtime = runtime;
@@ -93,7 +94,7 @@ export class Wait {
 
 	/**
 	 * Waits for a condition.
-	 * @param holds tests the condition. It is called in each turn, so it should allocate nothing
+	 * @param holds tests the condition. It is called in each pass of the main loop, so it should allocate nothing
 	 * @param withinMs the promise resolves after this time even if the condition does not hold
 	 */
 	until(holds: () => boolean, withinMs = Infinity): Promise<void> {
@@ -135,7 +136,7 @@ export class Wait {
 		return this.insist(() => make().once());
 	}
 
-	/** Makes a request that does no harm when it is repeated. */
+	/** Sends a request to the cluster, and retries it after temporary failures. So the request must be idempotent. */
 	call<Result>(verb: Verb, result: (call: Call) => Result): Promise<Result> {
 		return this.request(() => new Asking(this, verb, result));
 	}
@@ -271,11 +272,11 @@ export abstract class Step<Result> extends Promised<Result> {
 
 	override end(reason: number, call: Call | null): void {
 		super.end(reason, call);
-		// Wake the runtime for the retry from a microtask, because `wake` has no effect during `Runtime.turn`.
+		// Schedule a main loop pass for the retry. Use a microtask, because `wake` has no effect during a pass.
 		if (this.isPaused) void Promise.resolve().then(() => this.runtime.host.wake());
 	}
 
-	/** Makes the next attempt. It runs in a microtask after the runtime's turn, as code after an `await` would. */
+	/** Retries the request. It runs in a microtask after the main loop's pass, as code after an `await` would. */
 	private resume(): void {
 		this.attempt();
 		this.runtime.host.wake();

@@ -1,5 +1,5 @@
 /**
- * One problem: its status on the site, and the state of the posts about its present occurrence.
+ * One problem: its status on the site, and which notifications about its present occurrence the owner has been sent.
  *
  *             begin          reminder              reminder
  *   UNSENT ────────▶ SENT ────────────▶ REMINDED ◀──────────▶ REMINDED_AGAIN
@@ -9,13 +9,13 @@
  *    UNCERTAIN ───────┘ ◀── from each state ──  SEEN
  *
  * In the state UNCERTAIN, the owner's last message may be a begin or an end. So a begin is due if the problem is
- * active, and otherwise an end. A board stores UNCERTAIN before it posts an end. If it dies right after that post, the
- * other boards therefore still post the problem when it returns.
+ * active, and otherwise an end. A board stores UNCERTAIN before it sends an end. If it dies right after sending, the
+ * other boards therefore still notify the owner when the problem returns.
  */
 import type { Problem } from "../../wire/problems";
 
-// The states of a problem's posts. Each value is the character that marks the state in the store (shards.ts). Below
-// cluster level 6, only the first three exist.
+// The states that say which notifications about a problem have been sent. Each value is the character that marks the
+// state in the store (shards.ts). Below cluster level 6, only the first three exist.
 export const UNSENT = "";
 export const UNCERTAIN = "?";
 export const SENT = "+";
@@ -37,7 +37,7 @@ export type Kind = "begin" | "reminder" | "end";
  * the list of problems during a restart or an election.
  */
 export const END_MS = 30_000;
-/** A post that the store has not recorded after this long is taken to have been sent without a majority. */
+/** If a sent notification is not noted in the store after this long, the board assumes that it had no majority. */
 const RECORDING_MS = 10_000;
 const DAY_MS = 86_400_000;
 
@@ -56,19 +56,22 @@ export class Entry {
 	state: State = UNSENT;
 	/** This problem's alert state as the store records it, which may lag behind `state`. */
 	recorded: State = UNSENT;
-	/** The index of the key (shard) that records this entry in the store. */
+	/** The alert states are spread over several keys of the store. This is the index of the key that holds this one. */
 	declare shard?: number;
-	/** When the last post about this problem was delivered. */
+	/** When the last notification about this problem was delivered. The next reminder is timed from then. */
 	declare sentMs?: number;
-	/** The kind of post that has failed, and waits for a retry. */
+	/** The kind of notification about this problem that could not be delivered, and waits for a retry. */
 	declare failed?: Kind;
-	/** True for an alarm that has left the list of problems before its start was posted. */
+	/** True for an alarm that left the list of problems before the owner was notified that it had begun. */
 	declare isMissed?: true;
-	/** True once the problem has returned before its end was posted. */
+	/** True once the problem has become active again before the owner was notified of its end. */
 	declare hasReturned?: true;
-	/** True if the owner tapped "Seen" on the boards' web page before the problem's first post was delivered. */
+	/** True if the owner tapped "Seen" on the web page before the problem's first notification was delivered. */
 	declare isSeenEarly?: true;
-	/** True if this board posted the problem while it had no majority, so that the other boards do not know of the post. */
+	/**
+	 * True if this board notified the owner of the problem while cut off from the majority, so the other boards do not
+	 * know of that notification.
+	 */
 	declare isSentAlone?: true;
 
 	constructor(id: string) {
@@ -92,7 +95,7 @@ export class Entry {
 		return this.problem.code === "ALARM";
 	}
 
-	/** The kind of post that this problem needs next, even if it is not due yet; undefined if it needs none. */
+	/** The kind of notification to send next about this problem, even if it is not due yet; undefined if none. */
 	get next(): Kind | undefined {
 		const { status, state } = this;
 		if (status !== "active") return status === "cleared" && state !== UNSENT ? "end" : undefined;
@@ -100,8 +103,8 @@ export class Entry {
 	}
 
 	/**
-	 * @param remindMs the delay from the first post to the first reminder; Infinity for no reminders
-	 * @returns the earliest time for a post of this kind
+	 * @param remindMs the delay from a problem's first notification to its first reminder; Infinity for no reminders
+	 * @returns the earliest time at which a notification of this kind may be sent
 	 */
 	readyMs(kind: Kind, remindMs: number): number {
 		if (kind === "end" && this.state === UNCERTAIN && isSent(this.recorded)) return Infinity;
@@ -133,9 +136,9 @@ export class Entry {
 	}
 
 	/**
-	 * Makes a reminder due again if the store has not recorded it within RECORDING_MS. This board was then probably cut
-	 * off, so the reminder may have been about an earlier occurrence of the problem. Call it when the store's record of
-	 * posts has changed but this problem's line in it has not.
+	 * Makes a sent reminder due again if it is not noted in the store within RECORDING_MS. This board was then probably
+	 * cut off, so the reminder may have been about an earlier occurrence of the problem. Call it when the stored alert
+	 * states have changed, but this problem's has not.
 	 */
 	dropOutdatedReminder(nowMs: number): void {
 		const { recorded, sentMs = 0, state } = this;
@@ -152,8 +155,8 @@ export class Entry {
 	}
 
 	/**
-	 * Replaces this problem's alert state with the one that another board has recorded or reported.
-	 * @param isPost true if the change means that the other board has delivered a post
+	 * Replaces this problem's alert state with the one that another board has stored or reported.
+	 * @param isPost true if the change means that the other board has delivered a notification to the owner
 	 */
 	adopt(state: State, isPost: boolean, nowMs: number): void {
 		if (isPost || !this.sentMs) this.sentMs = nowMs;

@@ -1,7 +1,7 @@
 /**
- * A board's place in the queue of a job. Each waiter is a key that is attached to its board's lease, and the keys are
- * ordered by create revision (core/client/keys.ts). A place writes its key, watches the older waiters, and deletes the
- * key again. Whether the job runs is decided in ../campaign.ts.
+ * A board's entry in the queue of boards that want to run a job. Each board has a key that is attached to its lease,
+ * and the keys are ordered by create revision (core/client/keys.ts). A `Place` writes this board's key, watches the
+ * keys ahead of it, and deletes its key again. Whether the job runs is decided in ../campaign.ts.
  */
 import { compare } from "../../bytes";
 import type { Call } from "../../client/call";
@@ -18,13 +18,13 @@ import type { Entry, View } from "../view";
 import { waitersIn } from "./waiters";
 
 /*
- * The states of a place. The board's key stays in the queue while the job runs, and until `onStop` has ended:
+ * The states of a board's entry in a job's queue. Its key stays while the job runs, and until `onStop` has ended:
  *
  *   WAITING ── hold ──▶ HELD ── release ──▶ WAITING
  *      │                 │ leave
  *      │ leave        RESIGNED
  *      │                 │ release
- *      └────────────▶ LEAVING ── withdraw ──▶ WAITING      unless the place is closed
+ *      └────────────▶ LEAVING ── withdraw ──▶ WAITING      unless `close` was called
  */
 const WAITING = 0;
 const HELD = 1;
@@ -43,7 +43,7 @@ const FIRST = 2;
 
 interface PlaceOptions {
 	readonly label?: string;
-	/** True if the cluster's minimum lease time of 4.8 s does not apply. */
+	/** True to use the requested lease time even if it is below the cluster's usual minimum of 4.8 s. */
 	readonly exact?: boolean;
 	/** Extra seconds for which the cluster keeps the lease, so that the job's equipment can ramp down. */
 	readonly followSeconds?: number;
@@ -111,19 +111,19 @@ export class Place extends BackgroundRequest {
 	}
 
 	/**
-	 * This board may hold the job once the older waiters together use at most this much of the job's shared capacity; 0
-	 * for an exclusive job.
+	 * This board may run a shared job once the boards ahead of it in the job's queue together use at most this much of
+	 * the job's capacity; 0 for an exclusive job.
 	 */
 	protected get room(): number {
 		return 0;
 	}
 
-	/** @returns how much of the job's shared capacity another waiter uses */
+	/** @returns how much of a shared job's capacity another board in the job's queue asks for */
 	protected amountOf(_waiter: Entry): number {
 		return 1;
 	}
 
-	/** Until when the board may rely on being first in the job's queue; 0 while an older waiter blocks it. */
+	/** Until when this board's lease guarantees that it is first in the job's queue; 0 while a board ahead blocks it. */
 	get firstUntilMs(): number {
 		return this.rank === FIRST ? this.lease.untilMs : 0;
 	}
@@ -136,7 +136,7 @@ export class Place extends BackgroundRequest {
 		return this.position > 0 && this.view.reach(this.lease.revision);
 	}
 
-	/** True if this board may have a key in the queue, and the key's lease is not about to be revoked. */
+	/** True if the store may hold this board's key in the job's queue, and its lease is not about to be revoked. */
 	get hasKey(): boolean {
 		return this.keyLease !== 0 && this.keyLease === this.lease.id && !this.lease.isEnding;
 	}
@@ -154,7 +154,7 @@ export class Place extends BackgroundRequest {
 		return this.dueMs;
 	}
 
-	/** Keeps this board's key in the job's queue until `release`. */
+	/** Marks the job as running here, so that this board stays in the job's queue until `release`, even after `leave`. */
 	hold(): void {
 		this.state = HELD;
 	}
@@ -176,17 +176,20 @@ export class Place extends BackgroundRequest {
 		this.view.close?.();
 	}
 
-	/** Checks if this board is now first in the queue, or has lost its place. Call it first in each main loop pass. */
+	/**
+	 * Checks whether this board is now first in the job's queue, or has dropped out of it. Call it first in each pass of
+	 * the main loop.
+	 */
 	look(): void {
 		if (this.keyLease !== this.lease.id) this.forget();
 		this.moveUp();
-		// A client's view of the job's queue fetches newer revisions only when `reach` asks for them.
+		// A client caches the job's queue, and the cache advances on request. Ask for the last lease renewal's revision.
 		if (this.position > 0) this.view.reach(this.lease.revision);
 		this.view.listen?.(this.lookedAt !== 0 && this.rank !== FIRST);
 	}
 
 	/**
-	 * Writes this board's key in the queue if the key is missing or outdated.
+	 * Joins the queue of boards that want the job by writing this board's key, or rewrites the key if it is outdated.
 	 * @returns the time by which the main loop must run again, or Infinity
 	 */
 	write(nowMs: number): number {
@@ -195,8 +198,8 @@ export class Place extends BackgroundRequest {
 	}
 
 	/**
-	 * Deletes this board's key from the queue, unless the end of the lease will delete it. Unless the place is closed,
-	 * the board then joins the queue again after `pauseMs`.
+	 * Deletes this board's key from the job's queue, unless the end of the lease will delete it. Unless `close` was
+	 * called, the board then joins the queue again after `pauseMs`.
 	 * @param needsNoMajority true if the pause must begin even if the key cannot be deleted for lack of a majority
 	 * @returns the time by which the main loop must run again, or Infinity
 	 */
@@ -230,7 +233,7 @@ export class Place extends BackgroundRequest {
 		this.view = this.runtime.view(range[0], range[1]);
 	}
 
-	/** Checks whether older waiters in the job's queue still block this board, and that its own key is still there. */
+	/** Checks whether boards ahead in the job's queue still block this board, and that its own key is still there. */
 	private moveUp(): void {
 		const { position, view } = this;
 		if (position === 0 || !view.reach(position) || view.changes === this.lookedAt) return;
@@ -246,8 +249,8 @@ export class Place extends BackgroundRequest {
 	}
 
 	/**
-	 * @returns how much of the job's capacity the older waiters in the view use in total; Infinity if the view is
-	 * incomplete, as shown by this board's key missing from it
+	 * @returns how much of the job's capacity the boards ahead of this one use, in the watched part of the job's queue;
+	 * Infinity if the local copy of that part is incomplete, as shown by this board's key missing from it
 	 */
 	private usedAhead(): number {
 		let used = 0;

@@ -1,10 +1,10 @@
-/** Reads the queue of a job from a view of the store. */
+/** Reads the queue of boards that run a job or wait to run it, from a local copy of the store's keys. */
 import { EXCLUDING, isInQueueOf, isWaiter, waiterRange } from "../../client/keys";
 import type { Entry, View } from "../view";
 
 /**
- * @returns a job's waiters of one kind (exclusive or sharing), in the order of their keys, which is not the order of
- * the queue
+ * @returns the store entries of the boards that queue for a job in one mode (`kind`: exclusive or shared). They are
+ * sorted by key, not by queue position
  */
 export function* waitersIn(view: View, name: Uint8Array, kind: string): Iterable<Entry> {
 	const range = waiterRange(name, kind, view.leaseIdMax);
@@ -12,7 +12,7 @@ export function* waitersIn(view: View, name: Uint8Array, kind: string): Iterable
 		if (isInQueueOf(name, entry.key) && isWaiter(entry, view)) yield entry;
 }
 
-/** @returns the oldest of the waiters that want the job exclusively */
+/** @returns the store entry of the board that has queued longest among those that want the job exclusively */
 export function firstWaiter(view: View, name: Uint8Array): Entry | undefined {
 	let first: Entry | undefined;
 	for (const waiter of waitersIn(view, name, EXCLUDING))

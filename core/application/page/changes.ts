@@ -55,8 +55,8 @@ export class Changes implements Activity {
 	}
 
 	/**
-	 * The store's revision that the failed program saw in its last run. It is below the revision at this boot if the
-	 * store changed between the crash and the boot.
+	 * The store's revision when the failed program last ran; only later changes justify a retry. It is below the revision
+	 * at this boot if the store changed between the crash and the boot.
 	 */
 	private get triedRevision(): number {
 		return Math.min(this.runtime.side.bootRevision, this.program.crashRevision);

@@ -10,8 +10,8 @@ import { Alarms } from "./alarms";
 import { ProblemList } from "./list";
 
 /**
- * If the program hangs, a fault contact opens this long after its last renewal. A flash erase stalls a board for much
- * less time.
+ * The watchdog timeout of a `faultContact` pin. If the program hangs, the pin switches off this long after it was last
+ * refreshed. A flash erase stalls a board for much less time.
  */
 const HOLD_MS = 5000;
 

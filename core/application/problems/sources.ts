@@ -11,7 +11,7 @@ export interface ProblemSource {
 	readonly name: string;
 	/** When this problem source expires, and the board stops asking it for a problem. */
 	readonly untilMs: number;
-	/** True while a fault has not lasted long enough to be listed (lasting.ts). */
+	/** True while a fault is being debounced: it has not lasted long enough to be listed as a problem (lasting.ts). */
 	readonly isPending?: boolean;
 	/** @returns the present problem, if any. It is called once a second, and must not allocate while there is none */
 	problem(): Finding | undefined;

@@ -1,11 +1,12 @@
 /**
- * A table of samples. Each is a revision and a time, and says that the store had no higher revision at that time. Old
- * samples are thinned out, so that a fixed table spans decades with the same relative error (an exponential histogram).
+ * Estimates when a revision of the store was written, from a table of samples. Each is a revision and a time, and says
+ * that the store had no higher revision at that time. Old samples are thinned out, so that a fixed table spans decades
+ * with the same relative error (an exponential histogram).
  */
 
 /**
- * The gap between two samples of the revision may grow to this fraction of their age. With a clock drift of 2 % on top,
- * the error of an age stays below 10 %.
+ * A write's age is estimated from timestamped samples of the store's revision. The time between two samples may grow to
+ * this fraction of their age. With a clock drift of 2 % on top, the estimate's error stays below 10 %.
  */
 const GAP_SHARE = 0.075;
 /** How many samples of the store's revision the table holds. After thinning, ten years need at most 480 samples. */
@@ -38,7 +39,7 @@ export class RevisionTimes {
 		times[this.count - 1] = time;
 	}
 
-	/** @returns a time after which this revision was written; -Infinity if no sample has a lower revision */
+	/** @returns a lower bound on the time at which this revision was written; -Infinity if no lower one was sampled */
 	writtenAfterMs(revision: number): number {
 		let at = this.count - 1;
 		while (at >= 0 && this.base + this.revisions[at] >= revision) at--;
@@ -46,8 +47,8 @@ export class RevisionTimes {
 	}
 
 	/**
-	 * Drops each sample whose neighbours are at most GAP_SHARE times the newer neighbour's age apart. If none qualifies,
-	 * drops the oldest sample.
+	 * Makes room in the full table of samples. It drops each sample whose removal leaves a time gap of at most GAP_SHARE
+	 * times the age of the next newer sample. If none qualifies, it drops the oldest sample.
 	 */
 	private thin(now: number): void {
 		const { revisions, times } = this;

@@ -22,7 +22,10 @@ const PAUSE_MS = 500;
  * The pause after the store had no room to claim an item. It is long, because even a refused write is logged to flash.
  */
 const FULL_PAUSE_MS = 10_000;
-/** A queue's refused write stays in the cluster's list of problems for this long after its retry is due. */
+/**
+ * The time allowed for retrying a work queue's write that the cluster has refused. The refusal stays listed as a
+ * problem for this long after the retry is due.
+ */
 const ATTEMPT_MS = 5000;
 export const EXPIRED = "has expired";
 
@@ -47,7 +50,10 @@ export class Taker {
 		return textOf(this.prefix).slice(0, -1);
 	}
 
-	/** Adds a queue's refused write to the cluster's list of problems, until the retry after `pauseMs` can have ended. */
+	/**
+	 * Reports as a problem that the cluster has refused a write to this work queue. The problem stays listed for
+	 * `pauseMs`, the delay before the retry, plus the time allowed for that retry.
+	 */
 	noteRefusal(text: string, pauseMs: number): void {
 		const { runtime } = this.receipts;
 		keepSource(
@@ -106,7 +112,7 @@ export class Taker {
 		}
 	}
 
-	/** Waits until the lease for this board's claims on items is alive, and then scans the head of the work queue. */
+	/** Waits until the lease with which this board locks items is alive, and then scans the head of the work queue. */
 	private async look(wait: Wait, view: View, terms: Terms): Promise<Look> {
 		let look = undefined as Look | undefined;
 		await wait.until(() => {
@@ -131,8 +137,8 @@ export class Taker {
 		const { item, note } = delayed;
 		const busy = marks.map((mark) => letterOf(boardOf(mark)));
 		const { awaits, delayMs, keepsOrder } = delayOf(note, letterOf(runtime.host.id), terms, busy);
-		// The item may be left to a board that is busy with another item. When the busy board finishes, `subject` changes
-		// and restarts our backoff, which gives the other board time to claim this item.
+		// A failed item may be reserved for a board that is still busy with another item. `subject` identifies this wait.
+		// It changes when that board finishes, which restarts our backoff and gives that board time to take the item.
 		const subject = `${item.createRevision} ${note.takes} ${marks[awaits]}`;
 		if (this.waiting?.subject !== subject) this.waiting = { subject, sinceMs: runtime.nowMs };
 		const dueMs = this.waiting.sinceMs + delayMs;
@@ -143,8 +149,8 @@ export class Taker {
 	}
 
 	/**
-	 * Tries to claim a queue item.
-	 * @returns the claim if the program may work on the item now; otherwise a boolean, whose value does not matter
+	 * Tries to lock a work queue's item for this board, so that no other board takes it.
+	 * @returns the lock if the program may work on the item now; otherwise a boolean, whose value does not matter
 	 */
 	private async claim(wait: Wait, offer: Offer, terms: Terms): Promise<AnyClaim | boolean> {
 		const { prefix, receipts } = this;

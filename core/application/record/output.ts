@@ -1,6 +1,7 @@
 /**
- * An output with a stored record (record.ts). It switches on only when the record allows that, takes the start of its
- * minimum off time from the record, and counts its running time and its starts.
+ * An output pin whose on/off state is kept in a key of the store, its record (record.ts), so that it survives a
+ * failover. The pin switches on only when that key allows it, and takes the start of its minimum off time from that
+ * key. The output also counts its running time and its starts.
  */
 import type { Campaign } from "../campaign";
 import type { OutputDriver } from "../host";
@@ -32,12 +33,15 @@ export class RecordedOutput extends RestingOutput {
 		this.writer = writer;
 	}
 
-	/** True if the pin must stay off while the stored record says "off". False with `allowManyHoldersAfterMs`. */
+	/**
+	 * True if the pin must stay off while the output's state in the store is "off". False if the job may run on several
+	 * boards at once (`allowManyHoldersAfterMs`).
+	 */
 	get obeysRecord(): boolean {
 		return this.job.options.allowManyHoldersAfterMs === undefined;
 	}
 
-	/** True if this board is first in the job's queue, as its `RecordWatch` has last read the queue. */
+	/** True if this board was first among the boards that queue for the job, when `RecordWatch` last read the queue. */
 	get isFirst(): boolean {
 		const { front } = this.writer.watch;
 		return front > 0 && front === this.job.place.position;
@@ -47,7 +51,7 @@ export class RecordedOutput extends RestingOutput {
 		return this.outputs.runtime.nowMs < this.onUntilMs;
 	}
 
-	/** The state to store in the output's record. It becomes "on" first, and the pin rises once that is stored. */
+	/** The output state to write to the store. It becomes "on" first, and the pin switches on once that is stored. */
 	get aim(): OutputState {
 		if (this.isOn || (this.isWanted && this.endMs === 0 && this.outputs.untilMs !== 0)) return "on";
 		return this.restMs > 0 && this.outputs.runtime.nowMs < this.restedMs ? "resting" : "off";
@@ -63,7 +67,8 @@ export class RecordedOutput extends RestingOutput {
 	}
 
 	/**
-	 * Keeps this output from switching on again. Called when its job is closed and a new output takes over the record.
+	 * Keeps this output from switching on again. Called when its job is closed and a new output takes over the key that
+	 * stores its state and running time.
 	 */
 	retire(): void {
 		this.isRetired = true;

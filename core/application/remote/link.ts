@@ -41,7 +41,7 @@ export class RemoteLink implements Route, ScoutDriver {
 		return this.isOnline && this.client !== null && this.client.members.count > 0;
 	}
 
-	/** When the host must give the link its next turn, even if no call is under way. */
+	/** When the main loop must next service this connection to the cluster, even if no request is pending. */
 	get dueMs(): number {
 		return this.isOnline && this.scout !== null ? this.scout.dueMs : Infinity;
 	}
@@ -121,7 +121,7 @@ export class RemoteLink implements Route, ScoutDriver {
 
 	/**
 	 * Passes all received datagrams to the client.
-	 * @param listener takes the client's answers, whose bytes are overwritten afterwards
+	 * @param listener is called after each datagram to collect finished requests, before the receive buffer is reused
 	 */
 	receive(listener: { settle(client: Client): void }): void {
 		const { client, inbox, network } = this;
