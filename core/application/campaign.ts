@@ -40,7 +40,7 @@ export interface LeadOptions {
 	readonly seconds?: number;
 	/**
 	 * With `true`, the other boards wait only the lease's length, `seconds`, to take over from a dead holder. Without it,
-	 * or while the cluster's feature level is below 4, they wait at least 4.8 s. A shorter lease survives fewer faults of
+	 * or while the cluster level is below 4, they wait at least 4.8 s. A shorter lease survives fewer faults of
 	 * the network (docs/application.md).
 	 */
 	readonly exact?: boolean;

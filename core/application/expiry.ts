@@ -27,9 +27,9 @@ export const TTL_SECONDS_MAX = 31_536_000;
 /** The speeds of two clocks that each drift by up to 1 % differ by less than this factor. */
 export const DRIFT = 1.021;
 
-/** Expiring values share a lease, which writers look up in a key. This value there means "lease being requested". */
+/** A writer puts this into a marker key while it requests a lease for expiring keys to share, so that others wait. */
 const GRANTING = "?";
-/** Expiring values share a lease, which writers look up in a key. This value there means "lease granted". */
+/** The value of a marker key once it is attached to the lease that expiring keys share. Writers reuse its lease. */
 const GRANTED = "~";
 /**
  * Values with a time to live share a lease. If another writer has announced that it is requesting that lease, a put

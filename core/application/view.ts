@@ -50,8 +50,8 @@ export interface View {
 	entries(from: Uint8Array, to?: Uint8Array): Iterable<Entry>;
 	/**
 	 * Like `entries`, for a store that may have to skip thousands of deleted keys on flash. It yields undefined when the
-	 * skipping has used up the work budget of one main loop pass. The caller then continues in a later pass, once
-	 * `revision` is not NO_STATE.
+	 * skipping has used up the work budget of one main loop pass. The caller then resumes the same iterator in a later
+	 * pass, but only while the store can be read (`revision` is not NO_STATE).
 	 */
 	scan?(prefix: Uint8Array): Iterable<Entry | undefined>;
 	/** @returns true if the view knows that no key that begins with `prefix` has changed after `revision` */
@@ -93,7 +93,7 @@ export function entryAt(bytes: Uint8Array, at: Located): Entry {
 
 /**
  * Makes a key-value entry. It is separate from `entryAt`, because an object literal would keep `entryAt` from being
- * compiled to native code.
+ * translated to compact code, which is faster than bytecode.
  */
 function entryOf(
 	key: Uint8Array,

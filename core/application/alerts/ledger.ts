@@ -6,7 +6,8 @@
  * 1. A problem that ends and returns is a new occurrence, whether or not its posts were delivered (entry.ts). It stays
  *    one occurrence only if it flaps faster than the rate limit allows, and the owner has not acknowledged it.
  * 2. Only delivered posts take rate-limit tokens (budget.ts). Failed posts back off until one succeeds (backoff.ts).
- * 3. Some tokens are kept for a problem's first post, and a reserve of tokens for problems that no board has posted.
+ * 3. Reminders and all-clears must leave some tokens for the first post of an occurrence. A separate reserve serves
+ *    only problems of which no board has notified the site's owner yet.
  * 4. From cluster level 7 on, the program's alarms have token buckets that Balsa's own problems cannot use.
  */
 import { type Problem, THE_SITE } from "../../wire/problems";

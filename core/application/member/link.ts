@@ -98,7 +98,8 @@ export class Link implements Network {
 	}
 
 	/**
-	 * Sends the client's pending datagrams, until one is for this board's own node. That datagram stays in `buffer`.
+	 * Sends the program's pending requests, until a datagram is for the Raft node on this same board. That one skips the
+	 * network: it stays in `buffer`, from which the node receives it.
 	 * @returns that datagram's length, -1 if there was no memory to authenticate it, or 0 if no datagram is for this node
 	 */
 	private sendRequests(client: Client, member: Member, buffer: Uint8Array): number {
@@ -169,7 +170,7 @@ export class Link implements Network {
 	}
 
 	/**
-	 * Gives the client a datagram.
+	 * Passes a received datagram to the client object through which this board's program makes its requests.
 	 * @returns false if the datagram is not authentic
 	 */
 	private take(client: Client, buffer: Uint8Array, length: number): boolean {

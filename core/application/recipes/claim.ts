@@ -61,8 +61,8 @@ export interface Offer {
 	/** The modification revision of the key that counts the item's tries; 0 if that key does not exist. */
 	readonly noteRevision: number;
 	/**
-	 * When the queue item's retry delay after a failure ends. It is set only if this board has waited for that time
-	 * before taking the item.
+	 * When the queue item's retry delay after a failure ends. It is set if this board has waited before locking the item,
+	 * and keeps the board from waiting a second time afterwards.
 	 */
 	readonly dueMs?: number;
 }

@@ -29,7 +29,7 @@ export interface OutputReading {
 
 const COUNT_MAX = 9_999_999_999;
 
-/** Parses the stored text with an output's state, starts and running time. Returns undefined for another format. */
+/** Parses an output pin's stored on/off state, start count and running time. Returns undefined for other text. */
 export function recordOf(text = ""): RecordValue | undefined {
 	const found = /^(on|off|resting|unknown) +(\d+) starts (\d+) s ([\da-f]+) ([\da-f]+)$/.exec(text);
 	if (!found) return undefined;

@@ -63,9 +63,9 @@ export class Totals {
 	}
 
 	/**
-	 * Reads the capacity of each limit of the shared budget, such as the amperes of each phase, from the store again.
-	 * @returns the capacities after each revision that has changed one since the last call; undefined if the board has
-	 * missed a version of a key
+	 * Reads the shared budget's capacities, such as the amperes of each phase, from the store again.
+	 * @returns their history since the last call, as one list of all capacities per change; undefined if the board has
+	 * missed a change
 	 */
 	look(view: View): number[][] | undefined {
 		const { limits } = this.terms;
