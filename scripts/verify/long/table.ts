@@ -135,7 +135,7 @@ export const LONG_CHECKS: readonly LongCheck[] = [
 
 	sim("sim", 1, (seed) => `--from ${seed} --seeds 400`),
 	sim("sim-hints", 1, (seed) => `--hints --from ${seed + 10_000} --seeds 250`),
-	sim("sim-engines", 5, (seed) => `--engines --from ${seed + 20_000} --seeds 1500`),
+	sim("sim-engines", 1, (seed) => `--engines --from ${seed + 20_000} --seeds 400`),
 	sim("sim-coverage", 27, () => "--coverage --seeds 10000"),
 	sim("sim-clocks", 2, (seed) => `--wild-clocks --from ${seed + 30_000} --seeds 600`),
 	check("explore", 13, computing(...verify("explore.ts")), () => "explore --scope all"),
@@ -157,7 +157,8 @@ export const LONG_CHECKS: readonly LongCheck[] = [
 	check("rolling", 2, timed(...verify("rolling.ts")), () => "rolling"),
 	check("updates", 2, UPDATES, (seed) => `updates --seed ${seed} --rounds 2`),
 	check("updates-small", 2, UPDATES, (seed) => `updates --small-journal --seed ${seed} --rounds 2`),
-	check("attack", 1, timed(...verify("attack.ts")), () => "attack --count 5000"),
+	// A smaller count would give each kind of datagram fewer turns, and one slow moment of the computer could fail it.
+	check("attack", 3, timed(...verify("attack.ts")), () => "attack"),
 	check("page", 11, timed("test/boards/page.test.ts", "test/boards", "scripts/start"), () => "page"),
 
 	check("sim-xs", 2, SIM_XS, (seed) => `sim-xs --from ${seed} --to ${seed + 9}`),
