@@ -148,6 +148,17 @@ class Sender implements Activity, Reminders {
 		return !this.isOver && this.problemsUrl.revision > 0;
 	}
 
+	catchUp(): boolean {
+		if (this.isOver || this.list.isRemoved || this.ledger.remindMs === Infinity || !this.isBehind) return true;
+		this.lookMs = Math.min(this.lookMs, this.runtime.nowMs + STEP_MS);
+		return false;
+	}
+
+	/** True if the list of problems has yet to be checked for notifications to send. */
+	private get isBehind(): boolean {
+		return this.seen === null || this.list.version !== this.version;
+	}
+
 	end(seenMs: number): void {
 		for (const entry of this.ledger.remindMs < Infinity ? this.ledger.entries : [])
 			if (entry.status === "active" && entry.statusMs <= this.savedState.bootMs + seenMs) {
@@ -206,7 +217,7 @@ class Sender implements Activity, Reminders {
 			return true;
 		}
 		if (hasCopy) savedState.restoreTimes();
-		if (this.seen === null || this.list.version !== this.version) {
+		if (this.isBehind) {
 			this.followList(nowMs);
 			return true;
 		}

@@ -156,6 +156,7 @@ export class Overview implements Site {
 	}
 
 	private *state({ mayWrite }: Pass): Reply {
+		while (this.list.reminders?.catchUp() === false) yield;
 		const { host, nowMs } = this.runtime;
 		if (levelOf(host) < PROBLEMS_LEVEL)
 			throw new Refusal(409, `The page needs a higher level. Run \`balsa member set --level ${PROBLEMS_LEVEL}\`.`);

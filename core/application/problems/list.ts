@@ -45,6 +45,12 @@ export interface Reminders {
 	readonly areOn: boolean;
 	/** False while the owner's acknowledgement of the problems is not yet in the store, where other boards see it. */
 	readonly areShared: boolean;
+	/**
+	 * Makes the alerts read the list of problems soon, if they have not read its last change. Until then, `end` would
+	 * miss a problem that has just appeared, so the page must not show the list.
+	 * @returns true if they are up to date
+	 */
+	catchUp(): boolean;
 	/** Acknowledges the problems that were already active at uptime `seenMs`, which stops their repeated alerts. */
 	end(seenMs: number): void;
 }

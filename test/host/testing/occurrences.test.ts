@@ -71,6 +71,19 @@ describe("an occurrence of an alarm", () => {
 		assert.deepEqual(site.messages(), ["pit: flood 1 (board 2)", "pit: flood 2 (board 2)"]);
 	});
 
+	for (const waitMs of [0, 2000])
+		it(`is covered by a "Seen" that comes ${waitMs} ms after the page has first listed it`, async () => {
+			const { alarm, ask, boards, messages, page } = await start(AT_LEVEL_7, WITH_REMINDERS);
+			const [board] = boards.all;
+			alarm(2, "pit", "full");
+			let state = await page(board);
+			while (state.problems.length === 0) state = await page(board);
+			await boards.advance(waitMs);
+			assert.equal((await ask(board, "POST /seen", { seen: state.uptimeMs })).status, 200);
+			await boards.advance(4 * MINUTE_MS);
+			assert.deepEqual(messages(), ["pit: full (board 2)"]);
+		});
+
 	it('keeps a "Seen" that comes before its post', async () => {
 		const site = await start({ ...AT_LEVEL_6, boards: 1 }, WITH_REMINDERS);
 		site.server.answer = () => 500;
