@@ -77,7 +77,8 @@ describe("an occurrence of an alarm", () => {
 			const [board] = boards.all;
 			alarm(2, "pit", "full");
 			let state = await page(board);
-			while (state.problems.length === 0) state = await page(board);
+			for (let polls = 0; polls < 100 && state.problems.length === 0; polls++) state = await page(board);
+			assert.equal(state.problems[0]?.name, "pit");
 			await boards.advance(waitMs);
 			assert.equal((await ask(board, "POST /seen", { seen: state.uptimeMs })).status, 200);
 			await boards.advance(4 * MINUTE_MS);
