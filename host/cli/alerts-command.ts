@@ -2,7 +2,7 @@
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Command, Option } from "commander";
-import { isDelivered, outcomeText } from "../../core/application/alerts/post";
+import { isDelivered, NO_URL, outcomeText } from "../../core/application/alerts/post";
 import { type Purpose, sealUrl, TRIAL, URL_BYTES_MAX, URLS } from "../../core/application/alerts/records";
 import { PROBLEMS_LEVEL } from "../../core/level";
 import { DONE, KEY_NOT_FOUND } from "../../core/reasons";
@@ -29,6 +29,7 @@ const LOW_LEVEL = `below cluster level ${PROBLEMS_LEVEL}, nobody posts a dead bo
 const ALIVE_ON_NTFY =
 	"warning: each board posts 288 signs of life a day to --alive-url. ntfy.sh takes 250 messages a day from a site, and then refuses its alarms. Use a service such as Healthchecks (docs/alerts.md)";
 const TITLES = { problems: "problems", alive: "sign of life" };
+const OPTIONS = { problems: "--url", alive: "--alive-url" };
 
 /** @returns the URL as a board needs it. No error repeats it @throws CommandFailure */
 function checked(given: string | undefined, option: string): string | undefined {
@@ -77,8 +78,15 @@ async function trial(client: BalsaClient, purpose: Purpose, timeoutMs: number): 
 	);
 }
 
+/** Only a stored URL is tried, so a board that has none cannot decrypt it. */
+function resultOf(purpose: Purpose, outcome: number): string {
+	if (isDelivered(outcome)) return "has sent a trial message";
+	if (outcome !== NO_URL) return `cannot post: ${outcomeText(outcome)}`;
+	return `cannot post: the URL is sealed with another cluster key, as after a restore; set it again with ${OPTIONS[purpose]}`;
+}
+
 async function run(options: AlertsOptions, output: Output): Promise<void> {
-	const urls = { problems: checked(options.url, "--url"), alive: checked(options.aliveUrl, "--alive-url") };
+	const urls = { problems: checked(options.url, OPTIONS.problems), alive: checked(options.aliveUrl, OPTIONS.alive) };
 	const purposes = Object.keys(urls) as Purpose[];
 	if (/^https?:\/\/[^/]*\bntfy\b/.test(urls.alive ?? "")) output.error(ALIVE_ON_NTFY);
 	let hasFailed = false;
@@ -89,8 +97,7 @@ async function run(options: AlertsOptions, output: Output): Promise<void> {
 		for (const purpose of purposes) {
 			const isSet = done(await client.get(URLS + purpose)).reason === DONE;
 			const [board, outcome] = isSet ? await trial(client, purpose, options.timeout) : [];
-			const result = isDelivered(outcome) ? "has sent a trial message" : `cannot post: ${outcomeText(outcome)}`;
-			output.out(`${TITLES[purpose]}: ${isSet ? `board ${board} ${result}` : OFF}\n`);
+			output.out(`${TITLES[purpose]}: ${isSet ? `board ${board} ${resultOf(purpose, outcome)}` : OFF}\n`);
 			hasFailed ||= isSet && !isDelivered(outcome);
 		}
 	});

@@ -7,8 +7,10 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { sealUrl, URLS } from "../../core/application/alerts/records";
 import { main } from "../../host/cli/main";
 import { statePath } from "../../host/emulator/state";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { commandsIn } from "../docs/commands";
 import { Program } from "./program";
 
@@ -99,5 +101,19 @@ describe("alerts from emulated boards", () => {
 			[],
 		);
 		assert.doesNotMatch(printed + launcher.output, new RegExp(TOPIC));
+	});
+
+	it("name the option that repairs a URL of another cluster's key, as a restore leaves it", async () => {
+		const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/${TOPIC}`;
+		const sealed = sealUrl(NODE_CIPHER, { id: 1, bytes: new Uint8Array(32) }, () => 7, url) as Uint8Array;
+		const hex = (bytes: string | Uint8Array) => Buffer.from(bytes).toString("hex");
+		for (const purpose of ["problems", "alive"])
+			assert.match(await balsa("put", "--hex", hex(URLS + purpose), hex(sealed)), /^0/);
+		assert.match(await balsa("alerts"), /^1 problems: .*another cluster key.* --url\nsign of life: .* --alive-url\n/);
+		assert.match(
+			await balsa("alerts", "--url", url),
+			/^1 problems: board \d has sent .*\nsign of life: .* --alive-url\n/,
+		);
+		assert.match(await balsa("alerts", "--alive-url", url), /^0 /);
 	});
 });
