@@ -13,6 +13,7 @@ import { statePath } from "../../host/emulator/state";
 import type { Links } from "../../host/page/server/board-links";
 import { BUILD } from "../../host/paths";
 import { CHROMIUM, newPage, visit } from "../../scripts/harness/browser";
+import { runCommand } from "../host/cli/in-process";
 import { describeInBrowser, PHONE, see } from "../host/page/panes";
 import { Program } from "./program";
 
@@ -154,4 +155,11 @@ describeInBrowser("the owner of emulated boards", () => {
 		await seeTitle("The program has crashed");
 		await shoot("recovered");
 	}).timeout(3 * PATIENCE_MS);
+
+	it("learns from `balsa page` that the old key gives no link after a rotation", async () => {
+		const newKey = join(folder, "new.key");
+		await balsa("secret", "rotate", newKey);
+		await balsa("page", "--secret-file", newKey, "--timeout", `${PATIENCE_MS}`);
+		assert.match((await runCommand(["page"])).error, /NO_PAGE: the boards serve the page, but not for this key/);
+	});
 });

@@ -14,8 +14,7 @@ import type { Target } from "../../connect/target";
 import { failureOf, refused } from "../../terminal/exit";
 
 const SALT_BYTES = 12;
-const NO_PAGE_ADVICE =
-	"Call servePage in the program (docs/view.md). After `balsa secret rotate`, give the new key with --secret-file.";
+const NO_PAGE_ADVICE = "Call servePage in the program (docs/view.md).";
 const RETRY_MS = 250;
 
 export interface Links {
@@ -52,11 +51,21 @@ async function addressesOf(client: BalsaClient, target: Target, options: Connect
 	return client.connection.endpoints.filter(({ id }) => ids.includes(id)).map(({ address }) => address);
 }
 
-/** A board may need a moment to learn of a new salt. @throws the board's refusal as a string */
-async function nameAt(address: string, token: string, signal: AbortSignal): Promise<{ address: string; name: string }> {
+/**
+ * A board may need a moment to learn of a new salt.
+ * @param statuses gets the HTTP status of each answer
+ * @throws the board's refusal as a string
+ */
+async function nameAt(
+	address: string,
+	token: string,
+	signal: AbortSignal,
+	statuses: Set<number>,
+): Promise<{ address: string; name: string }> {
 	for (; ; await sleep(RETRY_MS)) {
 		const response = await fetch(`http://${address}/state?token=${token}`, { signal, redirect: "error" });
 		const text = await response.text();
+		statuses.add(response.status);
 		if (response.ok) return { address, name: (JSON.parse(text) as State).name };
 		if (response.status === 409) throw text;
 		if (response.status !== 403 && response.status !== 503) throw new Error(text);
@@ -76,10 +85,15 @@ export async function linksOf(
 	const addresses = await addressesOf(client, target, options);
 	const found = new AbortController();
 	const signal = AbortSignal.any([found.signal, AbortSignal.timeout(options.timeout)]);
-	const { address, name } = await Promise.any(addresses.map((each) => nameAt(each, read, signal)))
+	const statuses = new Set<number>();
+	const { address, name } = await Promise.any(addresses.map((each) => nameAt(each, read, signal, statuses)))
 		.catch(({ errors }: AggregateError) => {
 			const advice = errors.find((each) => typeof each === "string") ?? NO_PAGE_ADVICE;
 			const revoked = options.revoke ? "the earlier links are revoked, but " : "";
+			if (statuses.has(403))
+				throw refused(
+					`NO_PAGE: ${revoked}the boards serve the page, but not for this key. After \`balsa secret rotate\`, give the new key with --secret-file.`,
+				);
 			throw refused(`NO_PAGE: ${revoked}no member serves the page. ${inert(advice)}`);
 		})
 		.finally(() => found.abort());
