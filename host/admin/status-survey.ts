@@ -130,10 +130,25 @@ export async function survey(client: BalsaClient, target: Target, timeoutMs: num
 	return { rows, programs, leader, peers, isFull, spare };
 }
 
+/** @returns the ids of the members in whose place a later incarnation answers, which the cluster has not added yet */
+export function waitingIds({ peers, rows }: Survey): number[] {
+	return rows.flatMap(({ answer: { status }, member: { id } }) => {
+		const added = peers.filter((peer) => peer["id"] === id).map((peer) => peer["incarnation"]);
+		return status !== undefined && added.length > 0 && status["incarnation"] > Math.max(...added) ? id : [];
+	});
+}
+
+/** The members' probes are for the incarnation that they know, so a node that waits to be added answers none. */
+export function membersSpare(found: Survey): SpareReports {
+	const waiting = waitingIds(found);
+	return new Map([...(found.spare ?? [])].filter(([id]) => !waiting.includes(id)));
+}
+
 /** @returns the problems: those that the statuses show, and those that only a survey finds */
-export function allProblems({ isFull, leader, peers, programs = [], rows, spare = new Map() }: Survey): Problem[] {
+export function allProblems(found: Survey): Problem[] {
+	const { isFull, leader, peers, programs = [], rows } = found;
 	const asked = rows.map(({ answer, member }) => ({ id: member.id, status: answer.status }));
-	const problems = [...problemsOf(asked, peers), ...programs, ...spareProblems(spare)];
+	const problems = [...problemsOf(asked, peers), ...programs, ...spareProblems(membersSpare(found))];
 	const add = (name: string, members: number[], text: string) =>
 		problems.push({ name, members, text, isClusterWide: false });
 	for (const peer of peers.filter(takesNothing)) add("TOO_LONG_FOR_PATH", [peer["id"]], pathNotes(leader, [peer])[0]);

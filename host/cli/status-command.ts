@@ -9,7 +9,7 @@ import { pathNotes, takesNothing } from "../admin/path-notes";
 import { spareNotes } from "../admin/spare-report";
 import { memberJson, peerJson } from "../admin/status-json";
 import type { Problem } from "../admin/status-problems";
-import { allProblems, type Survey, survey } from "../admin/status-survey";
+import { allProblems, membersSpare, type Survey, survey, waitingIds } from "../admin/status-survey";
 import { STATUS_COLUMNS, table } from "../admin/status-table";
 import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
 import type { Target } from "../connect/target";
@@ -27,11 +27,8 @@ function jsonOf({ leader, peers, rows, spare }: Survey, problems: readonly Probl
 	return JSON.stringify(members, null, 2);
 }
 
-function textOf(
-	{ leader, peers, rows, spare }: Survey,
-	problems: readonly Problem[],
-	advice: readonly string[],
-): string {
+function textOf(found: Survey, problems: readonly Problem[], advice: readonly string[]): string {
+	const { leader, peers, rows } = found;
 	const cells = rows.map(({ answer: { status }, member }) => [
 		String(member.id),
 		...(status === undefined ? ["no answer"] : STATUS_COLUMNS.map(([, text]) => text(status))),
@@ -40,7 +37,8 @@ function textOf(
 	const lines = [
 		...table([["node", ...STATUS_COLUMNS.map(([head]) => head)], ...cells], 2),
 		...pathNotes(leader, served),
-		...(spare ? spareNotes(spare) : []),
+		...spareNotes(membersSpare(found)),
+		...waitingIds(found).map((id) => `The new node ${id} waits for \`balsa member replace\` (docs/members.md)`),
 		...advice,
 		...problems.map(({ name, text }) => `${name}: ${text}`),
 	];

@@ -46,6 +46,17 @@ function sense(cluster: Cluster): void {
 		assert.deepEqual(members, ["1.1 voter on 1", ...expected]);
 	}
 
+	async function setSpare(channel: string, ...chips: number[]): Promise<void> {
+		const ports = chips.map((chip) => desk.cables[chip - 1].path);
+		const { code, error } = await balsa("adopt", ...ports, "--spare-channel", channel);
+		assert.equal(code, 0, error);
+	}
+
+	async function statusAfter(milliseconds: number, ...words: string[]): Promise<string> {
+		desk.air.advance(milliseconds);
+		return (await runCommand(["status", ...words, ...cluster, "--cluster", `1=${addressOf(1)}`])).out;
+	}
+
 	before(async () => {
 		desk = await Desk.open(CHIPS);
 		sockets = await bridge(desk.air);
@@ -167,17 +178,8 @@ function sense(cluster: Cluster): void {
 	});
 
 	it("gives running and new boards the spare path, and balsa status says whether it works", async () => {
-		const set = async (channel: string, ...chips: number[]) => {
-			const ports = chips.map((chip) => desk.cables[chip - 1].path);
-			const { code, error } = await balsa("adopt", ...ports, "--spare-channel", channel);
-			assert.equal(code, 0, error);
-		};
-		const statusAfter = async (milliseconds: number, ...words: string[]) => {
-			desk.air.advance(milliseconds);
-			return (await runCommand(["status", ...words, ...cluster, "--cluster", `1=${addressOf(1)}`])).out;
-		};
 		assert.doesNotMatch(await statusAfter(0), /spare/i);
-		await set("6", 1, 5);
+		await setSpare("6", 1, 5);
 		assert.match(
 			await statusAfter(5000),
 			/works between members 1, 2, with meeting channel 6. It is off at member 3 and 4/,
@@ -190,9 +192,24 @@ function sense(cluster: Cluster): void {
 		assert.deepEqual([first.sparePath, first.problems], [{ channel: 6, reaches: [2, 3], misses: [4] }, []]);
 		chip.radio.espNow.hasNoMemory = true;
 		assert.match(await statusAfter(21_000), /NO_SPARE_PATH: member 1 does not reach member 3 /);
-		await set("11", 3);
+		assert.doesNotMatch(await statusAfter(0), /waits/);
+		await setSpare("11", 3);
 		assert.match(await statusAfter(5000), /NO_SPARE_PATH: .*different channels .*member 3: 11/);
-		await set("off", 1, 3, 5);
+		await setSpare("off", 1, 3, 5);
 		assert.doesNotMatch(await statusAfter(5000), /spare/i);
+	});
+
+	it("does not blame the radio for a board that waits to replace a member", async () => {
+		await setSpare("6", 1, 3, 5);
+		const { chip } = desk.cables[2];
+		chip.flash.bytes.fill(0xff);
+		chip.boot();
+		chip.type(
+			Buffer.from(`join ${cluster[3]} 3.4\nkey ${keyWord(readSecretFile(desk.adoption.secretFile))}\nrestart\n`),
+		);
+		const text = await statusAfter(30_000);
+		assert.match(text, /^The new node 3 waits for `balsa member replace`/m);
+		assert.doesNotMatch(text, /NO_SPARE_PATH/);
+		assert.match(text, /works between members 1, 2, with/);
 	});
 });
