@@ -1,4 +1,4 @@
-/** Simulated chips that are plugged into this machine. Their time runs by itself, ten times as fast as ours at most. */
+/** Simulated chips that are plugged into this machine. Their time runs by itself. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,13 +14,14 @@ import { Random } from "../../../sim/random";
 import { buildPtyTool, Cable } from "./cable";
 
 const STEP_MS = 5;
-const SPEED = 10;
 
 export class Desk {
 	readonly air = new Air();
 	readonly cables: Cable[];
 	/** Its options adopt all chips. */
 	readonly adoption: Adoption;
+	/** Their clock runs at most this many times as fast as ours. A slow computer does not reach it. */
+	speed = 10;
 	onStep = () => {};
 	private readonly folder = mkdtempSync(join(tmpdir(), "balsa-desk-"));
 	private readonly timer = setInterval(() => this.step(), STEP_MS);
@@ -48,7 +49,7 @@ export class Desk {
 
 	private step(): void {
 		this.onStep();
-		this.air.advance(SPEED * STEP_MS);
+		this.air.advance(this.speed * STEP_MS);
 		for (const cable of this.cables) cable.step();
 	}
 

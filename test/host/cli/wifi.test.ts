@@ -136,6 +136,8 @@ const LONGEST = { ssid: "é".repeat(16), password: "€".repeat(21) };
 	});
 
 	it("takes a new router through one cable", async () => {
+		// The command renews its offer every 0.6 s of our time, and a board drops it after about 5 s of its own.
+		desk.speed = 4;
 		Object.assign(desk.air, LONGEST, { channel: 12 });
 		for (const { chip } of desk.cables) chip.boot();
 		const { out } = await balsa(
