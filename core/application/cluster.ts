@@ -4,7 +4,6 @@
  */
 import { propose } from "../client/commands";
 import { FIRMWARE_PHASE, PHASE_ON_TRIAL } from "../ports";
-import { Campaign, checkCampaign, type Job, LEAD_OPTIONS, type LeadOptions } from "./campaign";
 import {
 	type AsBytes,
 	bytesFrom,
@@ -25,9 +24,10 @@ import {
 } from "./data";
 import { CLOSED, ClusterError } from "./errors";
 import { Expiry, TTL_SECONDS_MAX } from "./expiry";
+import { Campaign, checkCampaign, type Job, LEAD_OPTIONS, type LeadOptions } from "./job/campaign";
+import { LastBoot } from "./job/lease";
+import { LoneCampaign } from "./job/lone-campaign";
 import { Place } from "./job/place";
-import { LastBoot } from "./lease";
-import { LoneCampaign } from "./lone-campaign";
 import { Presence } from "./presence";
 import { Commit, Deletion, EphemeralPut, Put, promise, Read, rejecting } from "./promised";
 import type { Runtime } from "./runtime";

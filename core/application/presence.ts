@@ -10,7 +10,7 @@ import { TRANSACTION } from "../command";
 import { EQUAL, TARGET_MOD_REVISION } from "../program";
 import { DONE, LEASE_NOT_FOUND } from "../reasons";
 import { BackgroundRequest, doubled } from "./background-request";
-import { Lease } from "./lease";
+import { Lease } from "./job/lease";
 import type { Activity, Runtime } from "./runtime";
 import type { View } from "./view";
 

@@ -4,9 +4,9 @@ import { TransactionBuilder } from "../client/transaction-builder";
 import type { Limits } from "../limits";
 import { EQUAL, HEADER_INTEGERS, LESS, TARGET_CREATE_REVISION, TARGET_VALUE, TARGET_VERSION } from "../program";
 import { DONE } from "../reasons";
-import { Campaign, type Leadership } from "./campaign";
 import { checkOptions, type Data, keyFrom, valueFrom } from "./data";
 import { ClusterError } from "./errors";
+import { Campaign, type Leadership } from "./job/campaign";
 
 /** The conditions and changes of `Cluster.transaction`. Each field is optional. */
 export interface Transaction {

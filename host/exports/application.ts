@@ -5,9 +5,10 @@
  * In the examples, `cluster` is the program's `Cluster`, and the board is ready. A comment behind `trace` shows what it
  * prints.
  */
-export type { Job, Leadership, LeadOptions } from "../../core/application/campaign";
+
 export type { CallOptions, Data } from "../../core/application/data";
 export { ClusterError } from "../../core/application/errors";
+export type { Job, Leadership, LeadOptions } from "../../core/application/job/campaign";
 export type { Output, OutputOptions } from "../../core/application/job/output";
 export type { ConsoleCommand } from "../../core/application/options";
 export type { Transaction } from "../../core/application/transaction";

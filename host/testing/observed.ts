@@ -1,7 +1,8 @@
 /** The class `Cluster` of a simulated board. It reports to the harness what the program does with it. */
-import type { Job, LeadOptions } from "../../core/application/campaign";
+
 import type { Cluster } from "../../core/application/cluster";
-import { LEASE_SECONDS } from "../../core/application/lease";
+import type { Job, LeadOptions } from "../../core/application/job/campaign";
+import { LEASE_SECONDS } from "../../core/application/job/lease";
 import type { ClusterOptions } from "../../core/application/options";
 import { type Entity, namesBoards } from "../../core/application/page/entity";
 import { NAME_BYTES_MAX, nameNote, shortName } from "../../core/application/problems/alarms";

@@ -3,8 +3,8 @@
  * holds only for a moment, is routine: two pumps that alternate would otherwise fill the list of events.
  */
 import { isSharing } from "../../client/keys";
-import type { Campaign } from "../campaign";
 import { textOf } from "../data";
+import type { Campaign } from "../job/campaign";
 import type { Activity } from "../runtime";
 import { TAKEOVER } from "./lines";
 import type { Notices } from "./notices";

@@ -1,7 +1,7 @@
 /**
  * A board's entry in the queue of boards that want to run a job. Each board has a key that is attached to its lease,
  * and the keys are ordered by create revision (core/client/keys.ts). A `Place` writes this board's key, watches the
- * keys ahead of it, and deletes its key again. Whether the job runs is decided in ../campaign.ts.
+ * keys ahead of it, and deletes its key again. Whether the job runs is decided in campaign.ts.
  */
 import { compare } from "../../bytes";
 import type { Call } from "../../client/call";
@@ -12,9 +12,9 @@ import { DELETE } from "../../command";
 import { DONE, KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../../reasons";
 import { BackgroundRequest } from "../background-request";
 import { textOf } from "../data";
-import { Lease } from "../lease";
 import type { Activity, Runtime } from "../runtime";
 import type { Entry, View } from "../view";
+import { Lease } from "./lease";
 import { waitersIn } from "./waiters";
 
 /*

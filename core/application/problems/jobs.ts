@@ -1,10 +1,10 @@
 /** The problems of a job: it keeps failing to start, or it runs without a majority. */
 import { SITE_LEVEL } from "../../level";
 import type { Finding } from "../../wire/problems";
-import type { Campaign } from "../campaign";
 import { textOf } from "../data";
+import type { Campaign } from "../job/campaign";
+import type { LoneCampaign } from "../job/lone-campaign";
 import { firstWaiter } from "../job/waiters";
-import type { LoneCampaign } from "../lone-campaign";
 import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { indexOfSource, keepSource, type ProblemSource, sourcesOf } from "./sources";

@@ -2,8 +2,8 @@
 import { HIGHEST_LEVEL, SITE_LEVEL } from "../../level";
 import { type Finding, PROBLEMS, RECENT_FAILURE_MS } from "../../wire/problems";
 import { PROGRAM_ENDED, PROGRAM_ERROR } from "../../wire/records";
-import type { Campaign } from "../campaign";
-import type { LoneCampaign } from "../lone-campaign";
+import type { Campaign } from "../job/campaign";
+import type { LoneCampaign } from "../job/lone-campaign";
 import { noteNodeFaults } from "../member/node-faults";
 import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";

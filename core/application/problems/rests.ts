@@ -4,8 +4,8 @@
  */
 import { EXCLUDING, waiterPrefix } from "../../client/keys";
 import { ENDLESS_REST, type Finding } from "../../wire/problems";
-import type { Campaign } from "../campaign";
 import { textOf } from "../data";
+import type { Campaign } from "../job/campaign";
 import type { Outputs, RestingOutput } from "../job/output";
 import { firstWaiter } from "../job/waiters";
 import type { Runtime } from "../runtime";

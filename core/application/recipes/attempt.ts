@@ -8,7 +8,7 @@
  */
 import { noteOf, noteText } from "../../client/keys";
 import { bytesOf } from "../../client/recipes/names";
-import type { Lease } from "../lease";
+import type { Lease } from "../job/lease";
 import type { Activity } from "../runtime";
 import { OUTLASTING, Wait } from "../waiting";
 import { letterOf } from "./backoff";

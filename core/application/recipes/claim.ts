@@ -4,7 +4,7 @@ import { bytesOf, keyOf, nextKey } from "../../client/recipes/names";
 import { TARGET_LEASE, TARGET_MOD_REVISION, TARGET_VALUE } from "../../program";
 import { NO_SPACE } from "../../reasons";
 import { type CallOptions, checkCall, checkOptions, type Data, keyFrom, valueFrom } from "../data";
-import type { Lease } from "../lease";
+import type { Lease } from "../job/lease";
 import { Draft } from "../transaction";
 import type { Entry } from "../view";
 import { ignoring, Wait } from "../waiting";

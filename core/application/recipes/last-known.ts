@@ -9,7 +9,7 @@ import { BackgroundRequest } from "../background-request";
 import { Cluster } from "../cluster";
 import { type AsBytes, bytesFrom, checkOptions, checkRange, type Data, keyFrom, valueAs } from "../data";
 import { guarded } from "../errors";
-import { SECONDS_MAX, SECONDS_MIN } from "../lease";
+import { SECONDS_MAX, SECONDS_MIN } from "../job/lease";
 import { SavedKeys } from "../member/saved-keys";
 import type { Activity, Runtime } from "../runtime";
 

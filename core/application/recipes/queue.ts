@@ -24,7 +24,7 @@ import {
 	withoutIndex,
 } from "../data";
 import { TTL_SECONDS_MAX } from "../expiry";
-import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "../lease";
+import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "../job/lease";
 import { AsideItems } from "../problems/aside";
 import { indexOfSource, keepSource } from "../problems/sources";
 import { rejecting } from "../promised";

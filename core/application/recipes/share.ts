@@ -6,15 +6,15 @@
  *   fuse/r000000000033 = 10   waits
  *
  * Older waiters can only leave the queue or lower their amounts, so an outdated copy of the store never underestimates
- * what is in use (../campaign.ts).
+ * what is in use (../job/campaign.ts).
  */
 import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
 import { isSharing, SHARING } from "../../client/keys";
 import { DONE } from "../../reasons";
-import { Campaign, checkCampaign, type Job, LEAD_OPTIONS, type LeadOptions } from "../campaign";
 import { Cluster } from "../cluster";
 import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../data";
+import { Campaign, checkCampaign, type Job, LEAD_OPTIONS, type LeadOptions } from "../job/campaign";
 import { Place } from "../job/place";
 import type { Runtime } from "../runtime";
 import type { Entry } from "../view";

@@ -3,8 +3,9 @@
  * failover. The pin switches on only when that key allows it, and takes the start of its minimum off time from that
  * key. The output also counts its running time and its starts.
  */
-import type { Campaign } from "../campaign";
+
 import type { OutputDriver } from "../host";
+import type { Campaign } from "../job/campaign";
 import { type OutputRecord, type Outputs, RestingOutput } from "../job/output";
 import type { OutputState } from "./value";
 import type { RecordWriter } from "./writer";

@@ -14,7 +14,7 @@
  *    (430d), so a delayed "off" cannot be applied once the next version exists. A missing record keeps no pin low, so a
  *    record is never created as "off" (430e).
  * 2. A board writes "off" only while its pin is low. The write is applied only while that board is first in the queue
- *    (431), or the queue is empty (431b). All earlier holders have stopped by then (../campaign.ts).
+ *    (431), or the queue is empty (431b). All earlier holders have stopped by then (../job/campaign.ts).
  * 3. A waiter (a board in the job's queue) enrols in the record to promise that it follows these rules. Waiters enrol
  *    in queue order (432), and join only at the queue's end. So all up to one queue position, `enrolled`, are enrolled.
  *
@@ -30,9 +30,9 @@
  */
 import { bytesOf } from "../../client/recipes/names";
 import type { Finding } from "../../wire/problems";
-import type { Campaign } from "../campaign";
 import { Cluster } from "../cluster";
 import { keyFrom, textOf } from "../data";
+import type { Campaign } from "../job/campaign";
 import type { OutputMaker, OutputRecord, Outputs } from "../job/output";
 import { Place } from "../job/place";
 import type { Activity, Runtime } from "../runtime";

@@ -2,9 +2,9 @@
 import { Cluster } from "../../../core/application/cluster";
 import type { ClusterOptions } from "../../../core/application/options";
 
-export type { Job, Leadership, LeadOptions } from "../../../core/application/campaign";
 export type { CallOptions, Data } from "../../../core/application/data";
 export { ClusterError } from "../../../core/application/errors";
+export type { Job, Leadership, LeadOptions } from "../../../core/application/job/campaign";
 export type { Output, OutputOptions } from "../../../core/application/job/output";
 export type { ClusterOptions, ConsoleCommand } from "../../../core/application/options";
 export type { Transaction } from "../../../core/application/transaction";

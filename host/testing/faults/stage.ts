@@ -1,5 +1,5 @@
 /** One run of `tryFaults`: lets time pass under the workload, checks the goal, and keeps the timeline. */
-import { LEASE_SECONDS } from "../../../core/application/lease";
+import { LEASE_SECONDS } from "../../../core/application/job/lease";
 import { Random } from "../../../sim/random";
 import { type Bench, type Board, NoCluster } from "../board";
 import { ask, type Boards, type BoardsOptions, type Rule } from "../boards";

@@ -7,7 +7,7 @@ import { hostname } from "node:os";
 import { type Caller, Calls, type Request } from "../../../core/application/calls";
 import { CLOSED, ClusterError } from "../../../core/application/errors";
 import type { Host, Remote } from "../../../core/application/host";
-import { Lease } from "../../../core/application/lease";
+import { Lease } from "../../../core/application/job/lease";
 import { Runtime } from "../../../core/application/runtime";
 import { COMMAND_OVERHEAD_BYTES } from "../../../core/client/limits";
 import { U48_MAX } from "../../../core/command";

@@ -1,6 +1,6 @@
 /** Rest times, and jobs that run without a majority. test/site has both under random faults. */
 import assert from "node:assert/strict";
-import type { LeadOptions } from "../../../core/application/campaign";
+import type { LeadOptions } from "../../../core/application/job/campaign";
 import { faultContact, share } from "../../../core/application/recipes/all";
 import { withPins } from "./pins";
 import { elected, type Plant, type Station } from "./plant";

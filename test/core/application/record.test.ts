@@ -1,6 +1,6 @@
 /** The rules of core/application/record/record.ts. test/site has the record under random faults. */
 import assert from "node:assert/strict";
-import type { LeadOptions } from "../../../core/application/campaign";
+import type { LeadOptions } from "../../../core/application/job/campaign";
 import { ownProblems } from "../../../core/application/problems/own";
 import { outputRecord, share } from "../../../core/application/recipes/all";
 import { recordOf, recordText } from "../../../core/application/record/value";

@@ -1,6 +1,6 @@
 /** A renewal uses the time until its deadline, and costs nothing more while all is well or no leader answers. */
 import assert from "node:assert/strict";
-import { Lease } from "../../../core/application/lease";
+import { Lease } from "../../../core/application/job/lease";
 import type { Runtime } from "../../../core/application/runtime";
 import { LEADER } from "../../../core/raft/data/role";
 import { OPERATION_GET, OPERATION_KEEP_ALIVE } from "../../../core/wire/client-messages";

@@ -1,6 +1,6 @@
 /** How soon the job of a dead board moves: exact leases, and a Raft leader that holds no job. */
 import assert from "node:assert/strict";
-import type { LeadOptions } from "../../../core/application/campaign";
+import type { LeadOptions } from "../../../core/application/job/campaign";
 import { Configuration } from "../../../core/configuration";
 import { OPENINGS_LEVEL, SHORT_LEASES_LEVEL } from "../../../core/level";
 import { NO_CALL } from "../../../core/raft/data/proposals";

@@ -1,7 +1,7 @@
 /** The outputs of a job, on simulated boards. */
 import assert from "node:assert/strict";
-import type { Job } from "../../../core/application/campaign";
 import type { Cluster } from "../../../core/application/cluster";
+import type { Job } from "../../../core/application/job/campaign";
 import type { Output } from "../../../core/application/job/output";
 import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";

@@ -55,9 +55,9 @@
 import { OPERATIONS_LEVEL } from "../../../level";
 import { CALLBACK_START } from "../../../text/thrown";
 import type { Finding } from "../../../wire/problems";
-import { Campaign } from "../../campaign";
 import { checkRange, textOf } from "../../data";
 import { guarded } from "../../errors";
+import { Campaign } from "../../job/campaign";
 import { levelOf } from "../../member/roster";
 import { noteLasting } from "../../problems/lasting";
 import { keepSource } from "../../problems/sources";

@@ -2,9 +2,10 @@
  * Divides a budget, such as the current of a shared fuse, fairly among boards. Each board's allocation changes over
  * time. campaign.ts explains why the devices that the boards control never draw more than the total.
  */
-import { checkCampaign, type Job } from "../../campaign";
+
 import { Cluster } from "../../cluster";
 import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../../data";
+import { checkCampaign, type Job } from "../../job/campaign";
 import { FairCampaign } from "./campaign";
 import { checkLeast, limitsOf, usedOf } from "./limits";
 import { totalKey } from "./totals";

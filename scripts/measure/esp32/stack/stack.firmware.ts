@@ -2,8 +2,9 @@
  * Leads the ESP32's firmware and a user's program through their deepest calls, and prints the peak of the machine stack in
  * each stage. The size of the flash chooses the profile.
  */
-import type { Leadership } from "../../../../core/application/campaign";
+
 import { Cluster } from "../../../../core/application/cluster";
+import type { Leadership } from "../../../../core/application/job/campaign";
 import { Command, DELETE_RANGE, PUT, REGISTER } from "../../../../core/command";
 import { PROFILE_A, PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../../core/limits";
 import { NO_CALL } from "../../../../core/raft/data/proposals";

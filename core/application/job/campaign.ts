@@ -1,6 +1,6 @@
 /**
  * One board's part in `Cluster.lead`: it starts and stops the job. The boards that compete for a job form a queue
- * (job/place.ts). A board holds the job while both of these are true:
+ * (place.ts). A board holds the job while both of these are true:
  *
  * 1. By the board's own clock, its lease is still alive (lease.ts).
  * 2. The board's view of the store has the board's key, and no older key of the queue.
@@ -12,17 +12,17 @@
  * A subclass with its own `turn` may also run the job without these conditions, and then without a fencing token
  * (lone-campaign.ts).
  */
-import { WAITER_BYTES } from "../client/keys";
-import type { Limits } from "../limits";
-import { CALLBACK_START, CALLBACK_STOP } from "../text/thrown";
-import type { Finding } from "../wire/problems";
-import { doubled } from "./background-request";
-import { checkRange } from "./data";
-import { CLOSED, ClusterError, guarded } from "./errors";
-import { type Output, type OutputOptions, Outputs } from "./job/output";
-import type { Place } from "./job/place";
+import { WAITER_BYTES } from "../../client/keys";
+import type { Limits } from "../../limits";
+import { CALLBACK_START, CALLBACK_STOP } from "../../text/thrown";
+import type { Finding } from "../../wire/problems";
+import { doubled } from "../background-request";
+import { checkRange } from "../data";
+import { CLOSED, ClusterError, guarded } from "../errors";
+import type { Activity, Runtime } from "../runtime";
 import { EXACT_SECONDS_MIN, LEASE_SECONDS, SECONDS_MAX, SECONDS_MIN } from "./lease";
-import type { Activity, Runtime } from "./runtime";
+import { type Output, type OutputOptions, Outputs } from "./output";
+import type { Place } from "./place";
 
 /**
  * After a failed `onStart`, the board stays out of the job's queue for a backoff that doubles with each further

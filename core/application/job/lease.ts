@@ -10,16 +10,16 @@
  *
  * core/replica/kv/lease-clock.ts argues why this is safe.
  */
-import type { Call } from "../client/call";
-import type { Client } from "../client/client";
-import { grant, revoke } from "../client/store-calls";
-import { TIMEOUT_MS } from "../client/timing";
-import { GRANT, REVOKE } from "../command";
-import { DONE, LEASE_NOT_FOUND } from "../reasons";
-import { KEEP_ALIVE_EXACT, KEEP_ALIVE_HOLDER, OPERATION_KEEP_ALIVE } from "../wire/client-messages";
-import { BackgroundRequest } from "./background-request";
-import { isPassing } from "./errors";
-import type { Activity, Runtime } from "./runtime";
+import type { Call } from "../../client/call";
+import type { Client } from "../../client/client";
+import { grant, revoke } from "../../client/store-calls";
+import { TIMEOUT_MS } from "../../client/timing";
+import { GRANT, REVOKE } from "../../command";
+import { DONE, LEASE_NOT_FOUND } from "../../reasons";
+import { KEEP_ALIVE_EXACT, KEEP_ALIVE_HOLDER, OPERATION_KEEP_ALIVE } from "../../wire/client-messages";
+import { BackgroundRequest } from "../background-request";
+import { isPassing } from "../errors";
+import type { Activity, Runtime } from "../runtime";
 
 /** The board stops relying on a lease this long before the cluster may end it, because its main loop may run late. */
 const MARGIN_MS = 1000;

@@ -11,12 +11,12 @@
  * keep running the job until the dead board's lease must have expired. By then the first living board of the queue
  * holds the job, without having stopped.
  */
-import { DONE } from "../reasons";
+import { DONE } from "../../reasons";
+import { DRIFT } from "../expiry";
+import type { Runtime } from "../runtime";
 import { Campaign, type LeadOptions } from "./campaign";
-import { DRIFT } from "./expiry";
-import type { Place } from "./job/place";
 import { LEASE_SECONDS } from "./lease";
-import type { Runtime } from "./runtime";
+import type { Place } from "./place";
 
 /** The time allowed for the next board in the job's queue to take over after the holder's lease has expired. */
 const HANDOVER_MS = 1500;
