@@ -169,9 +169,20 @@ const AT_LEVEL_6: readonly Step[] = [
 ];
 
 const GOSSIP = Buffer.from("+1 ALARM küche\n");
+
+function reportAs(incarnation: number, operation: number, report: Uint8Array): Step[1] {
+	return (client) => {
+		const question = client.question(operation, 1).withFirst(report, 0, report.length);
+		return client.ask(1, question.withSecond(Uint8Array.of(0, incarnation), 0, 2));
+	};
+}
+
 const AT_LEVEL_7: readonly Step[] = [
 	["gossip", (client) => client.ask(1, client.question(wire.OPERATION_GOSSIP, 1).withFirst(GOSSIP, 0, GOSSIP.length))],
 	["problems after gossip", (client) => client.ask(1, client.question(wire.OPERATION_PROBLEMS, 1))],
+	["problems of an incarnation", reportAs(1, wire.OPERATION_PROBLEMS, REPORT)],
+	["gossip of an incarnation", reportAs(1, wire.OPERATION_GOSSIP, GOSSIP)],
+	["problems of another incarnation", reportAs(2, wire.OPERATION_PROBLEMS, REPORT)],
 ];
 
 /** The refusal says that the leader has accepted no copy of the write. */
