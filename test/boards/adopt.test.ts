@@ -116,7 +116,7 @@ describe("balsa adopt on blank emulated boards", () => {
 		await pumpRuns();
 		const before = pumpEvents();
 		const joins = FIRST.map((id) => count(id, /^joined the network/m));
-		const [off, on] = commandsIn("docs/radio.md", "net router");
+		const [off, on] = commandsIn("docs/network.md", "net router");
 		await balsa(off);
 		await launcher.until(() => FIRST.every((id) => count(id, /^left the network/m) > 0));
 		await pause(OUTAGE_MS);

@@ -40,7 +40,10 @@ describe("five boards of de8e51d", () => {
 
 	it("serve every key after the migration, take new writes, and count the old release's datagrams", async () => {
 		const data = join(folder, "new");
-		const [migrate] = commandsIn("docs/migration.md", "migrate", { "build/cluster-old": old, "build/cluster": data });
+		const [migrate] = commandsIn("docs/internals/migration.md", "migrate", {
+			"build/cluster-old": old,
+			"build/cluster": data,
+		});
 		const { code, error } = await runCommand(migrate);
 		assert.equal(code, 0, error);
 		cluster = await startLocalCluster(await firmware(), { folder: data });
