@@ -37,7 +37,7 @@ export function sourceHash(paths: readonly string[], root = ROOT): string {
 	return hash.digest("hex").slice(0, 12);
 }
 
-export function seedOf(hash: string): number {
+function seedOf(hash: string): number {
 	return 1 + (Number.parseInt(hash, 16) % FIRST_SEED_MAX);
 }
 

@@ -78,7 +78,7 @@ export function readCovered(readers: Readers, output: string): { covered: Covere
 	return { covered, lacking: units.filter((unit, at) => !(unit in covered) || (at === 0 && covered[unit] === 0)) };
 }
 
-export function sumOf(all: readonly Covered[]): Covered {
+function sumOf(all: readonly Covered[]): Covered {
 	const sums: Record<string, number> = {};
 	for (const [unit, amount] of all.flatMap(Object.entries)) sums[unit] = (sums[unit] ?? 0) + amount;
 	return sums;

@@ -1,4 +1,4 @@
-/** `npm run check -- long`: runs the long checks that have not passed with the present source. */
+/** `npm run check -- long`: runs long checks, and records their results. */
 import { availableParallelism } from "node:os";
 import { Argument } from "commander";
 import { EXIT_NO_SDK } from "../../../host/build/moddable/build";
@@ -6,40 +6,44 @@ import { findSdk } from "../../../host/build/moddable/installed";
 import { ROOT } from "../../../host/paths";
 import { endingCode, onEnding } from "../../../host/system/ending";
 import { npmCommand } from "../../../host/terminal/npm-command";
-import { type Planned, plan, portionsOf } from "./plan";
-import { PAGE, stateOf, writePage } from "./record";
+import { firstSeedOf, SIMULATED_BOARDS } from "../source-hash";
+import { choose, dueOf, NAMES, openOf } from "./choice";
+import { inWords } from "./covered";
+import { DATA, readResults, versionOf } from "./record";
 import { minutesOf, runChecks } from "./run";
-import { LONG_CHECKS } from "./table";
+import { LARGE_ROWS, type LongCheck } from "./table";
 
-const NAMES = LONG_CHECKS.map(({ name }) => name);
 const program = npmCommand(
 	"check -- long",
-	`Runs the long checks whose source has changed since their last pass, and writes the results into ${PAGE}.`,
+	`Runs the long checks that have not passed since the last release, and writes the results into ${DATA}.`,
 )
-	.addArgument(
-		new Argument("[names...]", "run only these checks; without --large, even if they have passed").choices(NAMES),
-	)
+	.addArgument(new Argument("[names...]", "run only these checks, even if they have passed").choices(NAMES))
 	.option("--large", "begin or continue the large run for a release, which is recorded in portions")
-	.option("--list", "only print the state, the hash of the source and the command of each check")
+	.option("--list", "only print the last result of each check")
 	.parse();
-const options = program.opts<{ large?: boolean; list?: boolean }>();
+const { large: isLarge = false, list } = program.opts<{ large?: boolean; list?: boolean }>();
 const names = program.args;
-const chosen = LONG_CHECKS.filter(({ name }) => names.length === 0 || names.includes(name));
-const LARGE_NAMES = LONG_CHECKS.filter(({ large }) => large).map(({ name }) => name);
-if (options.large && names.some((name) => !LARGE_NAMES.includes(name)))
-	program.error(`error: the large run has only these checks: ${LARGE_NAMES.join(", ")}`);
+if (isLarge && names.some((name) => !(name in LARGE_ROWS)))
+	program.error(`error: the large run has only these checks: ${Object.keys(LARGE_ROWS).join(", ")}`);
 
-const planChosen = () => (options.large ? plan(chosen, ROOT).flatMap(portionsOf) : plan(chosen, ROOT));
-const isOpen = (check: Planned) => stateOf(check, ROOT) !== "passed";
+function lastResultOf({ name }: LongCheck): string {
+	const result = readResults(ROOT)[name];
+	if (result === undefined) return "not run";
+	const { commit, covered, state, version } = result;
+	return `${state} for ${version}, ${commit}${state === "passed" ? `: ${inWords(covered)}` : ""}`;
+}
 
-function printStates(checks: readonly Planned[]): void {
+function printResults(): void {
+	const rows = choose(names, isLarge);
 	const width = Math.max(...NAMES.map(({ length }) => length));
-	for (const check of checks)
-		console.log(`${check.title.padEnd(width)}  ${stateOf(check, ROOT).padEnd(6)}  ${check.hash}  ${check.command}`);
-	const open = checks.filter(isOpen);
-	const noun = options.large ? "portions" : "checks";
-	console.log(`${checks.length - open.length} of ${checks.length} ${noun} have passed with the present source.`);
-	if (open.length > 0) console.log(`The others take about ${minutesOf(open, 2)} minutes on two cores.`);
+	for (const [row, checks] of rows) {
+		console.log(`${row}, about ${minutesOf(checks, 1)} min`);
+		for (const check of checks) console.log(`  ${check.name.padEnd(width)}  ${lastResultOf(check)}`);
+	}
+	const open = rows.flatMap(([, checks]) => openOf(checks, ROOT));
+	const version = versionOf(ROOT);
+	if (open.length === 0) console.log(`All of these have passed for ${version}. To run a check again, give its name.`);
+	else console.log(`Those that have not passed for ${version} take about ${minutesOf(open, 2)} min on two cores.`);
 }
 
 /** @returns the exit code */
@@ -48,19 +52,18 @@ async function run(): Promise<number> {
 	const { signal } = stop;
 	onEnding((name) => stop.abort(endingCode(name)));
 	process.stdout.on("error", () => stop.abort(1));
-	// A merge may have left the page behind the data.
-	writePage(ROOT);
+	const due = dueOf(names, isLarge, ROOT);
 	const hasSdk = findSdk() !== undefined;
-	const due = planChosen().filter((check) => (names.length > 0 && !options.large) || isOpen(check));
-	await runChecks(due, { root: ROOT, jobs: availableParallelism(), hasSdk, signal, say: console.log });
+	const skipped = due.filter(({ needsSdk }) => needsSdk && !hasSdk);
+	const seed = firstSeedOf(SIMULATED_BOARDS);
+	const setting = { root: ROOT, jobs: availableParallelism(), seed, hasSdk, signal, say: console.log };
+	const passed = await runChecks(due, setting);
 	if (signal.aborted) return signal.reason;
-	// The source may have changed during these hours.
-	const checks = planChosen();
-	printStates(checks);
-	const open = checks.filter(isOpen);
-	if (open.length === 0) return 0;
-	return open.every(({ needsSdk }) => needsSdk && !hasSdk) ? EXIT_NO_SDK : 1;
+	printResults();
+	if (passed + skipped.length < due.length) return 1;
+	// `long sim-xs` needs no SDK, although its row has a check that does.
+	return skipped.some(({ name }) => names.length === 0 || names.includes(name)) ? EXIT_NO_SDK : 0;
 }
 
-if (options.list) printStates(planChosen());
+if (list) printResults();
 else process.exitCode = await run();

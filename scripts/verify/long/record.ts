@@ -1,15 +1,25 @@
-/** Keeps the results in a data file, and the page in step with that file. */
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+/** Keeps the last result of each long check. A result names its commit, so it stays true when the code changes. */
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { commitOf } from "../sim/evidence";
 import type { Covered } from "./covered";
-import { withResults } from "./page";
-import type { Planned } from "./plan";
-import { type Result, type Results, withPortion } from "./results";
 
-export const PAGE = "docs/evidence.md";
-/** It is in docs/ because that folder is part of no check's source. */
 export const DATA = "docs/evidence.json";
+
+export interface Result {
+	readonly command: string;
+	readonly state: "passed" | "failed";
+	/** The version in package.json, which is that of the coming release. */
+	readonly version: string;
+	/** In words, as `commitOf` gives it. */
+	readonly commit: string;
+	readonly covered: Covered;
+	/** The seed of a failure, with which the check runs again until it passes. */
+	readonly failedSeed?: number;
+}
+
+/** By the names of the checks. */
+type Results = Readonly<Record<string, Result | undefined>>;
 
 export function readResults(root: string): Results {
 	try {
@@ -19,30 +29,27 @@ export function readResults(root: string): Results {
 	}
 }
 
-/** A check is stale if it has not run with the present source and command. */
-export function stateOf({ command, hash, name, portions }: Planned, root: string): Result["state"] | "stale" {
-	const { large, short } = readResults(root);
-	const known = portions ? (large[name] ?? []).flatMap(({ results }) => results) : [short[name]];
-	return known.filter((result) => result?.hash === hash && result.command === command).at(-1)?.state ?? "stale";
-}
-
-/** An interruption must not leave half a file. */
-function replaceFile(path: string, text: string): void {
-	writeFileSync(`${path}.tmp`, text);
+export function record(name: string, result: Result, root: string): void {
+	const path = join(root, DATA);
+	// An interruption must not leave half a file.
+	writeFileSync(`${path}.tmp`, `${JSON.stringify({ ...readResults(root), [name]: result }, null, "\t")}\n`);
 	renameSync(`${path}.tmp`, path);
 }
 
-export function writePage(root: string): void {
-	const path = join(root, PAGE);
-	replaceFile(path, withResults(readFileSync(path, "utf8"), readResults(root)));
+export function versionOf(root: string): string {
+	return JSON.parse(readFileSync(join(root, "package.json"), "utf8")).version;
 }
 
-export function record(check: Planned, state: Result["state"], covered: Covered, root: string): void {
-	const { command, hash, name, portions, sources } = check;
-	const result = { command, state, hash, commit: commitOf(sources, root), covered };
-	const results = readResults(root);
-	if (portions) results.large[name] = withPortion(results.large[name] ?? [], portions, result);
-	else results.short[name] = result;
-	replaceFile(join(root, DATA), `${JSON.stringify(results, null, "\t")}\n`);
-	writePage(root);
+/**
+ * @param since a commit in words, from the start of a check
+ * @returns that commit or the present one in words, and whether anything but the docs differs from it
+ */
+export function commitOf(root: string, since?: string): string {
+	if (!existsSync(join(root, ".git"))) return "outside git";
+	if (since?.endsWith(" with changes")) return since;
+	const git = (...words: string[]) => execFileSync("git", words, { cwd: root, encoding: "utf8" }).trim();
+	const commit = since?.split(" ")[1] ?? git("rev-parse", "--short=8", "HEAD");
+	const source = ["--", ":!docs", ":!*.md"];
+	const changes = git("diff", "--name-only", commit, ...source) + git("status", "--porcelain", ...source);
+	return `commit ${commit}${changes === "" ? "" : " with changes"}`;
 }

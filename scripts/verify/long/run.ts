@@ -1,22 +1,23 @@
 /** Runs long checks, and records each result as soon as it is known. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { sourceHash } from "../source-hash";
 import { inWords, readCovered } from "./covered";
-import type { Planned } from "./plan";
-import { record } from "./record";
+import { commitOf, readResults, record, versionOf } from "./record";
+import type { LongCheck } from "./table";
 
 /** The time that a stopped check gets to end its boards and to remove their files. */
 const GRACE_MS = 5000;
 const POLL_MS = 50;
 
-export interface Setting {
+interface Setting {
 	readonly root: string;
 	/** How many checks that only compute run at the same time. */
 	readonly jobs: number;
+	/** Where the checks begin that take a seed. */
+	readonly seed: number;
 	readonly hasSdk: boolean;
 	readonly signal: AbortSignal;
 	readonly say: (line: string) => void;
@@ -50,42 +51,52 @@ async function passes(command: string, log: string, { root, signal }: Setting): 
 	return code === 0;
 }
 
-function isUnchanged({ hash, sources }: Planned, root: string): boolean {
-	return sources.every((path) => existsSync(join(root, path))) && sourceHash(sources, root) === hash;
-}
-
-/** @returns what has become of the check */
-async function runOne(check: Planned, setting: Setting): Promise<string> {
+/** @returns true if the check has passed */
+async function runOne({ name, readers, ...check }: LongCheck, setting: Setting): Promise<boolean> {
 	const { hasSdk, root, say, signal } = setting;
-	if (check.needsSdk && !hasSdk) return "not run, because $MODDABLE names no Moddable SDK";
-	if (!isUnchanged(check, root)) return "not run, because its source has changed since this command began";
-	say(`${check.title}: ${check.command}`);
-	const log = `build/evidence/${check.title}.log`;
-	const startMs = Date.now();
-	const state = (await passes(check.command, join(root, log), setting)) ? "passed" : "failed";
-	if (signal.aborted) return "stopped";
-	if (!isUnchanged(check, root)) return `${state}, but does not count, because its source has changed meanwhile`;
-	const { covered, lacking } = readCovered(check.readers, readFileSync(join(root, log), "utf8"));
-	if (state === "passed" && lacking.length > 0) {
-		record(check, "failed", covered, root);
-		return `failed, because its output reports no ${lacking.join(" and no ")}; compare ${log} with scripts/verify/long/covered.ts`;
+	if (check.needsSdk && !hasSdk) {
+		say(`${name}: not run, because $MODDABLE names no Moddable SDK`);
+		return false;
 	}
-	record(check, state, covered, root);
-	const outcome = state === "passed" ? `passed with ${inWords(covered)}` : state;
-	return `${outcome} after ${((Date.now() - startMs) / 60_000).toFixed(1)} minutes; see ${log}`;
+	// A fix changes the seed, which would skip the case that has failed.
+	const seed = readResults(root)[name]?.failedSeed ?? setting.seed;
+	const command = check.command(seed);
+	say(`${name}: ${command}`);
+	const log = `build/evidence/${name}.log`;
+	const [startMs, startCommit] = [Date.now(), commitOf(root)];
+	const hasEndedWell = await passes(command, join(root, log), setting);
+	if (signal.aborted) return false;
+
+	const { covered, lacking } = readCovered(readers, readFileSync(join(root, log), "utf8"));
+	const hasPassed = hasEndedWell && lacking.length === 0;
+	const state = hasPassed ? { state: "passed" as const } : { state: "failed" as const, failedSeed: seed };
+	record(name, { command, ...state, version: versionOf(root), commit: commitOf(root, startCommit), covered }, root);
+	if (hasEndedWell && !hasPassed)
+		say(`${name}: its output reports no ${lacking.join(" and no ")}; compare it with scripts/verify/long/covered.ts`);
+	const outcome = hasPassed ? `passed with ${inWords(covered)}` : "failed";
+	say(`${name}: ${outcome} after ${((Date.now() - startMs) / 60_000).toFixed(1)} minutes; see ${log}`);
+	return hasPassed;
 }
 
-export async function runChecks(checks: readonly Planned[], setting: Setting): Promise<void> {
-	const work = async (queue: Planned[]) => {
-		for (let check = queue.shift(); check !== undefined && !setting.signal.aborted; check = queue.shift())
-			setting.say(`${check.title}: ${await runOne(check, setting).catch(String)}`);
+/** @returns how many of the checks have passed */
+export async function runChecks(checks: readonly LongCheck[], setting: Setting): Promise<number> {
+	let passed = 0;
+	const work = async (queue: LongCheck[]) => {
+		for (let check = queue.shift(); check !== undefined && !setting.signal.aborted; check = queue.shift()) {
+			try {
+				if (await runOne(check, setting)) passed++;
+			} catch (error) {
+				setting.say(`${check.name}: ${error}`);
+			}
+		}
 	};
 	// The longest begin first, so that none of them runs alone at the end.
 	const computing = checks.filter(({ isTimed }) => !isTimed).sort((a, b) => b.minutes - a.minutes);
 	await Promise.all(Array.from({ length: setting.jobs }, () => work(computing)));
 	await work(checks.filter(({ isTimed }) => isTimed));
+	return passed;
 }
 
-export function minutesOf(checks: readonly Pick<Planned, "isTimed" | "minutes">[], jobs: number): number {
+export function minutesOf(checks: readonly LongCheck[], jobs: number): number {
 	return Math.ceil(checks.reduce((sum, { isTimed, minutes }) => sum + minutes / (isTimed ? 1 : jobs), 0));
 }

@@ -4,7 +4,7 @@
  */
 import { execFileSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { ROOT } from "../../../host/paths";
 import { SIMULATOR } from "../source-hash";
 import type { Outcome } from "./sweep";
@@ -43,13 +43,6 @@ export function readVersion(): Version {
 		sources: trees.map((tree) => tree.slice(0, 12)).join("+"),
 		isDirty: git("status", "--porcelain", "--", ...SIMULATOR) !== "",
 	};
-}
-
-/** @returns the commit in words, and whether these paths differ from it */
-export function commitOf(paths: readonly string[], root: string): string {
-	if (!existsSync(join(root, ".git"))) return "outside git";
-	const isDirty = git("-C", root, "status", "--porcelain", "--", ...paths) !== "";
-	return `commit ${git("-C", root, "rev-parse", "--short=8", "HEAD")}${isDirty ? " with changes" : ""}`;
 }
 
 /** @returns whether `commit` is `since` or a later commit */

@@ -1,98 +1,131 @@
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ROOT } from "../../../host/paths";
 import { duration, HOUR_MS } from "../../../host/testing/faults/duration";
+import { dueOf, NAMES, openOf } from "../../../scripts/verify/long/choice";
 import { each, inWords, readCovered, readersOf } from "../../../scripts/verify/long/covered";
-import { withResults } from "../../../scripts/verify/long/page";
-import { type Planned, plan, portionsOf } from "../../../scripts/verify/long/plan";
-import { DATA, PAGE, readResults, stateOf } from "../../../scripts/verify/long/record";
+import { DATA, readResults, record } from "../../../scripts/verify/long/record";
 import { minutesOf, runChecks } from "../../../scripts/verify/long/run";
-import { LONG_CHECKS, type LongCheck } from "../../../scripts/verify/long/table";
+import { LARGE_ROWS, type LongCheck, ROWS, UNLISTED } from "../../../scripts/verify/long/table";
 import { sumLines } from "../../../scripts/verify/sim/print";
 import { NO_SUMS } from "../../../scripts/verify/sim/totals";
+import { page, rowsOf } from "../../docs/references";
+
+const RELEASED_NAMES = `site site-comparison pumps pumps-sick pumps-failing takeover cold-room fuse router router-faults
+	bugs moddable releases adoptions sim sim-hints sim-engines sim-coverage sim-clocks explore mutants fuzz power-cuts
+	retries histories oracle chaos chaos-small soak rolling updates updates-small attack page sim-xs sim-xs-sdk xtensa
+	translator-mutants`.split(/\s+/);
+
+const namesOf = (checks: readonly LongCheck[]) => checks.map(({ name }) => name);
 
 describe("npm run check -- long", () => {
 	let root: string;
 	const write = (path: string, text: string) => writeFileSync(join(root, path), text);
 	const read = (path: string) => readFileSync(join(root, path), "utf8");
-	const states = (checks: LongCheck[]) => plan(checks, root).map((one) => stateOf(one, root));
+	const states = () => ["a", "b"].map((name) => readResults(root)[name]?.state);
+	const due = (names: string[], isLarge = false) => namesOf(dueOf(names, isLarge, root));
 
 	function check(name: "a" | "b", line: string, more: Partial<LongCheck> = {}): LongCheck {
 		const command = (seed: number) => `echo 1200 seeds; ${line.replace("SEED", `${seed}`)}`;
-		return { name, minutes: 1, sources: [`${name}.ts`], command, readers: { seeds: each("^# seeds") }, ...more };
+		return { name, minutes: 1, command, readers: { seeds: each("^# seeds") }, ...more };
 	}
 
-	const run = (checks: LongCheck[], signal?: AbortSignal) => runPlanned(plan(checks, root), signal);
-
-	async function runPlanned(checks: Planned[], signal = new AbortController().signal): Promise<string> {
+	async function run(checks: LongCheck[], { seed = 1, signal = new AbortController().signal } = {}) {
 		const lines: string[] = [];
-		await runChecks(checks, { root, jobs: 2, hasSdk: false, signal, say: (line) => lines.push(line) });
-		return lines.join("\n");
+		const passed = await runChecks(checks, { root, jobs: 2, seed, hasSdk: false, signal, say: (l) => lines.push(l) });
+		return { passed, said: lines.join("\n") };
+	}
+
+	function recordPasses(names: string[]): void {
+		for (const name of names)
+			record(name, { command: "true", state: "passed", version: "1.0.0", commit: "outside git", covered: {} }, root);
 	}
 
 	beforeEach(() => {
 		root = mkdtempSync(join(tmpdir(), "balsa-long-"));
 		mkdirSync(join(root, "docs"));
-		const rows = "| `a` | One holds. | | not run |\n| `b` | Two holds. | | not run |\n";
-		write(PAGE, `${rows}<!-- large run -->\n<!-- end of large run -->\n`);
-		write(DATA, '{ "short": {}, "large": {} }');
-		write("a.ts", 'import "./imported";');
-		for (const path of ["b.ts", "imported.ts"]) write(path, "");
+		write(DATA, "{}");
+		write("package.json", '{ "version": "1.0.0" }');
 	});
 
 	afterEach(() => rmSync(root, { recursive: true }));
 
-	it("counts a pass until an imported file or the command changes, and then takes new seeds", async () => {
-		const checks = [check("a", "echo SEED"), check("b", "true")];
+	it("counts a pass until the next release, whatever is edited", async () => {
+		const checks = [check("a", "true")];
 		await run(checks);
-		assert.match(read(PAGE), /^\| `a` \| One holds. \| 1,200 seeds \| passed \(outside git\) \|\n/);
-		assert.deepEqual(states(checks), ["passed", "passed"]);
-		assert.deepEqual(states([check("b", "true --longer")]), ["stale"]);
-		const seed = read("build/evidence/a.log");
-		write("imported.ts", "1;");
-		assert.deepEqual(states(checks), ["stale", "passed"]);
-		await run(checks);
-		assert.notEqual(read("build/evidence/a.log"), seed);
+		assert.deepEqual(readResults(root).a?.covered, { seeds: 1200 });
+		write("a.ts", "1;");
+		assert.deepEqual(openOf(checks, root), []);
+		write("package.json", '{ "version": "1.1.0" }');
+		assert.deepEqual(openOf(checks, root), checks);
+	});
+
+	it("names the commit at a check's start, and says if the source differed from it (needs git)", async () => {
+		const git = "git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false";
+		const commit = `${git} add . && ${git} commit -qm test`;
+		const shell = (line: string) => execFileSync("sh", ["-c", line], { cwd: root, encoding: "utf8" }).trim();
+		write(".gitignore", "build");
+		shell(`git init -q && ${commit}`);
+		const cases = [
+			[`touch README.md && ${commit}`, ""],
+			[`touch a.ts && ${commit}`, " with changes"],
+			["touch b.ts", " with changes"],
+			["rm b.ts", " with changes"],
+			["true", ""],
+		];
+		for (const [line, mark] of cases) {
+			const head = shell("git rev-parse --short=8 HEAD");
+			assert.equal((await run([check("a", line)])).passed, 1, line);
+			assert.equal(readResults(root).a?.commit, `commit ${head}${mark}`, line);
+		}
 	});
 
 	it("replaces a pass by a failure, and goes on with the other checks", async () => {
 		const checks = [check("a", "mkdir once"), check("b", "true", { isTimed: true })];
 		await run(checks.slice(0, 1));
-		await run(checks);
-		assert.deepEqual(states(checks), ["failed", "passed"]);
+		assert.equal((await run(checks)).passed, 1);
+		assert.deepEqual(states(), ["failed", "passed"]);
+		assert.deepEqual(namesOf(openOf(checks, root)), ["a"]);
 	});
 
-	it("records nothing without the SDK, or if the source changes during the run", async () => {
-		const page = read(PAGE);
-		const said = await run([check("a", "echo 1 > a.ts"), check("b", "true", { needsSdk: true })]);
-		assert.match(said, /a: passed, but does not count/);
-		assert.match(said, /b: not run/);
-		assert.equal(read(PAGE), page);
+	it("repeats the seed of a failure until it passes", async () => {
+		const checks = [check("a", "test -e fixed && echo SEED")];
+		const seeds: (string | undefined)[] = [];
+		for (const seed of [1, 2, 3, 4]) {
+			if (seed === 3) write("fixed", "");
+			await run(checks, { seed });
+			seeds.push(readResults(root).a?.command.at(-1));
+		}
+		assert.deepEqual(seeds, ["1", "1", "1", "4"]);
+	});
+
+	it("records nothing without the SDK", async () => {
+		assert.match((await run([check("a", "true", { needsSdk: true })])).said, /a: not run/);
+		assert.deepEqual(readResults(root), {});
 	});
 
 	it("keeps the finished checks when it is stopped, and leaves no process", async () => {
 		const line = "trap 'wait; exit 0' TERM; sh -c 'echo $$ > new; mv new pid; exec sleep 60' & wait";
-		const checks = [check("a", "true"), check("b", line, { isTimed: true })];
 		const stop = new AbortController();
-		const running = run(checks, stop.signal);
+		const running = run([check("a", "true"), check("b", line, { isTimed: true })], { signal: stop.signal });
 		while (!existsSync(join(root, "pid"))) await sleep(10);
 		stop.abort();
 		await running;
 		assert.throws(() => process.kill(Number(read("pid")), 0), /ESRCH/);
-		assert.deepEqual(states(checks), ["passed", "stale"]);
+		assert.deepEqual(states(), ["passed", undefined]);
 	});
 
 	it("fails a check that does not say what it has covered, or has covered nothing", async () => {
-		const said = await run([
+		const { said } = await run([
 			check("a", "", { command: () => "true" }),
 			check("b", "", { command: () => "echo 0 seeds" }),
 		]);
-		assert.equal(said.match(/failed, because its output reports no seeds/g)?.length, 2);
-		assert.equal(read(PAGE).match(/\| \| \*\*failed\*\*/g)?.length, 2);
+		assert.equal(said.match(/its output reports no seeds/g)?.length, 2);
+		assert.deepEqual(states(), ["failed", "failed"]);
 	});
 
 	it("reads totals in any unit, and skips lines of progress", () => {
@@ -109,76 +142,44 @@ describe("npm run check -- long", () => {
 		assert.equal(words("releases", "  3 passing (1s)", "\x1b[92m \x1b[0m\x1b[32m 40 passing\x1b[0m"), "40 tests");
 	});
 
-	describe("--large", () => {
-		const command = (seed: number, seeds: number) => `echo ${seeds} seeds from ${seed}; test ! -e broken`;
-		const checks = [check("a", "true", { large: { portions: 3, seeds: 500, minutes: 1, command } })];
-		const open = () =>
-			plan(checks, root)
-				.flatMap(portionsOf)
-				.filter((portion) => stateOf(portion, root) !== "passed");
-
-		it("continues in a copy of the files, and adds the portions up", async () => {
-			await runPlanned(open().slice(1, 2));
-			assert.match(read(PAGE), /`a` is \*\*unfinished\*\* .* 1 of 3 portions .* 500 seeds/);
-			const first = root;
-			root = `${first}-copy`;
-			cpSync(first, root, { recursive: true, filter: (path) => !path.endsWith("/build") });
-			rmSync(first, { recursive: true });
-			assert.deepEqual(
-				open().map(({ title }) => title),
-				["a.1", "a.3"],
-			);
-			await runPlanned(open());
-			assert.match(read(PAGE), /`a` passed .* 3 of 3 portions .* 1,500 seeds/);
-		});
-
-		it("begins again after a change, and keeps the complete run until the next is complete", async () => {
-			await runPlanned(open());
-			write("imported.ts", "1;");
-			await run(checks);
-			await runPlanned(open().slice(0, 2));
-			write("imported.ts", "2;");
-			await runPlanned(open().slice(0, 1));
-			assert.deepEqual(read(PAGE).match(/\d of 3/g), ["3 of 3", "1 of 3"]);
-			await runPlanned(open());
-			assert.deepEqual(read(PAGE).match(/\d of 3/g), ["3 of 3"]);
-		});
-
-		it("neither counts nor forgets a failed portion", async () => {
-			write("broken", "");
-			await runPlanned(open().slice(0, 1));
-			assert.match(read(PAGE), /`a` \*\*failed\*\* .* 0 of 3 portions/);
-			rmSync(join(root, "broken"));
-			await runPlanned(open());
-			assert.match(read(PAGE), /`a` passed .* 1,500 seeds. Failed attempts: 1/);
-		});
-
-		it("has the sizes that the page gives, in seeds that the short runs do not use", () => {
-			const seedsOf = ({ command }: Planned) => {
-				const [, first, count = 1] = /--(?:seed|from) (\d+)(?: --seeds (\d+))?/.exec(command) ?? [];
-				return Array.from({ length: Number(count) }, (_, at) => Number(first) + at);
-			};
-			const large = LONG_CHECKS.filter((one) => one.large).map((one) => ({ ...one, sources: ["a.ts"] }));
-			const sizes = plan(large, root).map((one) => {
-				const short = new Set(seedsOf(one));
-				const seeds = portionsOf(one).flatMap(seedsOf);
-				return `${one.name} ${new Set(seeds.filter((seed) => !short.has(seed))).size}`;
-			});
-			assert.deepEqual(sizes, ["site 2000", "takeover 1000", "sim 10000", "sim-engines 10000", "soak 1"]);
-		});
+	it("runs each check that a release has named, even if it has passed", () => {
+		recordPasses(RELEASED_NAMES);
+		for (const name of RELEASED_NAMES) assert.ok(NAMES.includes(name) && due([name]).includes(name), name);
+		assert.deepEqual(due(["chaos", "chaos-small", "fuzz"]), ["chaos", "chaos-small", "fuzz"]);
 	});
 
-	it("has the results of the data file on its page", () => {
-		const page = readFileSync(join(ROOT, PAGE), "utf8");
-		assert.equal(page, withResults(page, readResults(ROOT)));
+	it("runs only the open checks of the rows if none is named", () => {
+		recordPasses(namesOf(Object.values(ROWS).flat()).filter((name) => name !== "fuse"));
+		assert.deepEqual(due([]), ["fuse"]);
 	});
 
-	it("lists the rows of the evidence, which are planned to take two hours", () => {
+	it("continues a large run, and begins a complete one again only if it is named", () => {
+		const portions = namesOf(LARGE_ROWS.sim);
+		recordPasses(namesOf(Object.values(LARGE_ROWS).flat()).filter((name) => name !== "sim.3"));
+		for (const names of [[], ["sim"]]) assert.deepEqual(due(names, true), ["sim.3"]);
+		recordPasses(["sim.3"]);
+		assert.deepEqual(due([], true), []);
+		assert.deepEqual(due(["sim"], true), portions);
+	});
+
+	it("has a large run of the sizes that the page gives, in seeds that the other checks do not use", () => {
+		const seedsOf = ({ command }: LongCheck) => {
+			const [, first, count = 1] = /--(?:seed|from) (\d+)(?: --seeds (\d+))?/.exec(command(1)) ?? [];
+			return Array.from({ length: Number(count) }, (_, at) => Number(first) + at);
+		};
+		const used = new Set([...Object.values(ROWS).flat(), ...UNLISTED].flatMap(seedsOf));
+		const sizes = Object.entries(LARGE_ROWS).map(
+			([name, portions]) => `${name} ${new Set(portions.flatMap(seedsOf).filter((seed) => !used.has(seed))).size}`,
+		);
+		assert.deepEqual(sizes, ["site 2000", "takeover 1000", "sim 10000", "sim-engines 10000", "soak 1"]);
+	});
+
+	it("lists the rows of the page with their minutes, which are planned to take two hours", () => {
 		const words = ["scripts/check.mjs", "long", "--list"];
 		const { stderr, stdout } = spawnSync(process.execPath, words, { cwd: ROOT, encoding: "utf8" });
-		const [ofChecks] = readFileSync(join(ROOT, PAGE), "utf8").split("### The hardware check");
-		const rows = ofChecks.match(/(?<=^\| `)[\w-]+(?=` \|)/gm) ?? [];
-		assert.deepEqual(stdout.match(/^\S+(?= +(?:passed|failed|stale) )/gm), rows, stderr || undefined);
-		assert.ok(minutesOf(LONG_CHECKS, 2) <= 120);
+		const [section] = page("evidence.md").split("\n## Long checks\n")[1].split("\n## ");
+		const rows = rowsOf(section).map((cells) => `${cells[0].replaceAll("`", "")}, about ${cells.at(-1)} min`);
+		assert.deepEqual(stdout.match(/^\S+, about .*/gm), rows, stderr || undefined);
+		assert.ok(minutesOf(Object.values(ROWS).flat(), 2) <= 120);
 	});
 });
