@@ -32,7 +32,7 @@ function mostBytesToEnd(leases: number, keys: number): number {
 }
 
 describe("profile F", () => {
-	it("has a third of its keys in a partition of 1 MiB, with the limits of docs/store.md", () => {
+	it("has a third of its keys in a partition of 1 MiB, with the limits of docs/internals/store-limits.md", () => {
 		const limits = { ...PROFILE_F, keys: 3333, liveBytes: 139_811, treeSectors: 174 };
 		const world = new World({ seed: 1, nodes: 1, limits, flashBytes: 1024 * 1024, network: CALM });
 		world.boot(world.nodes[0]);
