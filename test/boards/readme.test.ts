@@ -10,7 +10,6 @@ import { membersIn, Program } from "./program";
 
 const inReadme = blocksOf("README.md");
 const inInstall = blocksOf("docs/install.md");
-/** test/boards/install.test.ts runs the third line, which takes long. */
 const [START, STOP] = inReadme("npm start -- --app");
 
 describe("README.md and docs/install.md", () => {
