@@ -19,7 +19,7 @@ import { AMBIGUOUS_DATE, noteAt } from "./language/differences";
 import { boardScope, explainGlobals } from "./language/globals";
 import { Flash } from "./language/preloading";
 import { type Boot, enter, type LibraryName, libraryOf, on } from "./library";
-import { LooseWiring, type Mishap, type OnDevice } from "./loose-wiring";
+import { LooseWiring, type OnDevice } from "./loose-wiring";
 import { checkingEntities, type Observer, observed, observedRecipes, shortened } from "./observed";
 import type { Program } from "./program";
 import { Monitor } from "./usage/monitor";
@@ -55,6 +55,8 @@ export interface Bench {
 	readonly isClockUnset: boolean;
 	/** The chip that the project names, such as "esp32c6"; "" if it names none. */
 	readonly chipName: string;
+	/** As `Platform.isFaithful`. */
+	readonly isFaithful: boolean;
 	readonly usage: Usage;
 	readonly modules: readonly (readonly [name: string, make: (board: Board) => unknown])[];
 	readonly links: Map<Board | null, Link>;
@@ -78,7 +80,7 @@ export interface Bench {
 	onWrite(board: Board, outcome: string): void;
 	/** In a thorough test: the program is about to write. */
 	onPlace(board: Board, place: Place, timeoutMs: number): void;
-	onDevice(board: Board, ...exchange: Parameters<OnDevice>): Mishap | undefined;
+	onDevice(board: Board, ...exchange: Parameters<OnDevice>): ReturnType<OnDevice>;
 	/** A board is about to start a job. */
 	onStart(job: string): void;
 	/** A callback of the program has thrown. A real board prints that, and goes on. */
@@ -95,6 +97,12 @@ export class Board implements Connections {
 	readonly id: number;
 	/** The last thousand lines that the board has printed on its console, including those of `trace`. */
 	readonly lines: string[] = [];
+	/**
+	 * What a test with `thorough: "all"` is doing to this board's hardware, so that a rule can excuse it: a brown-out
+	 * whenever an output goes on, a device that does not answer, an analog input at an end of its range, or digital inputs
+	 * that bounce.
+	 */
+	readonly impairment: "brown-out" | "device" | "analog" | "bounce" | undefined = undefined;
 	/**
 	 * The simulated hardware.
 	 * @internal
@@ -151,6 +159,8 @@ export class Board implements Connections {
 				this.#print(`warning: ${explanation}\n`);
 				bench.usage.warn(explanation);
 			},
+			onNote: (explanation) => bench.usage.note(explanation),
+			isFaithful: bench.isFaithful,
 			onPin(pin) {
 				const note = strappingPinNote(bench.chipName, pin);
 				if (note !== "") bench.usage.note(note);
@@ -167,6 +177,11 @@ export class Board implements Connections {
 			if (++this.#boots > 1) bench.onEvent(this, "boots");
 		};
 		chip.start = (modules) => this.#start(modules);
+	}
+
+	/** @internal */
+	static wiringOf(board: Board): LooseWiring {
+		return board.#wiring;
 	}
 
 	/** Whether the board has power and is awake. The `rule` sees `false` at least once in each restart. */
@@ -235,8 +250,11 @@ export class Board implements Connections {
 		return this.#bench.program;
 	}
 
-	/** @internal */
-	get devices(): ReadonlySet<string> {
+	/**
+	 * Tests keep things of their own on a board, so a getter must not take a common name such as `devices`.
+	 * @internal
+	 */
+	get deviceNames(): ReadonlySet<string> {
 		return this.#wiring.devices;
 	}
 
@@ -275,6 +293,9 @@ export class Board implements Connections {
 
 	/** Returns the duty cycle of an output, from 0 to 1. A digital output has 0 or 1. */
 	duty(number: number): number {
+		// A serial device gets its bytes at the program's time, which `Timer.delay` puts ahead of the test's.
+		const ahead = this.#wiring.isTransmitting && this.#writes.filter(({ pin }) => pin === number).pop();
+		if (ahead) return ahead.level;
 		return (this.isOn ? this.#levels.get(number) : undefined) ?? this.#bench.restLevels.get(number) ?? 0;
 	}
 

@@ -269,6 +269,7 @@ export class Boards {
 		for (const text of lowLevel(program.path, program.files)) this.usage.note(text);
 		const bench: Bench = {
 			...firmwareOf(program, profile, options),
+			isFaithful: "thorough" in options && options.thorough === "all",
 			usage: this.usage,
 			modules: Object.entries(modules).map(([name, make]) => [name, (board: Board) => make(board, this)]),
 			links: network.links,
@@ -416,7 +417,7 @@ export class Boards {
 
 	/**
 	 * Uses the page that a board serves with `servePage`, as the owner would. Simulated time passes meanwhile.
-	 * @param changes for each entity to change first, its new value
+	 * @param changes for each entity to change first, its new value. The value "PRESS" presses a button
 	 * @returns the value that the page then shows for each entity. For an `output`, that is its state, such as "on"
 	 * @throws an `Error` with the page's words if it refuses a change, or shows no values for ten seconds
 	 */

@@ -7,14 +7,15 @@ import {
 	Wiring,
 } from "../../platform/simulated/wiring";
 
-/** What becomes of a device's answer. On a bus, it can only be lost. */
+/** What becomes of a device's answer. On I2C, it can only be lost. */
 export type Mishap = "lost" | "late" | "split" | "truncated";
 
 /**
  * Is called for each exchange with a device.
  * @param part on a serial port, a request and its reply are two calls, and only the reply can have a mishap
+ * @returns for a DS18B20, either "lost" or "shorted"
  */
-export type OnDevice = (device: string, part: "request" | "reply" | "both") => Mishap | undefined;
+export type OnDevice = (device: string, part: "request" | "reply" | "both") => Mishap | "shorted" | undefined;
 
 export const LATE_MS = 2500;
 const PIECE_MS = 30;
@@ -62,7 +63,12 @@ export class LooseWiring extends Wiring {
 	}
 
 	override oneWireSensors(pin: number): readonly (DS18B20 | null)[] {
-		return super.oneWireSensors(pin).map((one, at) => (one && this.#onDevice(atOneWire(pin, at), "both") ? null : one));
+		return super.oneWireSensors(pin).map((one, at) => {
+			if (!one) return null;
+			const mishap = this.#onDevice(atOneWire(pin, at), "both");
+			if (mishap === "shorted") return { ...one, holdsBus: true };
+			return mishap ? null : one;
+		});
 	}
 
 	override transmit(port: number, bytes: Uint8Array): void {

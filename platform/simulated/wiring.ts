@@ -30,7 +30,10 @@ export interface DS18B20 {
 	readonly celsius: number;
 	/** The 48 bits of its id between the checksum and the family. By default its position in the list, counted from 1. */
 	readonly serial?: number;
-	/** While this is true, the line is shorted to ground: each reset and each read blocks for a second, and reads zeros. */
+	/**
+	 * While this is true, the line is shorted to ground: a call blocks for a second, and reads zeros. With `thorough: "all"`
+	 * the bus then stays dead until the program makes a new one, as on a chip.
+	 */
 	readonly holdsBus?: boolean;
 }
 
@@ -64,6 +67,10 @@ export interface Platform {
 	onMistake(explanation: string): void;
 	/** Something has gone wrong that a correct program may be prepared for. */
 	onWarning?(explanation: string): void;
+	/** The program does something that may go wrong on a chip, and that must not fail a test. */
+	onNote?(explanation: string): void;
+	/** True if the devices also show those habits of a chip that could fail a test which an earlier release has passed. */
+	readonly isFaithful?: boolean;
 }
 
 /** What simulated devices see of a board. A board of `balsa/testing` has it too. */
@@ -94,6 +101,16 @@ function call(listener: () => void): void {
 	listener();
 }
 
+/** @returns why one of the sensors cannot be told from the others, or "" */
+function findBadSerial(sensors: readonly (DS18B20 | null)[]): string {
+	const serials = sensors.flatMap((sensor, at) => (sensor ? [sensor.serial ?? at + 1] : []));
+	for (const [at, serial] of serials.entries()) {
+		if (!Number.isInteger(serial)) return `has the ${typeof serial} ${serial} as its serial. Give a whole number`;
+		if (serials.indexOf(serial) < at) return `has the serial ${serial}, as another one does. Give each its own`;
+	}
+	return "";
+}
+
 export class Wiring implements Connections {
 	readonly platform: Platform;
 	/** By pin: the level from 0 to 1 that the program drives. */
@@ -107,6 +124,10 @@ export class Wiring implements Connections {
 	readonly listeners = new Set<() => void>();
 	/** How many timers and listeners only simulate hardware, and never call the program. */
 	quietTimers = 0;
+	/** Is called before the program changes the level of a plain pin. */
+	beforeChange: ((number: number) => void) | null = null;
+	/** True while a device gets bytes from a serial port. */
+	isTransmitting = false;
 	readonly #levels = new Map<number, number>();
 	readonly #volts = new Map<number, number>();
 	readonly #jobPins = new Set<number>();
@@ -127,6 +148,7 @@ export class Wiring implements Connections {
 		this.#jobPins.clear();
 		this.#receivers.clear();
 		this.quietTimers = 0;
+		this.beforeChange = null;
 		this.listeners.clear();
 	}
 
@@ -158,7 +180,15 @@ export class Wiring implements Connections {
 
 	attachOneWire(pin: number, sensors: readonly (DS18B20 | null)[]): void {
 		if (!Array.isArray(sensors)) throw new TypeError("attachOneWire takes a list, such as [{ celsius: 20 }]");
+		const bad = findBadSerial(sensors);
+		if (bad !== "") this.refuse(`a DS18B20 of attachOneWire ${bad}`);
 		this.#oneWireSensors.set(pin, sensors);
+	}
+
+	/** Throws where the devices are faithful, and is only a note elsewhere. */
+	refuse(explanation: string): void {
+		this.platform.onNote?.(explanation);
+		if (this.platform.isFaithful) throw new Error(explanation);
 	}
 
 	sendSerial(port: number, data: ArrayLike<number> | string): void {
@@ -179,6 +209,11 @@ export class Wiring implements Connections {
 		return this.#volts.get(number) ?? 0;
 	}
 
+	/** @returns what an analog input measures, as a share of its range. Unlike `volts`, a test's fault can change it */
+	measure(number: number, fullScaleVolts: number): number {
+		return this.volts(number) / fullScaleVolts;
+	}
+
 	duty(number: number): number {
 		return this.#outputs.get(number) ?? 0;
 	}
@@ -188,6 +223,7 @@ export class Wiring implements Connections {
 			this.platform.onMistake(
 				`pin ${number} is the output of a job; write to that output, and do not open the pin again`,
 			);
+		if (level !== this.duty(number)) this.beforeChange?.(number);
 		this.driveForJob(number, level);
 	}
 
@@ -237,6 +273,11 @@ export class Wiring implements Connections {
 	}
 
 	transmit(port: number, bytes: Uint8Array): void {
-		this.#serialDevices.get(port)?.write(bytes);
+		this.isTransmitting = true;
+		try {
+			this.#serialDevices.get(port)?.write(bytes);
+		} finally {
+			this.isTransmitting = false;
+		}
 	}
 }

@@ -57,7 +57,7 @@ export default class Analog extends Io {
 
 	read(): number {
 		this.checkOpen();
-		return Math.max(0, Math.min(Math.floor((wiring.volts(this.#pin) / this.#fullScale) * READING_MAX), READING_MAX));
+		return Math.max(0, Math.min(Math.floor(wiring.measure(this.#pin, this.#fullScale) * READING_MAX), READING_MAX));
 	}
 
 	protected onClose(): void {

@@ -1,4 +1,5 @@
 /** The SDK's module `onewire`, as its modonewire.c behaves on an ESP32. It reports no error of the bus. */
+import chip from "./chip";
 import { crcOf, MATCH_ROM, Thermometer } from "./ds18b20";
 import { checkedPin, MODES } from "./gpio";
 import { type Bytes, bytesOf } from "./io";
@@ -12,9 +13,15 @@ const RESET_MS = 0.7 + IDLE_MS;
 const SEARCH_MS = 8 * BIT_MS + 64 * (3 * BIT_MS + 2 * IDLE_MS);
 const TIMEOUT_MS = 1000;
 const READ_BYTES_MAX = 10;
+/** A program may finish its reading after a timeout, before it makes a new bus. */
+const GRACE_MS = 3000;
 
 /** By pin and serial number. A sensor goes on converting while its bus is closed. */
 const known: Record<number, Record<number, Thermometer>> = {};
+/** A bus that is not closed keeps its hardware, even if nothing refers to it. */
+const buses = { open: 0 };
+/** By id: true once `isPresent` has looked for it. */
+const sought: Record<string, boolean> = {};
 
 /** A search decides on the lowest bit first, and takes 0 before 1. */
 function bySearchOrder(one: Thermometer, other: Thermometer): number {
@@ -35,12 +42,19 @@ export default class OneWire {
 	#present: Thermometer[] = [];
 	#isHeld = false;
 	#isClosed = false;
+	/** When a call first timed out. Espressif's component then leaves its reception pending, and refuses all others. */
+	#timedOutMs: number | undefined;
 	/** The fraction of a millisecond for which the board has not been blocked yet. */
 	#owedMs = 0;
 
 	constructor(options: { readonly pin: number }) {
 		if (options.pin === undefined) throw new Error("pin missing: OneWire needs the option pin");
 		this.#pin = checkedPin(options.pin, MODES.OutputOpenDrain);
+		if (buses.open >= chip.oneWireBuses)
+			wiring.refuse(
+				`can't init pin: an ${chip.name || "ESP32"} has only ${chip.oneWireBuses} buses for 1-Wire. Close a bus before you make a new one, or let sensors share a pin`,
+			);
+		buses.open++;
 		known[this.#pin] ??= {};
 	}
 
@@ -54,12 +68,21 @@ export default class OneWire {
 
 	/** @returns true if a sensor answers */
 	reset(): boolean {
+		if (this.#timedOutMs !== undefined && wiring.platform.ticks() - this.#timedOutMs > GRACE_MS)
+			wiring.platform.onNote?.(
+				`on a chip, the 1-Wire bus at pin ${this.#pin} stays dead after a short. Close it and make a new one (docs/sensors.md#a-ds18b20)`,
+			);
+		if (this.#isDead) {
+			this.#block(0);
+			return false;
+		}
 		const sensors = wiring.oneWireSensors(this.#pin);
-		const serials = sensors.map((sensor, at) => sensor?.serial ?? at + 1);
+		const serials = sensors.map((sensor, at) => (sensor ? (sensor.serial ?? at + 1) : undefined));
 		const all = known[this.#pin];
 		this.#isHeld = sensors.some((sensor) => sensor?.holdsBus);
 		this.#block(this.#isHeld ? TIMEOUT_MS : RESET_MS);
-		for (const serial of serials) all[serial] ??= new Thermometer(serial);
+		if (this.#isHeld) this.#timedOutMs ??= wiring.platform.ticks();
+		for (const serial of serials) if (serial !== undefined) all[serial] ??= new Thermometer(serial);
 		for (const [serial, one] of Object.entries(all)) one.reset(sensors[serials.indexOf(Number(serial))] ?? undefined);
 		this.#present = Object.values(all).filter((one) => one.isPresent && !this.#isHeld);
 		return this.#present.length > 0;
@@ -68,7 +91,8 @@ export default class OneWire {
 	/** @returns one byte without a count, and otherwise a buffer */
 	read(count?: number): ArrayBuffer | number {
 		const bytes = new Uint8Array(count ?? 1);
-		this.#block(this.#isHeld ? TIMEOUT_MS : 8 * BIT_MS * bytes.length + IDLE_MS);
+		if (this.#isDead) this.#block(0);
+		else this.#block(this.#isHeld ? TIMEOUT_MS : 8 * BIT_MS * bytes.length + IDLE_MS);
 		if (bytes.length > READ_BYTES_MAX)
 			wiring.platform.onMistake(`read(${count}) reads nothing on a chip; take at most ${READ_BYTES_MAX} bytes at once`);
 		for (let at = 0; at < bytes.length && !this.#isHeld; at++)
@@ -93,12 +117,23 @@ export default class OneWire {
 
 	isPresent(id: ArrayBuffer): boolean {
 		const wanted = romOf(id).join();
+		// modonewire.c never frees the iterator of this search. One call for each sensor does no harm.
+		if (sought[wanted])
+			wiring.platform.onNote?.(
+				"each isPresent of the 1-Wire bus loses memory on a chip, until the heap is gone. Read the sensor and check the checksum instead",
+			);
+		sought[wanted] = true;
 		return this.#searchUntil(wanted).pop()?.join() === wanted;
 	}
 
 	close(): void {
 		this.#block(0);
+		if (!this.#isClosed) buses.open--;
 		this.#isClosed = true;
+	}
+
+	get #isDead(): boolean {
+		return this.#timedOutMs !== undefined && wiring.platform.isFaithful === true;
 	}
 
 	#searchUntil(wanted: string): Uint8Array[] {

@@ -44,7 +44,7 @@ async function tryDevice(trials: Trials, options: RunOptions, target: Target): P
 
 /** @returns the first run that fails the test */
 export async function tryDevices(trials: Trials, { options, stage: first }: Outcome): Promise<Outcome | undefined> {
-	const all = new Set(first.boards.network.boards.flatMap(({ devices }) => [...devices]));
+	const all = new Set(first.boards.network.boards.flatMap(({ deviceNames }) => [...deviceNames]));
 	const common = { cycleMs: Math.min(cycleMsOf(first), CYCLE_MS_MAX), goal: options.goal, mustPoll: true };
 	trials.tried.devices = all.size;
 	for (const device of all) {

@@ -78,7 +78,7 @@ export class FailingDevice implements Sequel {
 	/** The faults that find most come first, because the time may run out if the program seldom asks the device. */
 	#steps(stage: Stage): (() => Promise<void>)[] {
 		const { cycleMs, device, gapMs } = this.#target;
-		const all = () => stage.boards.network.boards.filter(({ devices }) => devices.has(device));
+		const all = () => stage.boards.network.boards.filter(({ deviceNames }) => deviceNames.has(device));
 		const rank = (board: Board) => 2 * Number(this.#askers.has(board)) + Number(board.jobs.size > 0);
 		const one = () =>
 			all()
