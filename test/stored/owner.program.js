@@ -7,5 +7,5 @@ import boot from "test";
 import Timer from "timer";
 
 export default function main() {
-	return boot({ Cluster, recipes: { ...recipes, sendAlerts, servePage }, Timer });
+	return boot({ Cluster, recipes: { ...recipes, sendAlerts, servePage, Timer }, Timer });
 }

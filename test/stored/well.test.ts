@@ -136,11 +136,11 @@ for (const golden of Golden.having("well.json"))
 			const boards = await startSpare(undefined, AT_LEVEL_6);
 			const [first, second, third] = boards.all;
 			// A response may get new words.
-			const lacks = async ([request, old]: typeof order) => {
-				const words = await askCable(boards, request);
+			const lacks = async ([request, old]: typeof order, asked = boards) => {
+				const words = await askCable(asked, request);
 				return old.filter((word) => !words.includes(word));
 			};
-			assert.deepEqual(await lacks(channel), []);
+			assert.deepEqual(await lacks(channel, (await startOwner(AT_LEVEL_6)).boards), []);
 			for (const board of [second, third]) board.cutPower();
 			assert.deepEqual(await lacks(order), ["taken 3"]);
 			first.chip.hearFrame(second.chip.mac, Buffer.from(taken, "hex"));

@@ -1,0 +1,107 @@
+/** Today's boards go on from what make-night.ts has stored with a release. */
+import assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
+import { PROGRAM_LEFT_OUT } from "../../core/wire/records";
+import { askPage } from "../../host/testing/page";
+import { fieldsOf } from "../release/surface/outputs";
+import { Golden, Scratch } from "./golden";
+import { AT_LEVEL_7, type NightTold, networksOf, SAFE_FUSE, startNight, stateAlone } from "./night";
+import { startOwner, URL_OF } from "./owner";
+import { loadBoards } from "./program";
+import { LoneMember } from "./samples";
+import { spareFrames, startSpare, withoutNonceAndTag } from "./spare-frames";
+import { eventsOf } from "./well";
+
+/** @param isCrash true if the boards keep their count of crashes, which a power cut clears */
+async function boot(golden: Golden, name: string, isCrash = false) {
+	// With the seed of make-night.ts, a boot would draw the nonce of a session that the store still has.
+	const { boards, posts, site } = await startNight(2);
+	loadBoards(golden, name, site);
+	for (const board of boards.all) isCrash ? board.chip.crash() : board.powerOn();
+	await boards.advance(15_000);
+	const news = () => posts.filter(({ code, reminder }) => code && !reminder);
+	return { board: site.board(2), boards, news, site };
+}
+
+for (const golden of Golden.having("night.json"))
+	describe(`what a site at level 7 stored with ${golden.name}`, () => {
+		const scratch = new Scratch();
+		const told = golden.json<NightTold>("night.json");
+		const [token] = told.tokens;
+
+		it("posts a new alarm to the URL that the boards had sealed again, and no old one", async () => {
+			const { boards, news, site } = await boot(golden, "night");
+			await site.run(2, ({ cluster }) => cluster.put("alarm/gate", "open"));
+			await boards.advance(60_000);
+			const begun = news().filter(({ state }) => state === "begun");
+			assert.deepEqual(
+				begun.map(({ name, url }) => [name, url]),
+				[["gate", URL_OF.problems]],
+			);
+		});
+
+		it("repeats the post that had no answer, and charges it to the daily limit", async () => {
+			const paidMs = (memo?: string) => JSON.parse(`${memo}`)[0][0];
+			const { 1: before } = golden.json<Record<number, { alertsMemo: string }>>("unanswered-settings.json");
+			const { boards, news, site } = await boot(golden, "unanswered");
+			await boards.advance(60_000);
+			assert.ok(news().some(({ name }) => name === "cellar"));
+			// Two posts, of ten minutes each.
+			assert.ok(paidMs(site.board(1).chip.nvs.get("alertsMemo")) >= paidMs(before.alertsMemo) + 1_200_000);
+		});
+
+		it("keeps the events of all boards, and the end without a text", async () => {
+			const events = eventsOf((await boot(golden, "night")).board);
+			const wanted = told.events.filter(({ board, code }) => board === 0 || code === "STALE_LOAD");
+			const kept = wanted.filter((old) => events.some((one) => isDeepStrictEqual(one, { ...one, ...old })));
+			assert.deepEqual([kept, kept.length], [wanted, 6]);
+		});
+
+		it("has the page's fields, also without a majority", async () => {
+			const { board, boards } = await boot(golden, "night");
+			const state = JSON.parse((await askPage(boards, board, "GET /state", { token })).text);
+			const today = fieldsOf({ state, stateAlone: await stateAlone(boards, token) }, "");
+			for (const field of fieldsOf({ state: told.state, stateAlone: told.stateAlone }, ""))
+				assert.ok(today.includes(field), field);
+		});
+
+		it("knows which of two passwords is in use", async () => {
+			assert.equal(networksOf((await boot(golden, "night")).board), told.networks);
+		});
+
+		it("backs off after two tries of its program, unless a person has made the change", async () => {
+			const staysLeftOut = async (name: string) => {
+				const { board, boards } = await boot(golden, name, true);
+				if (name === "left-out") await boards.wait(board.cluster.put("speed", "3"));
+				await boards.advance(100_000);
+				return board.inside(({ host }) => host.node?.status.ports.program?.failure?.kind) === PROGRAM_LEFT_OUT;
+			};
+			assert.deepEqual([await staysLeftOut("left-out"), await staysLeftOut("changed")], [true, false]);
+		});
+
+		it("gives a replaced board no safe amount", async () => {
+			const { boards, site } = await startOwner({ ...AT_LEVEL_7, key: false });
+			loadBoards(golden, "replaced", site);
+			const amounts = new Map<number, number>();
+			for (const id of [1, 3]) {
+				const onAmount = (amount: number) => amounts.set(id, amount);
+				site.mains.set(id, ({ cluster, fairShare }) => fairShare(cluster, "fuse", { ...SAFE_FUSE, onAmount }));
+				site.board(id).powerOn();
+			}
+			await boards.advance(30_000);
+			assert.deepEqual([...amounts], [[1, 6]]);
+		});
+
+		it("refuses the late copy of a write in its log", () => {
+			scratch.write("1.flash", golden.bytes("late-copy.flash.gz"));
+			return LoneMember.run(scratch.folder, async (lone) => {
+				const { keys, revision } = await lone.content();
+				assert.deepEqual([revision, `${Buffer.from(keys[0][1], "hex")}`], [1, "shut"]);
+			});
+		});
+
+		it("writes the same probe, with its meeting channel", async () => {
+			const { probe } = await spareFrames(await startSpare(undefined, AT_LEVEL_7));
+			assert.equal(withoutNonceAndTag(probe), withoutNonceAndTag(told.probe));
+		});
+	});
