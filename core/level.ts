@@ -10,8 +10,10 @@ export const PROBLEMS_LEVEL = 5;
 export const SITE_LEVEL = 6;
 /** From this level on, a closed session refuses each of its writes that arrives late (core/store/sessions.ts). */
 export const OPERATIONS_LEVEL = 7;
+/** From this level on, members report that they are alive but unfit, and a removed member leaves the queues of jobs. */
+export const FITNESS_LEVEL = 8;
 /** The highest level that this build speaks. */
-export const HIGHEST_LEVEL = OPERATIONS_LEVEL;
+export const HIGHEST_LEVEL = FITNESS_LEVEL;
 
 /** The head of an empty array in CBOR. */
 const ARRAY = 0x80;

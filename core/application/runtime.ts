@@ -39,6 +39,8 @@ export interface Activity {
 	 * second, between two turns of the node. The method must allocate nothing while it returns undefined.
 	 */
 	problem?(): Finding | undefined;
+	/** Takes the place of `problem` in an activity that can have several at once. @returns `found` with them (findings.ts) */
+	addProblems?(found: readonly Finding[]): readonly Finding[];
 	/** @returns true if the activity drives this pin, so that nothing else may open the pin */
 	usesPin?(pin: number): boolean;
 	/** @returns this board's active problems, encoded for the network. Only problems/reporter.ts implements it */

@@ -56,7 +56,8 @@ export interface Side extends Caller {
 	/**
 	 * Tells whether this board's copy of the store is current enough for the board to renew a lease.
 	 * @returns false on a member that has not yet applied `revision`, or whose copy of the store is unavailable. A copy
-	 * that is only in the middle of applying a change counts as available
+	 * that is only in the middle of applying a change counts as available. The copy of a removed member never keeps up, so
+	 * its leases expire, and it leaves all queues
 	 */
 	keepsUp(revision: number): boolean;
 	/** @returns true if this board's copy of the store shows that the lease with this id has ended */

@@ -5,6 +5,8 @@ import { type Finding, PROBLEM_CODES } from "../wire/problems";
 
 export const NAME_BYTES_MAX = 64;
 const TEXT_BYTES_MAX = 120;
+/** Is added to the index of a code for `Finding.isWarning`. */
+const AS_WARNING = 128;
 
 /** Ends a text that was cut short. */
 export const MARK = "…";
@@ -58,7 +60,7 @@ export function encodeReport(findings: readonly Finding[], bytesMax: number, wan
 	for (let at = 0; at < names.length && end + names[at].length + 2 <= bytesMax; at++) {
 		const text = countedText(findings[at].text, Math.min(Math.floor(textRoom / (names.length - at)), TEXT_BYTES_MAX));
 		textRoom -= text[0];
-		report[end++] = PROBLEM_CODES.indexOf(findings[at].code);
+		report[end++] = PROBLEM_CODES.indexOf(findings[at].code) + (findings[at].isWarning ? AS_WARNING : 0);
 		report.set(names[at], end);
 		report.set(text, end + names[at].length);
 		end += names[at].length + text.length;
@@ -75,7 +77,9 @@ export function decodeReport(bytes: Uint8Array, offset: number, end: number): Fi
 		const name = textFrom(bytes, at + 2, bytes[at + 1]);
 		const start = textFrom(bytes, textAt, textLength);
 		const text = textLength < bytes[textAt - 1] ? cutShort(start) : start;
-		findings.push({ code: PROBLEM_CODES[bytes[at]] ?? "UNKNOWN", name, text });
+		const warning = PROBLEM_CODES[bytes[at] - AS_WARNING];
+		if (warning) findings.push({ code: warning, name, text, isWarning: true });
+		else findings.push({ code: PROBLEM_CODES[bytes[at]] ?? "UNKNOWN", name, text });
 		at = textAt + textLength;
 	}
 	return findings;

@@ -2,7 +2,7 @@
  * A member's report of its own problems (messages.cddl). Hosts read it with RECORD_PROBLEMS, and the
  * leader passes it on to the programs of the other members with OPERATION_PROBLEMS.
  */
-import { OPERATIONS_LEVEL, SITE_LEVEL } from "../level";
+import { FITNESS_LEVEL, OPERATIONS_LEVEL, SITE_LEVEL } from "../level";
 
 /**
  * An `alarm` is the program's, and a `fault` is Balsa's own. A `warning` opens no contact and stops no sign of life, but it
@@ -44,6 +44,8 @@ export const PROBLEMS = Object.freeze({
 	SITE_HELD: row(SITE_LEVEL, "signal"),
 	STALE_LOAD: row(OPERATIONS_LEVEL, "fault"),
 	NO_WIFI: row(OPERATIONS_LEVEL, "warning"),
+	JOB_FAULT: row(FITNESS_LEVEL, "fault"),
+	RESTARTS: row(FITNESS_LEVEL, "fault"),
 });
 
 export type ProblemCode = keyof typeof PROBLEMS;
@@ -76,6 +78,8 @@ export const THE_SITE = 0;
 /** A problem in its member's own report. */
 export interface Finding extends Pick<Problem, "name" | "text"> {
 	readonly code: ProblemCode;
+	/** Makes a fault a mere warning for now. It needs FITNESS_LEVEL. */
+	readonly isWarning?: true;
 }
 
 /** The text of JOB_FAILS for an output whose rest never ends. */

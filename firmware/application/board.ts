@@ -131,6 +131,7 @@ export class ApplicationBoard extends Board implements Host {
 	}
 
 	lookForProblems(): void {
+		this.crashes.reviewRestarts(this.runtime);
 		lookForProblems(this.runtime, this.crashes.reviewFailure(this.runtime));
 	}
 

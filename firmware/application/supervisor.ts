@@ -31,6 +31,7 @@ import {
 import { CALM_MS, Crashes } from "../board/crashes";
 import type { TextStore } from "../board/settings";
 import { framesOf, messageOf } from "../board/text";
+import { countRestart, reviewRestarts } from "./restarts";
 import { forgetCalls, type Load, repeatCalls } from "./standby";
 
 /** A setting: whether the member can run without the program. It is missing until a program has made its `Cluster`. */
@@ -79,6 +80,7 @@ export class Supervisor extends Crashes {
 	protected runtime: Runtime | null = null;
 	/** The part of `callbackCount` that is not the program's. */
 	private ownCallbacks: number;
+	private restarts = countRestart(this);
 
 	/** Counts this boot. Call it before the program runs, and not in a timer. */
 	constructor(platform: Platform, store: TextStore, resetReason: number) {
@@ -114,6 +116,10 @@ export class Supervisor extends Crashes {
 		if (nowMs < PROBATION_MS) return { ...failure, kind: PROGRAM_LEFT_OUT };
 		delete this.failure;
 		return undefined;
+	}
+
+	reviewRestarts(runtime: Runtime): void {
+		this.restarts = reviewRestarts(this, this.restarts, runtime);
 	}
 
 	/** Only the console runs if the member may need the program, or if leaving the program out has not helped. */

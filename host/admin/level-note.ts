@@ -1,6 +1,13 @@
 /** Reports when the cluster's level can be raised, and what the higher level brings. */
 import { COMMANDS } from "../../core/command";
-import { OPENINGS_LEVEL, OPERATIONS_LEVEL, PROBLEMS_LEVEL, SHORT_LEASES_LEVEL, SITE_LEVEL } from "../../core/level";
+import {
+	FITNESS_LEVEL,
+	OPENINGS_LEVEL,
+	OPERATIONS_LEVEL,
+	PROBLEMS_LEVEL,
+	SHORT_LEASES_LEVEL,
+	SITE_LEVEL,
+} from "../../core/level";
 import { MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import type { BalsaClient, Peer } from "../../platform/node/client/client";
 
@@ -16,7 +23,8 @@ const OTHER_GAINS: readonly Gain[] = [
 	{ level: SHORT_LEASES_LEVEL, gain: "a job can move sooner and boards share the time of day" },
 	{ level: PROBLEMS_LEVEL, gain: "each board knows the problems of the others" },
 	{ level: SITE_LEVEL, gain: "the boards report more kinds of problem" },
-	{ level: OPERATIONS_LEVEL, gain: "a closed session refuses late writes" },
+	{ level: OPERATIONS_LEVEL, gain: "alarms reach a phone in time" },
+	{ level: FITNESS_LEVEL, gain: "a board reports that it keeps restarting or cannot do its job" },
 ];
 
 type Commands = readonly { readonly level: number }[];
@@ -49,7 +57,8 @@ export async function levelNotes(
 	const above = spoken.filter(({ level }) => level > present);
 	if (above.length === 0 || present >= enough) return [];
 	const { level } = above[above.length - 1];
-	const gains = [...new Set(above.map(({ gain }) => gain))].join(" and ");
+	const all = [...new Set(above.map(({ gain }) => gain))];
+	const gains = all.slice(-2).join(" and ") + (all.length > 2 ? ", among other gains" : "");
 	return [
 		`All members speak level ${level}, at which ${gains}. Once no board needs its old image: balsa member set --level ${level} (docs/update.md)`,
 	];

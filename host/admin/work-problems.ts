@@ -24,9 +24,17 @@ function wordsOf(members: readonly number[], subject: string, detail: string): L
 			name: "JOB_FAILS",
 			text: `the job ${subject} keeps failing to start on ${who}: ${detail}. ${detail === ENDLESS_REST ? "Check the network, and give its output a record (docs/record.md)" : "Check what its onStart needs, or correct the program (docs/debugging.md)"}`,
 		},
+		JOB_FAULT: {
+			name: "JOB_FAULT",
+			text: `${who} cannot do the job ${subject}: ${detail}. Repair that, and reset the fault if the program latches it (docs/debugging.md)`,
+		},
+		RESTARTS: {
+			name: "RESTARTS",
+			text: `${who} keeps restarting without a crash: ${detail}, above all while its outputs switch on (docs/debugging.md)`,
+		},
 		JOB_WITHOUT_MAJORITY: {
 			name: "JOB_WITHOUT_MAJORITY",
-			text: `the job ${subject} runs without a majority on ${who}, so other boards may run it too. Bring back the network, or the members that are down (docs/debugging.md)`,
+			text: `the job ${subject} runs without a majority on ${who}, so any other board that asks for it may run it too. Bring back the network, or the members that are down (docs/debugging.md)`,
 		},
 		ITEMS_SET_ASIDE: {
 			name: "ITEMS_SET_ASIDE",

@@ -11,6 +11,7 @@ import { zoneNote } from "../../core/application/time/zone";
 import type { Transaction } from "../../core/application/transaction";
 import { boardOf, entityOf } from "../entities/entities";
 import { watchPiles } from "./usage/piles";
+import type { Usage } from "./usage/usage";
 import { watchWrites } from "./usage/writes";
 
 /** The timeline shows this many characters of a value. */
@@ -28,6 +29,7 @@ export interface Observer {
 	/** As `Usage.note`. */
 	onNote(text: string): void;
 	onTimeOfDay(): void;
+	readonly usage?: Usage;
 	/** A callback has thrown, or its promise was rejected. */
 	onThrown(callback: string, thrown: unknown): void;
 	/** @param leaseMs 0 when the board stops leading */

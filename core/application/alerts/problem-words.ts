@@ -16,7 +16,8 @@ export type Words = ReturnType<typeof words>;
 export const WORDS: Readonly<Record<ListedCode, Words>> = Object.freeze({
 	ALARM: words("", "alarm"),
 	JOB_FAILS: words("keeps failing to start:", "job fails to start"),
-	JOB_WITHOUT_MAJORITY: words("runs on a board that is cut off, and may run twice", "runs a job alone"),
+	JOB_FAULT: words("cannot run on a board:", "cannot do its job"),
+	JOB_WITHOUT_MAJORITY: words("runs on a board that is cut off from the others", "runs a job alone"),
 	ITEMS_SET_ASIDE: words("has work that could not be done:", "work is left undone"),
 	WRITE_REFUSED: words("cannot store its data", "cannot store data"),
 	SHARE_TOTAL: words("has a limit that is too low, or is no number", "cannot follow its limit"),
@@ -30,6 +31,7 @@ export const WORDS: Readonly<Record<ListedCode, Words>> = Object.freeze({
 		"The program has ended with an error on",
 	),
 	PROGRAM_CRASHED: words("the program has crashed:", "program has crashed", "The program has crashed on"),
+	RESTARTS: words("a board keeps restarting:", "keeps restarting", "The power keeps failing at"),
 	NO_ANSWER: words("a board does not answer", "no answer", "No answer from"),
 	PROGRAM_ERROR: words(
 		"the program has reported an error:",

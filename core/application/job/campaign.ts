@@ -13,16 +13,23 @@
  * (lone-campaign.ts).
  */
 import { WAITER_BYTES } from "../../client/keys";
+import { SITE_LEVEL } from "../../level";
 import type { Limits } from "../../limits";
 import { CALLBACK_START, CALLBACK_STOP } from "../../text/thrown";
 import type { Finding } from "../../wire/problems";
 import { doubled } from "../background-request";
 import { checkRange } from "../data";
 import { CLOSED, ClusterError, guarded } from "../errors";
+import { plus } from "../findings";
+import { levelOf } from "../member/roster";
 import type { Activity, Runtime } from "../runtime";
+import { type Failure, FailureWatch } from "./failures";
+import { Fitness } from "./fitness";
 import { EXACT_SECONDS_MIN, LEASE_SECONDS, SECONDS_MAX, SECONDS_MIN } from "./lease";
 import { type Output, type OutputOptions, Outputs } from "./output";
 import type { Place } from "./place";
+import { restProblem } from "./rests";
+import { savedFault } from "./saved-faults";
 
 /**
  * After a failed `onStart`, the board stays out of the job's queue for a backoff that doubles with each further
@@ -104,6 +111,23 @@ export interface Job extends Leadership {
 	 * pump.write(1); // The pin is high only while this board holds the job.
 	 */
 	output(pin: number, options?: OutputOptions): Output;
+	/**
+	 * Says that this board cannot do the job, for example because its sensor is dead. The board hands the job over as with
+	 * `close`, even if no other board can take it, and does not wait for it. Its outputs stay valid. A member lists the
+	 * fault as the problem `JOB_FAULT`, or as `JOB_FAILS` below cluster level 8.
+	 *
+	 * A second after the fault has ended, the board joins the end of the queue. That backoff doubles with each further fault,
+	 * up to a minute, until the board has been fit for ten minutes. The problem lasts until the backoff is over.
+	 *
+	 * A fault outlasts a restart, after which the board stays out for at least a minute. So clear it with each good reading,
+	 * or with a reset button. Closing the job and installing other firmware also end it.
+	 * @param text says what is wrong, in up to 120 bytes. `undefined` says that the board is fit
+	 * @example
+	 * const job = cluster.lead("heating");
+	 * const celsius = undefined;
+	 * job.setFault(celsius === undefined ? "no temperature" : undefined);
+	 */
+	setFault(text: string | undefined): void;
 }
 
 /**
@@ -127,14 +151,6 @@ export function checkCampaign(
 	return seconds;
 }
 
-/** The failures of a job since its last successful start. */
-export interface Failure {
-	readonly count: number;
-	/** The exception or rejection of the latest failure. */
-	readonly error: unknown;
-	readonly atMs: number;
-}
-
 export class Campaign<Own extends Place = Place> implements Activity, Job {
 	token = 0;
 	/** When the job began to run on this board; 0 while it does not run. */
@@ -152,11 +168,17 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	private pauseMs = 0;
 	/** The job's pins. To save RAM, the field is created with the first output. */
 	declare outputs?: Outputs;
+	/** To save RAM, the field is created with the first fault or watchdog. */
+	declare fitness?: Fitness;
+	/** It exists only while the job has a `failure`. */
+	declare private failureWatch?: FailureWatch | undefined;
 
 	constructor(runtime: Runtime, place: Own, options: Partial<LeadOptions>) {
 		this.runtime = runtime;
 		this.place = place;
 		this.options = options;
+		const saved = savedFault(runtime.host, place.name);
+		if (saved !== undefined) this.fitness = new Fitness(runtime, place, saved);
 	}
 
 	get name(): Uint8Array {
@@ -184,11 +206,41 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		return this.startedMs > 0;
 	}
 
+	/** True while a fault, or the backoff after it, keeps this board from the job. */
+	protected get isBarred(): boolean {
+		return this.fitness?.isBarred === true && this.isOpen;
+	}
+
+	addProblems(found: readonly Finding[]): readonly Finding[] {
+		const { fitness, outputs } = this;
+		const unfit = fitness && this.isOpen ? fitness.problem() : undefined;
+		const endless = outputs && levelOf(this.runtime.host) >= SITE_LEVEL ? restProblem(this, outputs) : undefined;
+		const failing = this.failure ? this.failureProblem(this.failure) : undefined;
+		const own = unfit || endless || failing ? plus(plus(plus(found, unfit), endless), failing) : found;
+		return plus(own, this.problem());
+	}
+
 	problem(): Finding | undefined {
 		return this.place.problem();
 	}
 
-	output(pin: number, options = {}): Output {
+	protected failureProblem(failure: Failure): Finding | undefined {
+		this.failureWatch ??= new FailureWatch(this.runtime, this.name);
+		return this.failureWatch.problem(failure, this.startedMs);
+	}
+
+	setFault(text: string | undefined): void {
+		if (text === null || typeof text === "boolean")
+			throw new TypeError("the text of a fault must be a string, or undefined to clear the fault");
+		if (!this.isOpen || (text === undefined && !this.fitness)) return;
+		this.fitness ??= new Fitness(this.runtime, this.place);
+		// Convert an error to text. Throwing instead would crash the program just when the fault is needed.
+		if (!this.fitness.set(text === undefined ? text : String(text) || "fault", this.outputs)) return;
+		if (this.isBarred) this.giveUp();
+		this.runtime.host.wake();
+	}
+
+	output(pin: number, options: OutputOptions = {}): Output {
 		const { activities } = this.runtime;
 		if (!this.isOpen && !this.outputs?.find(pin)) throw new ClusterError(CLOSED, "output");
 		if (!this.outputs) {
@@ -200,7 +252,11 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 			throw new Error(`pin ${pin} is an output of another job; close that job first, or choose another pin`);
 		if (user) throw new Error(`pin ${pin} is a fault contact; choose another pin`);
 		const owner = activities.find((one): one is Campaign => one instanceof Campaign && !!one.outputs?.find(pin));
-		const output = this.outputs.open(pin, options);
+		const output = this.outputs.open(pin, options, this.fitness?.wasStalled);
+		if (options.watchdogMs !== undefined) {
+			this.fitness ??= new Fitness(this.runtime, this.place);
+			this.runtime.host.wake();
+		}
 		if (owner !== this) owner?.outputs?.forget(pin);
 		return output;
 	}
@@ -210,13 +266,15 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	}
 
 	close(): void {
+		this.fitness?.close();
 		this.place.close();
 		this.resign();
 	}
 
 	turn(nowMs: number): number {
 		this.place.look();
-		return this.run(nowMs, this.place.firstUntilMs, false);
+		const dueMs = this.run(nowMs, this.place.firstUntilMs, false);
+		return this.fitness && this.isOpen ? Math.min(dueMs, this.fitness.dueMs) : dueMs;
 	}
 
 	/**
@@ -226,15 +284,18 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	 * @returns the latest time at which to call this method again, or Infinity
 	 */
 	protected run(nowMs: number, untilMs: number, needsNoToken: boolean): number {
-		const { place } = this;
+		const { fitness, place } = this;
 		this.untilMs = untilMs;
+		if (fitness && this.isOpen) fitness.look(nowMs, this.outputs);
+		const isBarred = fitness !== undefined && this.isBarred;
+		if (isBarred) this.giveUp();
 		if (nowMs >= untilMs || this.outputs?.extend(untilMs) === false) this.lose();
 		if (nowMs < this.stopsByMs) return this.stopsByMs;
 		if (this.stopsByMs !== 0) this.endStop();
-		if (place.isLeaving) return place.withdraw(nowMs, this.pauseMs, needsNoToken);
+		if (place.isLeaving) return isBarred ? place.stayOut(nowMs) : place.withdraw(nowMs, this.pauseMs, needsNoToken);
 		const token = this.tokenAt(nowMs);
 		if (this.isRunning) this.setToken(token);
-		else if (nowMs < untilMs && (token > 0 || (needsNoToken && this.isWilling(nowMs)))) {
+		else if (nowMs < untilMs && !isBarred && (token > 0 || (needsNoToken && this.isWilling(nowMs)))) {
 			this.start(token, nowMs);
 			this.announce(token);
 		}
@@ -275,8 +336,13 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	}
 
 	protected succeed(): void {
-		if (this.failure) this.failure = undefined;
+		if (this.failure) this.failure = this.failureWatch = undefined;
 		this.pauseMs = 0;
+	}
+
+	/** Hands the job over because of a fault. It is called in each turn while the board is barred. */
+	protected giveUp(): void {
+		if (!this.place.hasResigned) this.resign();
 	}
 
 	private lose(): void {
@@ -295,7 +361,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		this.startedMs = Math.max(1, nowMs);
 		this.setToken(token);
 		if (this.outputs) {
-			// Drive the pins only from the next pass of the main loop on, so that `onStart` and the program's watch callbacks
+			// Drive the pins only from the next turn on, so that `onStart` and the program's watch callbacks
 			// can first replace outdated output values.
 			this.outputs.begin(this.untilMs, token > 0);
 			this.runtime.host.wake();

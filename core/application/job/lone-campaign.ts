@@ -12,7 +12,10 @@
  * holds the job, without having stopped.
  */
 import { DONE } from "../../reasons";
+import type { Finding } from "../../wire/problems";
+import { textOf } from "../data";
 import { DRIFT } from "../expiry";
+import { plus } from "../findings";
 import type { Runtime } from "../runtime";
 import { Campaign, type LeadOptions } from "./campaign";
 import { LEASE_SECONDS } from "./lease";
@@ -27,7 +30,7 @@ export class LoneCampaign extends Campaign {
 	/**
 	 * True while the board may run the job without a fencing token, because it lacks a majority or did until recently.
 	 */
-	isAlone = false;
+	private isAlone = false;
 	private readonly afterMs: number;
 	/** When this board is last known to have reached a cluster majority. `allowManyHoldersAfterMs` counts from then. */
 	private majorityMs: number;
@@ -40,6 +43,12 @@ export class LoneCampaign extends Campaign {
 		// Count from when the board lost its leader, so that calling `lead` again does not restart the wait of
 		// `allowManyHoldersAfterMs`.
 		this.majorityMs = Math.min(runtime.nowMs, runtime.calls.link.leaderlessSinceMs ?? Infinity);
+	}
+
+	override addProblems(found: readonly Finding[]): readonly Finding[] {
+		if (!this.isAlone || this.startedMs === 0 || this.token > 0) return super.addProblems(found);
+		const text = "other boards may run the job too";
+		return super.addProblems(plus(found, { code: "JOB_WITHOUT_MAJORITY", name: textOf(this.name), text }));
 	}
 
 	override turn(nowMs: number): number {

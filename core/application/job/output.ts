@@ -21,6 +21,12 @@ export interface OutputOptions {
 	 * number of starts in that record.
 	 */
 	readonly record?: OutputRecord;
+	/**
+	 * If the program does not call `write` for this many milliseconds, from 1000 on, the pin goes off and the board has a fault
+	 * at the job until the next `write` (see `Job.setFault`). Standby boards are watched too, so write on every board. The
+	 * first `write` is due this long after the pin was opened.
+	 */
+	readonly watchdogMs?: number;
 }
 
 /** An output pin's state, running hours and number of starts, as stored in the cluster. `outputRecord` returns it. */
@@ -55,13 +61,25 @@ export interface Output {
 	write(level: number | boolean): void;
 	/** True while this board holds the job, and the option `restMs` keeps the pin off. */
 	readonly isResting?: boolean;
+	/** True while the pin really is on, so that the machine should run. Compare it with a contact for run feedback. */
+	readonly isOn: boolean;
 }
+
+/** An erase of the flash can hold the program up for much of a second. */
+const WATCHDOG_MS_MIN = 1000;
 
 class JobOutput implements Output {
 	readonly pin: number;
 	readonly offLevel: number;
 	isWanted = false;
+	/** When the watchdog expires; Infinity without a watchdog. */
+	fedUntilMs = Infinity;
+	declare watchdogMs?: number;
+	/** True if a `write` has come after the watchdog had expired, and the job has not noticed that yet. */
+	declare wasLate?: boolean;
 	declare readonly record?: OutputRecord;
+	/** When the pin switches off by itself unless it is driven again; 0 once it has been switched off. */
+	protected onUntilMs = 0;
 	protected readonly outputs: Outputs;
 
 	constructor(outputs: Outputs, pin: number, offLevel: number) {
@@ -76,7 +94,21 @@ class JobOutput implements Output {
 		if (typeof level !== "number" && typeof level !== "boolean")
 			throw new TypeError(`the level of pin ${this.pin} must be 0, 1, false or true, and not of type ${typeof level}`);
 		this.isWanted = Boolean(level);
+		if (this.fedUntilMs !== Infinity) this.feed();
 		this.outputs.apply(this);
+	}
+
+	private feed(): void {
+		const { host, nowMs } = this.outputs.runtime;
+		if (nowMs >= this.fedUntilMs) {
+			this.wasLate = true;
+			host.wake();
+		}
+		this.fedUntilMs = nowMs + (this.watchdogMs as number);
+	}
+
+	get isOn(): boolean {
+		return this.outputs.runtime.nowMs < this.onUntilMs;
 	}
 
 	get restMs(): number {
@@ -92,16 +124,11 @@ class JobOutput implements Output {
 		return this.outputs.untilMs !== 0 && this.outputs.runtime.nowMs < this.restedMs;
 	}
 
-	/** True if the pin is switched on. Meaningful only while this board runs the pin's job. */
-	get isDriven(): boolean {
-		return this.isWanted;
-	}
-
 	/** Starts the minimum off time, if the output has one. */
 	rest(): void {}
 
 	cut(driver: OutputDriver): void {
-		driver.drive(this.pin, 0);
+		this.setPin(driver, 0);
 	}
 
 	/**
@@ -109,7 +136,14 @@ class JobOutput implements Output {
 	 * @returns false if this call is too late: the pin's previous switch-off deadline has already passed
 	 */
 	drive(driver: OutputDriver, untilMs: number): boolean {
-		return driver.drive(this.pin, this.isWanted ? untilMs : 0);
+		return this.setPin(driver, this.isWanted ? untilMs : 0);
+	}
+
+	protected setPin(driver: OutputDriver, untilMs: number): boolean {
+		const deadlineMs = Math.min(untilMs, this.fedUntilMs);
+		const isInTime = driver.drive(this.pin, deadlineMs);
+		this.onUntilMs = isInTime ? deadlineMs : 0;
+		return isInTime;
 	}
 }
 
@@ -120,7 +154,7 @@ class JobOutput implements Output {
 export class RestingOutput extends JobOutput {
 	private readonly lengthMs: number;
 	protected endMs = 0;
-	protected isOn = false;
+	protected isDriven = false;
 
 	constructor(outputs: Outputs, pin: number, offLevel: number, restMs: number) {
 		super(outputs, pin, offLevel);
@@ -136,10 +170,6 @@ export class RestingOutput extends JobOutput {
 		return this.endMs;
 	}
 
-	override get isDriven(): boolean {
-		return this.isOn;
-	}
-
 	/** Whether the pin may switch on once its minimum off time is over. A subclass overrides it to add conditions. */
 	protected get mayStart(): boolean {
 		return true;
@@ -151,13 +181,13 @@ export class RestingOutput extends JobOutput {
 	}
 
 	override rest(): void {
-		this.isOn = false;
+		this.isDriven = false;
 		this.endMs = this.restEndMs(this.outputs.runtime.nowMs);
 	}
 
 	override cut(driver: OutputDriver): void {
 		super.cut(driver);
-		if (this.isOn) this.rest();
+		if (this.isDriven) this.rest();
 	}
 
 	override drive(driver: OutputDriver, untilMs: number): boolean {
@@ -169,11 +199,11 @@ export class RestingOutput extends JobOutput {
 	 * `super.drive`, because the build cannot optimize a method that uses `super`.
 	 */
 	protected driveIfRested(driver: OutputDriver, untilMs: number): boolean {
-		const wasOn = this.isOn;
+		const wasOn = this.isDriven;
 		if (this.endMs !== 0 && this.outputs.runtime.nowMs >= this.restedMs) this.endMs = 0;
-		this.isOn = this.isWanted && this.endMs === 0 && (wasOn || this.mayStart);
-		const isInTime = driver.drive(this.pin, this.isOn ? untilMs : 0);
-		if (wasOn && !this.isOn) this.rest();
+		this.isDriven = this.isWanted && this.endMs === 0 && (wasOn || this.mayStart);
+		const isInTime = this.setPin(driver, this.isDriven ? untilMs : 0);
+		if (wasOn && !this.isDriven) this.rest();
 		return isInTime;
 	}
 }
@@ -202,6 +232,25 @@ export class Outputs {
 		return firstMs;
 	}
 
+	/** When the first watchdog expires. */
+	get fedUntilMs(): number {
+		let firstMs = Infinity;
+		for (let at = 0; at < this.all.length; at++) firstMs = Math.min(firstMs, this.all[at].fedUntilMs);
+		return firstMs;
+	}
+
+	/** @returns a pin whose watchdog is expired, or has been since the last call; -1 if there is none */
+	stalledPin(nowMs: number): number {
+		let pin = -1;
+		for (let at = 0; at < this.all.length; at++) {
+			const output = this.all[at];
+			if (output.fedUntilMs === Infinity) continue;
+			if (nowMs >= output.fedUntilMs || output.wasLate) pin = output.pin;
+			output.wasLate = false;
+		}
+		return pin;
+	}
+
 	/**
 	 * Enables the outputs when the job starts.
 	 * @param takesOver true if another board may have had the outputs on until now, so that their minimum off times start
@@ -218,24 +267,34 @@ export class Outputs {
 
 	/**
 	 * Opens a pin as an output. A pin that is already open stays as it is, so a program may open it in each `onStart`.
+	 * @param isStalled true if a watchdog begins expired
 	 */
-	open(pin: number, options: OutputOptions): Output {
+	open(pin: number, options: OutputOptions, isStalled = false): Output {
 		if (!(Number.isInteger(pin) && pin >= 0)) throw new TypeError("output needs the number of a pin, such as 4");
-		checkOptions(options, { activeLow: "boolean", restMs: "number", record: "object" });
-		const { activeLow, restMs = 0 } = options;
+		checkOptions(options, { activeLow: "boolean", restMs: "number", record: "object", watchdogMs: "number" });
+		const { activeLow, restMs = 0, watchdogMs } = options;
 		const record = options.record as OutputMaker | undefined;
 		if (record && !record.makeOutput) throw new TypeError("the option record must come from outputRecord");
 		checkRange(restMs, "restMs", 0, WEEK_MS);
+		if (watchdogMs !== undefined) checkRange(watchdogMs, "watchdogMs", WATCHDOG_MS_MIN, WEEK_MS);
 		const offLevel = activeLow ? 1 : 0;
 		const known = this.find(pin);
-		if (known?.offLevel === offLevel && known.restMs === restMs && known.record === record) return known;
 		if (known) {
-			const option = known.offLevel !== offLevel ? "activeLow" : known.restMs !== restMs ? "restMs" : "record";
-			throw new Error(`pin ${pin} is open already with another ${option}; give the same option each time`);
+			const other =
+				(known.offLevel !== offLevel && "activeLow") ||
+				(known.restMs !== restMs && "restMs") ||
+				(known.record !== record && "record") ||
+				(known.watchdogMs !== watchdogMs && "watchdogMs");
+			if (other) throw new Error(`pin ${pin} is open already with another ${other}; give the same option each time`);
+			return known;
 		}
 		this.driver.open(pin, offLevel);
 		const Kind = restMs > 0 ? RestingOutput : JobOutput;
 		const output = record?.makeOutput(this, pin, offLevel, restMs) ?? new Kind(this, pin, offLevel, restMs);
+		if (watchdogMs !== undefined) {
+			output.watchdogMs = watchdogMs;
+			output.fedUntilMs = isStalled ? 0 : this.runtime.nowMs + watchdogMs;
+		}
 		this.all.push(output);
 		return output;
 	}

@@ -145,6 +145,18 @@ export class Place extends BackgroundRequest {
 		return this.state === WAITING;
 	}
 
+	get hasResigned(): boolean {
+		return this.state >= RESIGNED;
+	}
+
+	/** True if this board has a leader, and sees another board in the queue that would do the whole job in its place. */
+	get hasStandby(): boolean {
+		if (this.kind !== EXCLUDING || !this.runtime.calls.link.hasLeader) return false;
+		for (const { lease } of waitersIn(this.runtime.view(this.name), this.name, EXCLUDING))
+			if (lease !== this.lease.id) return true;
+		return false;
+	}
+
 	get isLeaving(): boolean {
 		return this.state === LEAVING;
 	}
@@ -211,6 +223,11 @@ export class Place extends BackgroundRequest {
 		this.state = WAITING;
 		this.dueMs = nowMs + pauseMs;
 		return this.dueMs;
+	}
+
+	/** As `withdraw`, but the board does not join the queue again. */
+	stayOut(nowMs: number): number {
+		return this.hasKey ? this.attempt(nowMs) : Infinity;
 	}
 
 	private get followedKind(): string {

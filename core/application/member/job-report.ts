@@ -15,7 +15,7 @@
 import { spelledLease } from "../../client/keys";
 
 export const JOB_WELL = 0;
-/** `onStart` has failed, and has not succeeded since. */
+/** `onStart` has failed, and has not succeeded since, or the watchdog of an output has expired. */
 export const JOB_FAILED = 1;
 /**
  * A job's `onStart` has failed, but that does not count against a firmware update: the job has `keepOnError`, or the
@@ -42,7 +42,13 @@ interface Job {
 	readonly key: Uint8Array;
 	readonly options: { readonly keepOnError?: boolean };
 	readonly startedMs: number;
-	readonly failure?: { readonly error: unknown; readonly atMs: number };
+	readonly failure?: Failure;
+	readonly fitness?: { readonly stall: Failure | undefined };
+}
+
+interface Failure {
+	readonly error: unknown;
+	readonly atMs: number;
 }
 
 function isJob(activity: object): activity is Job {
@@ -54,7 +60,8 @@ function isOutage(thrown: unknown): boolean {
 	return name === "ClusterError" && (isPassing || INTERRUPTIONS.includes(code));
 }
 
-function failureOf({ failure, options }: Job): number {
+function failureOf({ failure, fitness, options }: Job): number {
+	if (fitness?.stall) return JOB_FAILED;
 	if (!failure) return JOB_WELL;
 	const { error } = failure;
 	return options.keepOnError || isOutage(error) || isOutage(Object(error).cause) ? JOB_EXCUSED : JOB_FAILED;
@@ -74,7 +81,8 @@ export function jobReport(activities: readonly object[], nowMs: number): number[
 	let room = ERRORS_LENGTH_MAX;
 	for (const job of activities) {
 		if (!isJob(job) || report.length >= INTEGERS_MAX) continue;
-		const { failure, key, name, startedMs } = job;
+		const { key, name, startedMs } = job;
+		const failure = job.fitness?.stall ?? job.failure;
 		const kind = failureOf(job);
 		const error = kind === JOB_FAILED ? textOf(failure?.error).slice(0, room) : "";
 		room -= error.length;

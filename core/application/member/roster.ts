@@ -3,6 +3,8 @@
  * (which features are enabled).
  */
 import { NOBODY } from "../../configuration";
+import { FITNESS_LEVEL } from "../../level";
+import { isMemberAt } from "../../raft/rules/peers";
 import { PAGE_BYTES } from "../../replica/calls/responder";
 import type { Keys } from "../../secure/keys";
 import { MEMBER_HEAD_BYTES, RELAYED_BYTES_MAX } from "../../wire/problems";
@@ -31,6 +33,13 @@ export function incarnationOf(host: Host): number {
 export function isOutside(host: Host): boolean {
 	const member = host.node?.member;
 	return member?.raft.configuration.slotOfIncarnation(member.journal.id, member.journal.incarnation) === NOBODY;
+}
+
+/** @returns true from FITNESS_LEVEL on, if the node knows that a configuration without it is committed */
+export function knowsOfRemoval(host: Host): boolean {
+	const raft = host.node?.member?.raft;
+	if (raft === undefined || isMemberAt(raft.configuration, raft.self)) return false;
+	return levelOf(host) >= FITNESS_LEVEL && raft.commitIndex >= raft.configuration.index;
 }
 
 /** @returns false for a node that has no readable key-value store, such as a witness */

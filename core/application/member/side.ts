@@ -12,6 +12,7 @@ import type { View } from "../view";
 import { Copy } from "./copy";
 import { notedLeases, noteLeases } from "./lease-notes";
 import { Link } from "./link";
+import { knowsOfRemoval } from "./roster";
 
 export class MemberSide extends Copy implements Side {
 	get isMember(): boolean {
@@ -70,6 +71,7 @@ export class MemberSide extends Copy implements Side {
 	}
 
 	keepsUp(revision: number): boolean {
+		if (knowsOfRemoval(this.host)) return false;
 		return this.applied >= revision && (this.store !== null || this.host.node?.member?.work.isMidway === true);
 	}
 

@@ -151,7 +151,7 @@ export class Overview implements Site {
 	private jobRow(job: Campaign): object {
 		const name = textOf(job.name);
 		const key = this.keys.find((one) => (this.entities[one]["job"] ?? recordedJob(this.entity(one))) === name);
-		const outputs = job.outputs?.all.map(({ isDriven, pin }) => ({ pin, isOn: isDriven })) ?? [];
+		const outputs = job.outputs?.all.map(({ isOn, pin }) => ({ pin, isOn })) ?? [];
 		return { name, title: key && this.entity(key).name, outputs };
 	}
 

@@ -2,16 +2,23 @@
  * Debounces faults, which become problems only if they last. Until then they are pending: they are not listed, but do
  * not count as cleared either. So a restart, which starts the delay again, is not mistaken for the end of a fault.
  */
-import type { Finding, ProblemCode } from "../../wire/problems";
+import { MARK } from "../../text/problem-report";
+import { type Finding, METER_CODES, type Problem, type ProblemCode } from "../../wire/problems";
 import { LOOK_MS, type Runtime } from "../runtime";
-import { indexOfSource, keepSource, type ProblemSource, sourcesOf } from "./sources";
+import { type ProblemSource, sourcesOf } from "./sources";
 
 /** A fault counts as ended if `noteLasting` has not been called for it for this long. */
 const GAP_MS = 5 * LOOK_MS;
 
+/** One of several parts of a board that can have a fault with the same code and name, such as the loads of a budget. */
+interface Owner {
+	readonly isOpen: boolean;
+}
+
 class Lasting implements ProblemSource, Finding {
 	readonly code: ProblemCode;
 	readonly name: string;
+	owner: Owner | undefined = undefined;
 	text = "";
 	untilMs = 0;
 	isPending = true;
@@ -27,30 +34,57 @@ class Lasting implements ProblemSource, Finding {
 	}
 }
 
+/** An owner inherits the fault of one that has closed, so asking for a share again does not end a problem. */
+export function findLasting(runtime: Runtime, code: ProblemCode, name: string, owner?: Owner): Lasting | undefined {
+	const sources = sourcesOf(runtime) as Lasting[];
+	let orphan: Lasting | undefined;
+	for (let at = 0; at < sources.length; at++) {
+		if (sources[at].code !== code || sources[at].name !== name) continue;
+		if (sources[at].owner === owner) return sources[at];
+		if (!sources[at].owner?.isOpen) orphan = sources[at];
+	}
+	return orphan;
+}
+
 /**
  * Notes that a fault is present now.
  * @param afterMs how long the fault must last to be a problem. Infinity means that the board cannot tell whether the
  * fault is present, and restarts the delay
  */
-export function noteLasting(runtime: Runtime, code: ProblemCode, name: string, text: string, afterMs: number): void {
+export function noteLasting(
+	runtime: Runtime,
+	code: ProblemCode,
+	name: string,
+	text: string,
+	afterMs: number,
+	owner?: Owner,
+): void {
 	const { nowMs } = runtime;
-	if (indexOfSource(runtime, code, name) < 0) keepSource(runtime, new Lasting(code, name));
-	const fault = sourcesOf(runtime)[indexOfSource(runtime, code, name)] as Lasting;
+	const sources = sourcesOf(runtime) as Lasting[];
+	const fault = findLasting(runtime, code, name, owner) ?? sources[sources.push(new Lasting(code, name)) - 1];
 	if (text !== fault.text || afterMs === Infinity) fault.fromMs = Infinity;
 	fault.fromMs = Math.min(fault.fromMs, nowMs + afterMs);
 	fault.isPending &&= nowMs < fault.fromMs;
 	fault.text = text;
+	fault.owner = owner;
 	fault.untilMs = nowMs + GAP_MS;
 }
 
 /**
- * Returns the name under which a board tells other boards, in its list of problems, of a fault that is still being
- * debounced. That entry has the code SITE_CLEARED, so that boards on release 0.6.0 do not show it as a problem.
+ * Adds the marker by which a board tells the others of a pending fault. Its code is SITE_CLEARED, so that release 0.6.0
+ * does not show it. The name of a budget is its text, which release 0.7.0 ignores.
  */
-export function pendingName(code: string): string {
-	return `\t${code}`;
+export function withMarker(found: readonly Finding[], { code, name }: ProblemSource): readonly Finding[] {
+	const marker: Finding = { code: "SITE_CLEARED", name: `\t${code}`, text: METER_CODES.includes(code) ? name : "" };
+	return found.some((one) => one.name === marker.name && one.text === marker.text) ? found : found.concat(marker);
 }
 
 export function isPendingMarker({ code, name }: Finding): boolean {
 	return code === "SITE_CLEARED" && name[0] === "\t";
+}
+
+/** @returns true if an entry of a report is a marker that may concern this problem. Its text may be cut short */
+export function marksPending({ name, text }: Omit<Problem, "board">, problem: Omit<Problem, "text">): boolean {
+	if (name !== `\t${problem.code}`) return false;
+	return text.endsWith(MARK) ? problem.name.startsWith(text.slice(0, -1)) : text === "" || text === problem.name;
 }

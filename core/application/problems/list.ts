@@ -22,12 +22,12 @@ import {
 	UNHEARD_MS,
 } from "../../wire/problems";
 import { textOf } from "../data";
+import { NONE } from "../findings";
 import { waitersIn } from "../job/waiters";
 import { noteRadioFaults } from "../member/node-faults";
 import { isOutside, levelOf, relayedBytes, wholeReportBytes } from "../member/roster";
 import type { Runtime } from "../runtime";
-import { noteLasting, pendingName } from "./lasting";
-import { NONE } from "./own";
+import { marksPending, noteLasting } from "./lasting";
 import { isSame, type Reader, Reporter } from "./reporter";
 import { reportBytesAt, type Silences, timeSilences } from "./silences";
 import { SiteAlarms } from "./site-alarms";
@@ -74,8 +74,8 @@ function partAt(answer: Uint8Array, at: number): Uint8Array {
 	return answer.slice(at, at + MEMBER_HEAD_BYTES + reportBytesAt(answer, at));
 }
 
-function problemOf(board: number, { code, name, text }: Finding): Problem {
-	return Object.freeze({ code, board, name, text });
+function problemOf(board: number, { code, isWarning, name, text }: Finding): Problem {
+	return Object.freeze(isWarning ? { code, board, name, text, isWarning } : { code, board, name, text });
 }
 
 function priorityOf({ code }: Problem) {
@@ -188,13 +188,13 @@ export class ProblemList implements Reader {
 	 * Says whether a problem that is missing from the problem list has really ended. It counts as cleared only if the
 	 * list of problems received from its board is recent and not truncated.
 	 */
-	statusOf({ board, code }: Omit<Problem, "text">): "cleared" | "unknown" {
+	statusOf(problem: Omit<Problem, "text">): "cleared" | "unknown" {
+		const { board, code } = problem;
 		const { host } = this.runtime;
 		if (!this.problems || !this.hasMajority || !this.own) return "unknown";
-		const pending = pendingName(code);
 		const hides = (one: Omit<Problem, "board">) =>
-			one.name === pending ||
-			(code === "PROGRAM_CRASHED" && one.code === "PROGRAM_LEFT_OUT") ||
+			marksPending(one, problem) ||
+			((code === "PROGRAM_CRASHED" || code === "JOB_FAULT") && one.code === "PROGRAM_LEFT_OUT") ||
 			(code === "NO_WIFI" && one.code === code && board !== THE_SITE);
 		const part = this.parts.find((one) => one.board === board);
 		let isUnknown = this.own.some(hides);

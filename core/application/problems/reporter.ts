@@ -16,10 +16,11 @@ import { OPERATION_PROBLEMS } from "../../wire/client-messages";
 import { type Finding, type Problem, RECORD_BYTES_MAX, RELAYED_BYTES_MAX } from "../../wire/problems";
 import { Request } from "../calls";
 import { isLasting } from "../errors";
+import { NONE } from "../findings";
 import { incarnationOf } from "../member/roster";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { isPendingMarker } from "./lasting";
-import { NONE, ownProblems, type ProgramFailure, withPending } from "./own";
+import { ownProblems, type ProgramFailure, withPending } from "./own";
 
 /**
  * The callbacks through which the cluster-wide list of problems (list.ts) joins in a board's exchange of problems with
@@ -121,7 +122,9 @@ export class Reporter extends RelayRequest implements Activity {
 		const own = this.reader?.look(found) ?? found;
 		if (this.hasLooked && isSame(own, this.own)) return;
 		// Copy the problems, because the text of an alarm may change in place, which the next comparison would miss.
-		this.own = own.map(({ code, name, text }) => ({ code, name, text }));
+		this.own = own.map(({ code, isWarning, name, text }) =>
+			isWarning ? { code, name, text, isWarning } : { code, name, text },
+		);
 		this.report = (this.reader?.encode(own) ?? encodeReport(own, RELAYED_BYTES_MAX)) as typeof this.report;
 		this.hasLooked = true;
 		this.runtime.host.wake();

@@ -9,6 +9,7 @@ export type { LocalTime } from "../time/zone";
 export { ageOf } from "./age";
 export { onPress } from "./button";
 export type { Item, ItemChanges } from "./claim";
+export { delay } from "./delay";
 export { type FairShare, type FairShareOptions, fairShare } from "./fair/share";
 export { type LastKnown, type LastKnownOptions, lastKnown } from "./last-known";
 export { type PulseCounter, pulseCounter } from "./pulse-counter";

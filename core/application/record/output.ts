@@ -14,8 +14,6 @@ export class RecordedOutput extends RestingOutput {
 	override readonly record: OutputRecord;
 	readonly job: Campaign;
 	private readonly writer: RecordWriter;
-	/** The time at which the pin switches off by itself unless it is driven again; 0 while the pin is off. */
-	private onUntilMs = 0;
 	private countedMs = 0;
 	private isRetired = false;
 	private lastAim: OutputState = "unknown";
@@ -48,13 +46,9 @@ export class RecordedOutput extends RestingOutput {
 		return front > 0 && front === this.job.place.position;
 	}
 
-	get isPinOn(): boolean {
-		return this.outputs.runtime.nowMs < this.onUntilMs;
-	}
-
 	/** The output state to write to the store. It becomes "on" first, and the pin switches on once that is stored. */
 	get aim(): OutputState {
-		if (this.isOn || (this.isWanted && this.endMs === 0 && this.outputs.untilMs !== 0)) return "on";
+		if (this.isDriven || (this.isWanted && this.endMs === 0 && this.outputs.untilMs !== 0)) return "on";
 		return this.restMs > 0 && this.outputs.runtime.nowMs < this.restedMs ? "resting" : "off";
 	}
 
@@ -76,14 +70,16 @@ export class RecordedOutput extends RestingOutput {
 	}
 
 	override cut(driver: OutputDriver): void {
+		const { onUntilMs } = this;
 		super.cut(driver);
-		this.count(0);
+		this.count(onUntilMs);
 	}
 
 	override drive(driver: OutputDriver, untilMs: number): boolean {
+		const { onUntilMs } = this;
 		const isInTime = this.driveIfRested(driver, untilMs);
 		const { aim } = this;
-		this.count(this.isOn && isInTime ? untilMs : 0);
+		this.count(onUntilMs);
 		if (aim !== this.lastAim) this.outputs.runtime.host.wake();
 		this.lastAim = aim;
 		return isInTime;
@@ -92,14 +88,14 @@ export class RecordedOutput extends RestingOutput {
 	/**
 	 * Counts the output's starts and running time. If the program has hung, the time counts only until the pin switched
 	 * off by itself.
-	 * @param untilMs when the pin will switch off unless it is driven again; 0 if it is off
+	 * @param wasOnUntilMs the pin's deadline before it was driven now
 	 */
-	private count(untilMs: number): void {
-		const { onUntilMs, writer } = this;
+	private count(wasOnUntilMs: number): void {
+		const { writer } = this;
 		const { nowMs } = this.outputs.runtime;
-		if (onUntilMs > 0) writer.unsavedMs += Math.min(nowMs, onUntilMs) - this.countedMs;
-		else if (nowMs < untilMs) writer.unsavedStarts++;
-		this.onUntilMs = nowMs < untilMs ? untilMs : 0;
+		if (nowMs >= this.onUntilMs) this.onUntilMs = 0;
+		if (wasOnUntilMs > 0) writer.unsavedMs += Math.min(nowMs, wasOnUntilMs) - this.countedMs;
+		else if (this.onUntilMs > 0) writer.unsavedStarts++;
 		this.countedMs = nowMs;
 	}
 }

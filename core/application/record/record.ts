@@ -73,7 +73,7 @@ class Recorder implements Activity, OutputMaker {
 
 	get state(): OutputState {
 		const { output, runtime, watch } = this;
-		if (output?.isPinOn) return "on";
+		if (output?.isOn) return "on";
 		if (output?.job.token) return output.aim === "resting" ? "resting" : "off";
 		if (this.isOver || !runtime.calls.link.hasLeader || output?.isFirst) return "unknown";
 		return presentState(watch.value, watch.front);
@@ -142,7 +142,7 @@ class Recorder implements Activity, OutputMaker {
 		const isNews = state !== undefined && state !== value?.state;
 		const isUrgent =
 			enrols || (output.isFirst && value?.holder !== front) || (state === "on" && (isNews || !writer.allowsOn));
-		const isDue = isNews || writer.unsavedStarts > 0 || writer.unsavedMs >= (output.isPinOn ? SAVE_MS : 1000);
+		const isDue = isNews || writer.unsavedStarts > 0 || writer.unsavedMs >= (output.isOn ? SAVE_MS : 1000);
 		if (!isUrgent && !(isDue && nowMs >= writes.freeMs(BURST))) return;
 		if (writer.offer(output.job.place, state, enrols) && !isUrgent) writes.spend(nowMs);
 	}
@@ -153,7 +153,7 @@ class Recorder implements Activity, OutputMaker {
 		if (output.isFirst) return value ? output.aim : "unknown";
 		// The job's last holder records its output as "off" after leaving the job's queue, because there may be no next
 		// holder to do that.
-		return front === 0 && value?.state === "on" && value.holder === this.heldAt && !output.isPinOn ? "off" : undefined;
+		return front === 0 && value?.state === "on" && value.holder === this.heldAt && !output.isOn ? "off" : undefined;
 	}
 
 	private mayEnrol(output: RecordedOutput): boolean {

@@ -8,8 +8,8 @@ export const SAFE = { 1: 6, 2: 6, 3: 6 };
 /** After this time, a load is no longer rising. */
 export const RISEN_MS = 6000;
 
-export async function site(common: Partial<FairShareOptions> = {}, count = 3) {
-	const plant = new Plant(count, { level: SITE_LEVEL });
+export async function site(common: Partial<FairShareOptions> = {}, count = 3, level = SITE_LEVEL) {
+	const plant = new Plant(count, { level });
 	const [leader, second, third] = await plant.elect();
 	const cars: { mine: FairShare; confirms: boolean; reads(): number }[] = [];
 	function plug(station: Station, options: Partial<FairShareOptions> = {}) {

@@ -52,15 +52,16 @@
  * 12. A board that has proof that another board has replaced it lowers to 0, and then leaves the queue (succession.ts).
  */
 
-import { OPERATIONS_LEVEL } from "../../../level";
+import { OPERATIONS_LEVEL, SITE_LEVEL } from "../../../level";
 import { CALLBACK_START } from "../../../text/thrown";
 import type { Finding } from "../../../wire/problems";
 import { checkRange, textOf } from "../../data";
 import { guarded } from "../../errors";
 import { Campaign } from "../../job/campaign";
+import type { Failure } from "../../job/failures";
 import { levelOf } from "../../member/roster";
-import { noteLasting } from "../../problems/lasting";
-import { keepSource } from "../../problems/sources";
+import { findLasting, noteLasting } from "../../problems/lasting";
+import { indexOfSource, keepSource } from "../../problems/sources";
 import type { Runtime } from "../../runtime";
 import { Allocation } from "./allocation";
 import { ClaimPlace } from "./claim";
@@ -149,7 +150,7 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		if (this.terms.tolerance !== undefined && this.isOpen) this.watchMeter();
 		const found = this.totals.problem(this.allocation.freshUntilMs);
 		// If the store has refused a write, report that rather than STALE_TOTAL, which says that the budget's total is out
-		// of date. A cluster whose feature level is below SITE_LEVEL hides STALE_TOTAL, and would show neither problem.
+		// of date. A cluster whose level is below SITE_LEVEL hides STALE_TOTAL, and would show neither problem.
 		return found?.code === "SHARE_TOTAL" ? found : (super.problem() ?? found);
 	}
 
@@ -158,11 +159,25 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		if (runtime.nowMs < load.measuredMs + SILENT_MS || levelOf(runtime.host) < OPERATIONS_LEVEL) return;
 		// Expect readings only while the load is on, because a meter behind an open contactor may have no power.
 		const isOn = load.used > 0 && (this.outputs?.restedMs ?? Infinity) === Infinity;
-		noteLasting(runtime, "STALE_LOAD", textOf(this.name), "confirm() is not called", isOn ? SILENT_MS : Infinity);
+		const name = textOf(this.name);
+		// A meter that was well when its load went off raises no doubt, which would hold back the end for another load.
+		const isListed = findLasting(runtime, "STALE_LOAD", name, this)?.isPending === false;
+		if (!isOn && !isListed && load.measuredMs > 0) return;
+		noteLasting(runtime, "STALE_LOAD", name, "confirm() is not called", isOn ? SILENT_MS : Infinity, this);
+	}
+
+	/** Leaves out the failures of a load that draws too much, which LOAD_EXCEEDS reports. */
+	protected override failureProblem(failure: Failure): Finding | undefined {
+		const { runtime } = this;
+		const found = super.failureProblem(failure);
+		const isByLoad =
+			found && levelOf(runtime.host) >= SITE_LEVEL && indexOfSource(runtime, "LOAD_EXCEEDS", found.name) >= 0;
+		return isByLoad ? undefined : found;
 	}
 
 	override close(): void {
 		this.isLeaving = true;
+		this.fitness?.close();
 		if (this.excess) this.excess.untilMs = 0;
 		this.runtime.host.wake();
 	}
@@ -180,7 +195,12 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 	protected override announce(): void {}
 
 	protected override isWilling(nowMs: number): boolean {
-		return !this.isReplaced && super.isWilling(nowMs);
+		return !this.isReplaced && !this.isBarred && super.isWilling(nowMs);
+	}
+
+	/** Leaves the queue only once the load is off. Until then, `adjust` lowers the amount, and the claim stays. */
+	protected override giveUp(): void {
+		if (this.place.isWaiting && this.load.used === 0) super.giveUp();
 	}
 
 	private giveWay(nowMs: number): void {

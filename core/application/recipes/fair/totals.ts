@@ -108,7 +108,7 @@ export class Totals {
 			if (nowMs < this.expiryOf(limit, revision)) continue;
 			// No fresh capacity has arrived, but it may be too early to call it stale. Mark the fault STALE_TOTAL as pending,
 			// so that it does not count as cleared before a fresh value arrives.
-			noteLasting(this.runtime, "STALE_TOTAL", "", "", Infinity);
+			noteLasting(this.runtime, "STALE_TOTAL", textOf(this.name), "", Infinity);
 			if (nowMs < sinceMs + limit.maxAgeMs) continue;
 			return { code: "STALE_TOTAL", name: textOf(this.name), text: `no fresh value in ${textOf(key)}` };
 		}

@@ -41,7 +41,7 @@ export const ALSO_MAX = 4;
 
 const listed = (words: readonly string[]) => new Intl.ListFormat("en-GB").format(words);
 const has = (things: readonly unknown[]) => (things.length === 1 ? "has" : "have");
-const isWorkProblem = ({ subject }: BoardProblem) => subject !== undefined;
+const isWorkProblem = ({ subject }: BoardProblem) => Boolean(subject);
 const isSilent = ({ role }: BoardHealth) => role === "silent";
 
 export function named(boards: readonly BoardHealth[]): string {
@@ -64,11 +64,11 @@ export function isMissing(holder: string, boards: readonly BoardHealth[] = []): 
 	return boards.some((board) => isSilent(board) && holder === `board ${board.id}`);
 }
 
-/** @returns the problem that says more about a job than its holder does */
+/** @returns the problem that says more about a job than its holder does. A fault concerns only its own board */
 export function jobProblem(job: string, boards: readonly BoardHealth[] = []): BoardProblem | undefined {
 	return boards
 		.flatMap(({ problems }) => problems)
-		.find(({ name, subject }) => subject === job && name.startsWith("JOB_"));
+		.find(({ name, subject }) => subject === job && name.startsWith("JOB_") && name !== "JOB_FAULT");
 }
 
 /** @returns the name of the job's first entity, or else its own */
@@ -150,6 +150,7 @@ function service(keys: KeysReply, work: readonly Work[], boards: readonly BoardH
 /** @returns the line for a problem of the work, or for an alarm */
 function lineOf({ boards, detail, name, subject = "" }: ListedProblem, keys: KeysReply | undefined): string {
 	if (name === "ALARM") return detail ? `${subject}: ${detail}` : subject;
+	if (name === "JOB_FAULT") return `${jobName(subject, keys)} cannot run on ${named(boards)}: ${detail}`;
 	const phrase = phraseOf(name, detail ?? "").replace(/:$/, "");
 	return `${jobName(subject, keys)} ${phrase === WORDS.UNKNOWN.phrase ? `has a problem on ${named(boards)}` : phrase}`;
 }

@@ -5,11 +5,10 @@
 import { EXCLUDING, waiterPrefix } from "../../client/keys";
 import { ENDLESS_REST, type Finding } from "../../wire/problems";
 import { textOf } from "../data";
-import type { Campaign } from "../job/campaign";
-import type { Outputs, RestingOutput } from "../job/output";
-import { firstWaiter } from "../job/waiters";
 import type { Runtime } from "../runtime";
 import { NO_STATE } from "../view";
+import type { Outputs, RestingOutput } from "./output";
+import { firstWaiter } from "./waiters";
 
 /**
  * A failover restarts an output's minimum off time, so waiting twice that time is normal. An output that has waited
@@ -21,6 +20,11 @@ const GRACE_MS = 60_000;
  * cuts.
  */
 const STEP_MS = 20_000;
+
+interface Job {
+	readonly name: Uint8Array;
+	readonly startedMs: number;
+}
 
 /**
  * Measures how long one output has waited to switch on. Standby boards measure too, because each interruption may move
@@ -52,7 +56,7 @@ class RestWatch {
 		this.freeMs = nowMs - this.savedSteps * STEP_MS;
 	}
 
-	isEndless({ runtime }: Outputs, { name, startedMs }: Campaign, output: RestingOutput): boolean {
+	isEndless({ runtime }: Outputs, { name, startedMs }: Job, output: RestingOutput): boolean {
 		const { nowMs } = runtime;
 		const view = runtime.view(this.prefix);
 		const isSame = view.revision === NO_STATE || view.isUnchanged?.(this.prefix, this.revision);
@@ -73,7 +77,7 @@ class RestWatch {
 	}
 }
 
-export function restProblem(job: Campaign, outputs: Outputs): Finding | undefined {
+export function restProblem(job: Job, outputs: Outputs): Finding | undefined {
 	let isEndless = false;
 	for (let at = 0; at < outputs.all.length; at++) {
 		// To save RAM, the field `restWatch` is added only to outputs with a minimum off time.

@@ -1,13 +1,8 @@
-/** The problems of a job: it keeps failing to start, or it runs without a majority. */
-import { SITE_LEVEL } from "../../level";
+/** Finds a job that keeps failing to start. */
 import type { Finding } from "../../wire/problems";
 import { textOf } from "../data";
-import type { Campaign } from "../job/campaign";
-import type { LoneCampaign } from "../job/lone-campaign";
-import { firstWaiter } from "../job/waiters";
-import { levelOf } from "../member/roster";
 import type { Runtime } from "../runtime";
-import { indexOfSource, keepSource, type ProblemSource, sourcesOf } from "./sources";
+import { firstWaiter } from "./waiters";
 
 /** A failed job counts as recovered once a board has held it this much longer than it ran before its last failure. */
 const RUNS_MS = 10_000;
@@ -16,6 +11,14 @@ const RUNS_MS = 10_000;
  * job to another board.
  */
 const FAILURES_MIN = 2;
+
+/** The failures of a job since its last successful start. */
+export interface Failure {
+	readonly count: number;
+	/** The exception or rejection of the latest failure. */
+	readonly error: unknown;
+	readonly atMs: number;
+}
 
 function errorText(thrown: unknown): string {
 	try {
@@ -29,11 +32,9 @@ function errorText(thrown: unknown): string {
  * Reports a job that keeps failing on this board. Past failures are disregarded once any board has run the job for a
  * while, because the job may never return to this board to succeed here.
  */
-class FailedJob implements ProblemSource {
-	readonly code = "JOB_FAILS";
-	readonly name: string;
-	readonly campaign: Campaign;
+export class FailureWatch {
 	private readonly runtime: Runtime;
+	private readonly name: Uint8Array;
 	private forgiven = 0;
 	/** Identifies the job's holder at the last check, by the revision at which it joined the job's queue; 0 for none. */
 	private holder = 0;
@@ -44,31 +45,19 @@ class FailedJob implements ProblemSource {
 	/** How long the job ran before its last failure. */
 	private failedAfterMs = 0;
 
-	constructor(runtime: Runtime, campaign: Campaign) {
+	constructor(runtime: Runtime, name: Uint8Array) {
 		this.runtime = runtime;
-		this.campaign = campaign;
-		this.name = textOf(campaign.name);
+		this.name = name;
 	}
 
-	get untilMs(): number {
-		return this.campaign.isOver || !this.campaign.failure ? 0 : Infinity;
-	}
-
-	problem(): Finding | undefined {
-		const { failure, startedMs } = this.campaign;
-		if (!failure) return undefined;
+	problem(failure: Failure, startedMs: number): Finding | undefined {
 		if (this.startedMs > 0 && failure.atMs >= this.startedMs) this.failedAfterMs = failure.atMs - this.startedMs;
 		this.startedMs = startedMs;
 		// `forgiven` counts the old failures to ignore. A total below it means that a successful start has reset the total.
 		if (failure.count < this.forgiven) this.forgiven = 0;
 		if (failure.count > this.forgiven && this.hasRun(failure.atMs)) this.forgiven = failure.count;
-		if (failure.count < this.forgiven + FAILURES_MIN || this.isCausedByLoad) return undefined;
-		return { code: this.code, name: this.name, text: errorText(failure.error) };
-	}
-
-	/** True if this `share` job fails because its equipment draws too much power, which LOAD_EXCEEDS already reports. */
-	private get isCausedByLoad(): boolean {
-		return levelOf(this.runtime.host) >= SITE_LEVEL && indexOfSource(this.runtime, "LOAD_EXCEEDS", this.name) >= 0;
+		if (failure.count < this.forgiven + FAILURES_MIN) return undefined;
+		return { code: "JOB_FAILS", name: textOf(this.name), text: errorText(failure.error) };
 	}
 
 	private hasRun(failedMs: number): boolean {
@@ -85,23 +74,9 @@ class FailedJob implements ProblemSource {
 	 * known. A `share` job has no single holder, because each board runs its own equipment
 	 */
 	private firstWaiter(): number {
-		const { campaign, runtime } = this;
+		const { name, runtime } = this;
 		// Without a leader, this board's copy of the store may show the job as held by a board that stopped long ago.
 		if (!runtime.calls.link.hasLeader) return 0;
-		return firstWaiter(runtime.view(campaign.name), campaign.name)?.createRevision ?? 0;
+		return firstWaiter(runtime.view(name), name)?.createRevision ?? 0;
 	}
-}
-
-/** Begins to track a job that has failed. */
-export function noteFailure(runtime: Runtime, campaign: Campaign): void {
-	for (let at = 0, sources = sourcesOf(runtime); at < sources.length; at++)
-		if ((sources[at] as FailedJob).campaign === campaign) return;
-	const source = new FailedJob(runtime, campaign);
-	// If the program has two jobs with the same name, only one of them is tracked at a time.
-	if (indexOfSource(runtime, source.code, source.name) < 0) keepSource(runtime, source);
-}
-
-export function loneProblem({ isAlone, name, startedMs, token }: LoneCampaign): Finding | undefined {
-	if (!isAlone || startedMs === 0 || token > 0) return undefined;
-	return { code: "JOB_WITHOUT_MAJORITY", name: textOf(name), text: "other boards may run the job too" };
 }
