@@ -28,7 +28,7 @@ if (isLarge && names.some((name) => !(name in LARGE_ROWS)))
 
 function lastResultOf({ name }: LongCheck): string {
 	const result = readResults(ROOT)[name];
-	if (result === undefined) return "not run";
+	if (result === undefined) return "no result";
 	const { commit, covered, state, version } = result;
 	return `${state} for ${version}, ${commit}${state === "passed" ? `: ${inWords(covered)}` : ""}`;
 }
