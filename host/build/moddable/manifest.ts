@@ -2,7 +2,7 @@
  * What a manifest puts into an image. With the SDK, mcconfig's makefile says so. Without it, `readManifest` follows the
  * rules of the SDK's tools/mcmanifest.js, and `npm run check:moddable` compares the two.
  */
-import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { readLimited } from "../../../platform/node/files/limited-file";
 import { Refusal } from "../../../platform/node/refusal";
@@ -30,9 +30,9 @@ export interface Manifest extends Contents {
 type List<Item = string> = Item | readonly Item[] | undefined;
 
 /** A manifest's file, or its section for a platform. */
-interface Part {
+export interface Part {
 	readonly path: string;
-	readonly build?: Readonly<Record<string, string>>;
+	readonly build?: Readonly<Record<string, unknown>>;
 	readonly include?: List<unknown>;
 	readonly modules?: Readonly<Record<string, List<unknown>>>;
 	readonly preload?: List;
@@ -58,18 +58,27 @@ export function contentsOf(makefile: string, sdk: string): Contents {
 	return { modules: new Map(modules), first: /^CREATION = -c [\d,]+,([^,\d][^,\n]*)/m.exec(makefile)?.[1] ?? "main" };
 }
 
-/** @returns the absolute form of a path in a manifest; undefined leaves it out */
-export type Locate = (part: Part, given: string) => string | undefined;
+/** Gives the absolute form of each path in a manifest, or undefined to leave it out. */
+export interface Locator {
+	/** Gets each part in the order in which mcconfig reads its variables: before the manifests that it includes. */
+	onPart(part: Part): void;
+	include(part: Part, given: string): string | undefined;
+	/** Is called only after the last `onPart`. */
+	module(part: Part, given: string): string | undefined;
+}
 
 /** A path with a variable, such as $(MODDABLE), needs the SDK. */
-const withoutSdk: Locate = ({ path }, given) => (given.includes("$(") ? undefined : resolve(dirname(path), given));
+const plainPath = ({ path }: Part, given: string) => (given.includes("$(") ? undefined : resolve(dirname(path), given));
+const WITHOUT_SDK: Locator = { onPart() {}, include: plainPath, module: plainPath };
 
 /** Only mcconfig can follow an include from git. */
-function pathsIn(part: Part, list: List<unknown>, locate: Locate): string[] {
-	return [list].flat().flatMap((each) => (typeof each === "string" && locate(part, each)) || []);
+function pathsIn(list: List<unknown>): string[] {
+	return [list].flat().filter((each) => typeof each === "string");
 }
 
 function parsed(path: string): Part {
+	if (statSync(path).isDirectory())
+		throw new Refusal("BAD_MANIFEST", `${path} is a folder: name its manifest, such as ${join(path, "manifest.json")}`);
 	const bytes = readLimited(path, JSON_BYTES_MAX, "a manifest");
 	if (markedEncoding(bytes) !== undefined)
 		throw new Refusal(
@@ -84,7 +93,7 @@ function parsed(path: string): Part {
 }
 
 /** @returns a manifest behind all that it includes, so a later part counts more @throws Refusal NO_MANIFEST, BAD_MANIFEST */
-export function partsOf(path: string, target: string, locate = withoutSdk, seen = new Set<string>()): Part[] {
+export function partsOf(path: string, target: string, locator = WITHOUT_SDK, seen = new Set<string>()): Part[] {
 	const advice = seen.size === 0 ? "go to the folder of a project; `balsa new` writes one" : "run `npm install`";
 	if (!existsSync(path)) throw new Refusal("NO_MANIFEST", `${path} does not exist: ${advice}`);
 	if (seen.has(realpathSync(path))) return [];
@@ -93,8 +102,15 @@ export function partsOf(path: string, target: string, locate = withoutSdk, seen 
 	const { platforms = {} } = whole;
 	const names = [target, ...(target.includes("/") ? ["esp32/*"] : []), "esp32", "..."];
 	const own: Part[] = [whole, { ...names.map((name) => platforms[name]).find(Boolean), path }];
-	const included = own.flatMap((part) => pathsIn(part, part.include, locate));
-	return [...included.flatMap((each) => partsOf(each, target, locate, seen)), ...own];
+	for (const part of own) locator.onPart(part);
+	// The path of an include may use the variables of those before it.
+	const included = own
+		.flatMap((part) => pathsIn(part.include))
+		.flatMap((given) => {
+			const found = locator.include(whole, given);
+			return found === undefined ? [] : partsOf(found, target, locator, seen);
+		});
+	return [...included, ...own];
 }
 
 /** @param pattern a path that may lack its suffix, or end with "*" @returns each file, and its part of a module's name */
@@ -122,11 +138,12 @@ export function defaultCreation(profile: string, target = "esp32"): Creation {
 }
 
 /** @throws Refusal NO_MANIFEST, BAD_MANIFEST */
-export function readManifest(path: string, target = "esp32", locate = withoutSdk): Manifest {
-	const parts = partsOf(path, target, locate);
+export function readManifest(path: string, target = "esp32", locator = WITHOUT_SDK): Manifest {
+	const parts = partsOf(path, target, locator);
 	const listed = parts.flatMap((part) =>
 		Object.entries(part.modules ?? {}).flatMap(([key, list]) =>
-			pathsIn(part, list, locate)
+			pathsIn(list)
+				.flatMap((given) => locator.module(part, given) ?? [])
 				.flatMap(matches)
 				.map(({ path, stem }) => ({ name: key.replace("*", stem), path })),
 		),
