@@ -557,6 +557,7 @@ export class Board implements Connections {
 		const observer: Observer = {
 			onMake: () => flash.refuse("new Cluster"),
 			onNote: (text) => bench.usage.note(text),
+			usage: bench.usage,
 			onTimeOfDay: () => (bench.usage.clock.shared = true),
 			onThrown: (callback, thrown) => bench.onThrown(`board ${this.id}: ${callback} has thrown`, thrown),
 			onLead: (name, leaseMs) => {
