@@ -27,7 +27,7 @@ describe("an emulated cluster of a release", () => {
 		return program.output.trim();
 	}
 
-	for (const commit of ["2337fb36", "7e72d250", "94087368", "9ab0f7c5", "04afc065", "24c49dbc"])
+	for (const commit of ["2337fb36", "7e72d250", "94087368", "9ab0f7c5", "04afc065", "24c49dbc", "5561ee84"])
 		it(`starts with the keys that commit ${commit} has left, and with all of its boards`, async () => {
 			unpack(commit, folder);
 			launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", "--folder", folder]);
