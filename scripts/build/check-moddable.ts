@@ -29,6 +29,7 @@ import { assignsFields } from "../../host/build/toolchain/plain-fields";
 import { ROOT } from "../../host/paths";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { loadEach, measureExamples, testExamples } from "./check-drivers";
+import { judgeSize, linkedBytes } from "./image-sizes";
 import { addTools, BALSA, installPackage, PROJECTS, SENSORS, writeProject } from "./package/projects";
 
 const MANIFEST = join(ROOT, "manifest.json");
@@ -40,10 +41,10 @@ const APPLICATION = join(ROOT, "firmware/application/manifest.json");
 const OF_EXTRAS = EXTRAS.map(({ manifest }) => join(ROOT, manifest));
 /** Each project is checked for these in the default form, and for the first also in the plain form. */
 const TARGETS = ["esp32/esp32c3", "esp32/esp32c6", "esp32/esp32s3"];
+/** It has the largest images, so their sizes are checked for it. */
+const LARGEST = "esp32/esp32c6";
 /** All four chips, with either console, with settings of their own or none, and with PSRAM. */
 const BOARDS = ["esp32c3_cdc", "xiao_esp32c3", "xiao_esp32s3", "esp32c6", "m5stack_core2", "esp32s3", "wrover_kit"];
-/** `linkedBytes` of the well's plain image with release 0.6.0. It has all modules of a member, so it grows most. */
-const RELEASED_WELL_BYTES = 1_486_903;
 const PASSED = "the settings are right and the modules compile; `npm run build:esp32` makes an image";
 
 interface Case {
@@ -60,19 +61,6 @@ function settingsOf({ makefile, sdkconfig }: Build, isFirmware = true, hasMoreRa
 	return [...findPreloads(text), ...findDevice(text, read(sdkconfig), hasMoreRam), ...findStack(text), ...rainbow];
 }
 
-/** @returns the flash that the output of XS's linker takes for slots, keys, texts and preloaded bytecode */
-function linkedBytes({ linked }: Build): number {
-	const text = read(linked);
-	const { keys, slotBytes } = findLink(text);
-	const literals = [...new Set(text.match(/"(?:[^"\\\n]|\\.)*"/g))];
-	return literals.reduce((sum, each) => sum + each.replace(/\\x../g, " ").length - 1, slotBytes + 4 * keys);
-}
-
-function findGrowth(build: Build): string[] {
-	const excess = linkedBytes(build) - RELEASED_WELL_BYTES;
-	return excess > 0 ? [`the image has ${excess} bytes more than with 0.6.0, so a released program may not fit`] : [];
-}
-
 function printSizes(build: Build): void {
 	const makefile = read(build.makefile);
 	const modules = ownModules(makefile);
@@ -82,6 +70,13 @@ function printSizes(build: Build): void {
 	console.log(`  ${slotBytes} bytes of preloaded slots in flash, and ${aliasBytes} bytes of aliases in RAM`);
 	console.log(`  ${linkedBytes(build)} bytes of flash for all that is preloaded`);
 	console.log(`  ${creationOf(makefile)}`);
+}
+
+/** @param folder what `checkModules` has left of a default image */
+function compactBytes(sdk: string, folder: string, target: string): number {
+	const bytes = compileForRiscv(sdk, join(folder, "translated"), buildIn(folder, target));
+	console.log(`  ${bytes} bytes of compact code, compiled for RISC-V`);
+	return bytes;
 }
 
 /** `checkModules` runs tsc by itself, so this asks make how it would run it. */
@@ -135,8 +130,7 @@ function firmwareCases(sdk: string, scratch: string, name: string, manifest: str
 		title: `${name} ${target} ${interpreter ? "plain" : "default"}`,
 		async check() {
 			await checkModules(sdk, scratch, folder, { interpreter, manifest, target, warn: console.error });
-			const bytes = interpreter ? 0 : compileForRiscv(sdk, join(folder, "translated"), buildIn(folder, target));
-			if (bytes > 0) console.log(`  ${bytes} bytes of compact code, compiled for RISC-V`);
+			if (!interpreter) compactBytes(sdk, folder, target);
 			return judge(sdk, folder, manifest, target, interpreter);
 		},
 	}));
@@ -154,8 +148,12 @@ function projectCases(sdk: string, scratch: string, name: string): Case[] {
 			project ??= writeProject(scratch, name);
 			run(BALSA, ["esp32", "build", target, "--check", ...(isPlain ? ["--interpreter"] : [])], process.env, project);
 			const folder = join(project, "build/check");
-			const growth = name === "well" && isPlain ? findGrowth(buildIn(folder, target)) : [];
-			return [...judge(sdk, folder, join(project, "manifest.json"), target, isPlain), ...growth];
+			const problems = judge(sdk, folder, join(project, "manifest.json"), target, isPlain);
+			if (problems.length > 0 || !(isPlain || target === LARGEST)) return problems;
+			const bytes = linkedBytes(buildIn(folder, target)) + (isPlain ? 0 : compactBytes(sdk, folder, target));
+			const bounds = judgeSize({ bytes, isPlain, project: name });
+			for (const { line } of bounds) console.log(`  ${line}`);
+			return bounds.flatMap(({ isKept, line }) => (isKept ? [] : line));
 		},
 	});
 	const example = join(ROOT, "examples", name, "manifest.json");

@@ -1,0 +1,22 @@
+/** The bounds that `npm run check:moddable` puts on the images. */
+import assert from "node:assert/strict";
+import { judgeSize } from "../../scripts/build/image-sizes";
+
+function broken(project: string, bytes: number, isPlain = false): string {
+	return judgeSize({ bytes, isPlain, project })
+		.flatMap(({ isKept, line }) => (isKept ? [] : line))
+		.join();
+}
+
+describe("the size of an image", () => {
+	it("may grow by 8 KB for the pump", () => {
+		assert.equal(broken("pump", 691_973 + 8192), "");
+		assert.match(broken("pump", 691_973 + 8193), /^8193 bytes more/);
+	});
+
+	it("must fit the smallest slot that it has fitted", () => {
+		assert.match(broken("chargers", 800_000), /left with --flash 4/);
+		assert.deepEqual([broken("well", 800_000), broken("pump", 1_400_000, true)], ["", ""]);
+		assert.match(broken("well", 1_800_000, true), /left with one slot/);
+	});
+});
