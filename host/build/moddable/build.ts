@@ -99,10 +99,13 @@ export function environmentOf(sdk: string, inherited = process.env): NodeJS.Proc
 }
 
 /** The makefile first asks git for the version of ESP-IDF; an empty repository is enough. */
-function standInForEspIdf(scratch: string, environment: NodeJS.ProcessEnv): string {
+function standInForEspIdf(scratch: string, inherited: NodeJS.ProcessEnv): string {
 	const folder = join(scratch, "esp-idf");
 	if (existsSync(folder)) return folder;
 	mkdirSync(folder);
+	// The user's settings may demand signatures or run hooks, and $GIT_DIR would name the user's own repository.
+	const others = Object.fromEntries(Object.entries(inherited).filter(([name]) => !name.startsWith("GIT_")));
+	const environment = { ...others, HOME: folder, XDG_CONFIG_HOME: folder, GIT_CONFIG_NOSYSTEM: "1" };
 	const who = ["-c", "user.name=check", "-c", "user.email=check@localhost"];
 	run("git", ["init", "--quiet"], environment, folder);
 	run("git", [...who, "commit", "--quiet", "--allow-empty", "-m", "stand-in"], environment, folder);

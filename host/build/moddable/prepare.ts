@@ -28,6 +28,8 @@ export interface Order {
 interface Prepared extends Settings {
 	/** The path of the manifest to build. */
 	readonly manifest: string;
+	/** Those that ESP-IDF fetches from its registry, such as "espressif/onewire_bus^1.0.2". */
+	readonly components: readonly string[];
 }
 
 type Wish = Pick<Order, "flash" | "manifest" | "target">;
@@ -67,7 +69,7 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 	const extras = extrasOf(manifest, target, order.flash);
 	for (const extra of extras) extra.prepare?.();
 	const variant = { ...order, extras, profile: layoutOf(order), isClient: includes(order, "manifest-client.json") };
-	const plain = { ...writeSettings(sdk, scratch, target, variant, work), manifest };
+	const plain = { ...writeSettings(sdk, scratch, target, variant, work), manifest, components: [] as string[] };
 	const tested = targetIn(dirname(manifest))?.chip ?? plain.chip;
 	if (tested !== plain.chip)
 		warn(`this build is for an ${plain.chip}, but the tests simulate an ${tested}: change "target" in manifest.json`);
@@ -80,6 +82,7 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 		if (hasTree(makefile)) throw new Refusal("SMALL_STACK", problem);
 		warn(`SMALL_STACK: ${problem}`);
 	}
+	plain.components = Array.from(makefile.matchAll(/add-dependency "(.*?)"/g), ([, name]) => name);
 	const contents = contentsOf(makefile, sdk);
 	const own = variant.isClient ? [] : [...contents.modules.values()].filter((path) => !isBalsas(path));
 	for (const note of findLowLevel(own, Object(readManifest(manifest, target).config).clusterLevel)) warn(note);

@@ -1,6 +1,6 @@
 /** Finds the tools that build and flash an image, so that a command can name all missing ones before it begins. */
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { BuildFailed, environmentOf, notBuilt, toolsOf } from "./build";
 import { findEspIdf, findSdk, whereSought } from "./installed";
@@ -17,6 +17,7 @@ const FOR_MODULES = Object.freeze({
 });
 const FOR_LINK = Object.freeze({ cmake: FROM_SYSTEM, ninja: FROM_SYSTEM });
 const SHOWN_LINES = 5;
+const PYTHON_ENV = "IDF_PYTHON_ENV_PATH";
 
 interface EspIdf {
 	readonly environment: NodeJS.ProcessEnv;
@@ -24,8 +25,35 @@ interface EspIdf {
 	readonly problems: readonly string[];
 }
 
-function isInPath(program: string, { PATH = "" }: NodeJS.ProcessEnv): boolean {
-	return PATH.split(delimiter).some((folder) => existsSync(join(folder, program)));
+function findInPath(program: string, { PATH = "" }: NodeJS.ProcessEnv): string | undefined {
+	return PATH.split(delimiter)
+		.map((folder) => join(folder, program))
+		.find(existsSync);
+}
+
+/** @returns true if the shell runs the idf.py of another ESP-IDF. A script that only wraps idf.py is trusted */
+function hasOtherTools(idf: string, environment: NodeJS.ProcessEnv): boolean {
+	const found = findInPath("idf.py", environment);
+	if (found === undefined) return false;
+	const path = realpathSync(found);
+	return path.endsWith("/tools/idf.py") && path !== realpathSync(join(idf, "tools/idf.py"));
+}
+
+function hasTools(idf: string, environment: NodeJS.ProcessEnv): boolean {
+	return findInPath("idf.py", environment) !== undefined && !hasOtherTools(idf, environment);
+}
+
+function runExport(idf: string, env: NodeJS.ProcessEnv): EspIdf {
+	const line = '. "$IDF_PATH/export.sh" >&2 && "$0" --print "JSON.stringify(process.env)"';
+	// With the socket that Node.js gives it as input, bash would read ~/.bashrc, which may print or set variables.
+	const words = ["--norc", "-c", line, process.execPath];
+	const { error, status, stderr, stdout } = spawnSync("bash", words, { env, encoding: "utf8" });
+	const environment = status === 0 ? JSON.parse(stdout) : env;
+	if (hasTools(idf, environment)) return { environment, problems: [] };
+	const printed = (error?.message ?? stderr).split("\n").filter(Boolean).slice(-SHOWN_LINES);
+	const advice = `idf.py: ${idf}/export.sh has failed. To install ESP-IDF's tools, run \`${idf}/install.sh\``;
+	const where = hasOtherTools(idf, env) ? " in a shell in which no other ESP-IDF is active" : "";
+	return { environment, problems: [[advice + where, ...printed].join("\n    ")] };
 }
 
 /** Runs ESP-IDF's export.sh, unless the user's shell has done that. */
@@ -35,17 +63,12 @@ export function prepareEspIdf(): EspIdf {
 		const problem = `ESP-IDF: ${whereSought("IDF_PATH")} To install it, run ${INSTALL_IDF}`;
 		return { environment: process.env, problems: [problem] };
 	}
-	const env = { ...process.env, IDF_PATH: idf };
-	if (process.env["IDF_PATH"] && isInPath("idf.py", env)) return { environment: env, problems: [] };
-	const line = '. "$IDF_PATH/export.sh" >&2 && "$0" --print "JSON.stringify(process.env)"';
-	// With the socket that Node.js gives it as input, bash would read ~/.bashrc, which may print or set variables.
-	const words = ["--norc", "-c", line, process.execPath];
-	const { error, status, stderr, stdout } = spawnSync("bash", words, { env, encoding: "utf8" });
-	const environment = status === 0 ? JSON.parse(stdout) : env;
-	if (isInPath("idf.py", environment)) return { environment, problems: [] };
-	const printed = (error?.message ?? stderr).split("\n").filter(Boolean).slice(-SHOWN_LINES);
-	const advice = `idf.py: ${idf}/export.sh has failed. To install ESP-IDF's tools, run \`${idf}/install.sh\``;
-	return { environment, problems: [[advice, ...printed].join("\n    ")] };
+	// export.sh would rewrite the file with which the user's shell leaves its own ESP-IDF.
+	const env: NodeJS.ProcessEnv = { ...process.env, IDF_PATH: idf, IDF_DEACTIVATE_FILE_PATH: undefined };
+	if (process.env["IDF_PATH"] && hasTools(idf, env)) return { environment: env, problems: [] };
+	// export.sh refuses the Python environment of another version. But the user may have chosen one for this version.
+	const chosen = env[PYTHON_ENV] && !hasOtherTools(idf, env) ? runExport(idf, env) : undefined;
+	return chosen?.problems.length === 0 ? chosen : runExport(idf, { ...env, [PYTHON_ENV]: undefined });
 }
 
 function problemsOfSdk(sdk: string | undefined): string[] {
@@ -71,7 +94,7 @@ export function buildTools(project: string, links: boolean): { sdk: string; envi
 	const own = { ...idf.environment, PATH };
 	const environment = sdk !== undefined && toolsOf(sdk) !== undefined ? environmentOf(sdk, own) : own;
 	const programs = Object.entries({ ...FOR_MODULES, ...(links && FOR_LINK) })
-		.filter(([name]) => !isInPath(name, environment))
+		.filter(([name]) => findInPath(name, environment) === undefined)
 		.map(([name, advice]) => `${name}: it is not in $PATH, so ${advice}`);
 	const problems = [...problemsOfSdk(sdk), ...programs, ...idf.problems];
 	if (sdk === undefined || problems.length > 0) throw lacking(problems);
@@ -95,10 +118,12 @@ export function flashTools(): NodeJS.ProcessEnv {
 
 /**
  * For a command that Balsa prints, and the user runs.
- * @returns the shell's commands that must come first because a variable is not set, each with its `&&`
+ * @returns the shell's commands that must come first because it lacks the right tools, each with its `&&`
  */
 export function shellPrefix(sdk?: string): string {
-	const idf = process.env["IDF_PATH"] ? undefined : findEspIdf();
 	const ofSdk = sdk && !process.env["MODDABLE"] ? `export MODDABLE="${sdk}" PATH="${toolsOf(sdk)}:$PATH" && ` : "";
-	return idf === undefined ? ofSdk : `${ofSdk}export IDF_PATH="${idf}" && . "$IDF_PATH/export.sh" && `;
+	const idf = findEspIdf();
+	if (idf === undefined || (process.env["IDF_PATH"] && hasTools(idf, process.env))) return ofSdk;
+	const isOther = process.env[PYTHON_ENV] && prepareEspIdf().environment[PYTHON_ENV] !== process.env[PYTHON_ENV];
+	return `${ofSdk}${isOther ? `unset ${PYTHON_ENV} && ` : ""}export IDF_PATH="${idf}" && . "$IDF_PATH/export.sh" && `;
 }

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { readManifest } from "../../../host/build/moddable/manifest";
 import { layoutOf } from "../../../host/build/moddable/prepare";
 import { CHECKED_RELEASE } from "../../../host/build/moddable/release";
@@ -17,15 +17,25 @@ import { builtFiles } from "./moddable/esp-idf-files";
 const BOARD = `stand-in-${process.pid}`;
 const FOLDER = join(BUILD, "esp32", BOARD);
 const PLAIN_FOLDER = `${FOLDER}-interpreter`;
-/** It copies $IDF_PATH/built into the project, and notes its flags. A project's modules are in $MODDABLE/rules. */
+/**
+ * It copies $IDF_PATH/built into the project, and notes its flags. A project's modules are in $MODDABLE/rules. As on a slow
+ * line, CMake has run before the goal `build` has added a component, and only one of several additions lasts.
+ */
 const MCCONFIG = `#!/bin/sh
 name=empty
-while [ $# -gt 0 ]; do case $1 in -o) output=$2 ;; -m) name=balsa ;; *.json) manifest=$1 ;; esac; shift; done
+while [ $# -gt 0 ]; do case $1 in -o) output=$2 ;; -m) name=balsa ;; -t) goal=$2 ;; *.json) manifest=$1 ;; esac; shift; done
 work=$output/tmp/esp32/${BOARD}/release/$name
 mkdir -p "$work/xsProj-esp32c6"
 printf 'ESP32_SUBCLASS = esp32c6\\nSDKCONFIGPATH = xsProj-esp32c6\\nCREATION = -c 98304,0,3712,0,%s,%s\\n' "\${STACK:-512}" "\${FIRST:-main}" > "$work/makefile"
 [ ! -f "$MODDABLE/rules" ] || cat "$MODDABLE/rules" >> "$work/makefile"
 [ $name = balsa ] || exit 0
+for component in $COMPONENTS; do
+	[ ! -f "$work/$component" ] || continue
+	[ -z "$OFFLINE" ] || { echo "ERROR: Cannot establish a connection to the component registry."; exit 2; }
+	: > "$work/$component"
+	[ "$goal" = dependencies ] && exit 0 || { echo "CMake Error: Failed to resolve component '$component'"; exit 2; }
+done
+[ "$goal" != dependencies ] || exit 0
 cp "$SDKCONFIGPATH/sdkconfig.defaults" "$work/xsProj-esp32c6/sdkconfig"
 cp -R "$IDF_PATH/built" "$work/xsProj-esp32c6/build"
 echo "flags $C_FLAGS_SUBPLATFORM, table $PARTITIONS_FILE, manifest $manifest"
@@ -38,6 +48,11 @@ exit \${ENDS_WITH:-0}
 const PYTHON = `#!/bin/sh
 case "$*" in *version) echo "esptool v5.2.0" ;; *dead*) echo "no answer"; exit 2 ;; *) ls xs_esp32.bin && echo "$*" >> "$IDF_PATH/flashed" ;; esac
 `;
+
+/** Like the real script, it refuses the Python environment of another version, and still returns 0. */
+const EXPORT = `if [ -n "$IDF_PYTHON_ENV_PATH" ]; then echo "ERROR: it was generated for ESP-IDF 6.1" >&2
+else export PATH="$IDF_PATH/exported:$PATH"; fi`;
+const OF_OTHER = "#!/bin/sh\nexit 1\n";
 
 /** @returns the lines of a makefile for these modules, by name */
 function rulesOf(modules: Iterable<readonly [string, string]>): string {
@@ -74,7 +89,7 @@ describe("the builds for an ESP32", () => {
 		write("built/flasher_args.json", JSON.stringify({ flash_files: files }));
 	});
 	afterEach(() => {
-		for (const folder of [sdks, FOLDER, PLAIN_FOLDER]) rmSync(folder, { recursive: true, force: true });
+		for (const folder of [sdks, `${sdks}-6.1`, FOLDER, PLAIN_FOLDER]) rmSync(folder, { recursive: true, force: true });
 	});
 
 	it("ends with 3 and names the SDK that is missing", () => {
@@ -193,6 +208,57 @@ describe("the builds for an ESP32", () => {
 				install("moddable", "esp32/esp-idf");
 				write("export.sh", "echo no Python; return 1");
 				assert.match(balsa(BUILD_IT, shell).stderr, /esp-idf\/install.sh`\n +no Python/);
+			});
+		});
+
+		describe("for the first time", () => {
+			let shell: NodeJS.ProcessEnv;
+			beforeEach(() => {
+				shell = { PATH: pathWithoutLinux(join(sdks, "path"), ["bash", "cat", "cp", "git", "ls", "mkdir"]) };
+				for (const name of ["cmake", "idf.py", "make", "ninja", "python"]) write(`exported/${name}`, PYTHON);
+				write("export.sh", EXPORT);
+				write("project/one", "");
+				include(join(ROOT, "manifest-application.json"));
+			});
+
+			it("work whatever the user has told git, and leave the user's repository alone", () => {
+				const signs = "[tag]\ngpgSign = true\n[commit]\ngpgsign = true\n";
+				for (const path of [".gitconfig", "xdg/git/config"]) write(path, signs);
+				const GIT_DIR = join(sdks, "own.git");
+				const variables = { GIT_DIR, GIT_CONFIG_SYSTEM: join(sdks, ".gitconfig"), XDG_CONFIG_HOME: join(sdks, "xdg") };
+				const { status, stderr } = balsa(`${BUILD_IT} --print`, { ...shell, ...variables });
+				assert.deepEqual([status, stderr, existsSync(GIT_DIR)], [0, "", false]);
+			});
+
+			for (const folders of [["tools", "python/bin"], ["python/bin"]])
+				it(`take the tools of $IDF_PATH, while $PATH has ${folders.join(" and ")} of another ESP-IDF`, () => {
+					const other = `${sdks}-6.1`;
+					for (const path of ["tools/idf.py", "python/bin/python"]) write(`../${basename(other)}/${path}`, OF_OTHER);
+					const PATH = [...folders.map((folder) => join(other, folder)), shell["PATH"]].join(":");
+					const active = { PATH, IDF_PYTHON_ENV_PATH: join(other, "python") };
+					const built = balsa(`${BUILD_IT} --interpreter`, active);
+					assert.equal(built.status, 0, built.stderr);
+					assert.equal(balsa("flash one", active).stdout, "one has the image\n");
+					const line = balsa(`${BUILD_IT} --print`, active).stdout.replace(/mcconfig .*/s, "python version");
+					const env = { ...active, IDF_PATH: sdks };
+					assert.equal(`${spawnSync("bash", ["--norc", "-c", line], { env }).stdout}`, "esptool v5.2.0\n");
+				});
+
+			it("keep a Python environment that the user has chosen for $IDF_PATH", () => {
+				write("export.sh", `[ "$IDF_PYTHON_ENV_PATH" = /chosen ] && export PATH="$IDF_PATH/exported:$PATH"`);
+				const { status, stderr } = balsa(`${BUILD_IT} --print`, { ...shell, IDF_PYTHON_ENV_PATH: "/chosen" });
+				assert.equal(status, 0, stderr);
+			});
+
+			it("add each component before CMake runs, and say that this needs the internet", () => {
+				const components = ["onewire_bus", "led_strip"];
+				const adds = components.map((name) => `grep -q ${name} main.yml || idf.py add-dependency "espressif/${name}"`);
+				write("rules", `BUILD_DEPENDENCIES = ${adds.join("& ")}\n`);
+				const variables = { ...shell, COMPONENTS: components.join(" ") };
+				const { status, stderr } = balsa(`${BUILD_IT} --interpreter`, variables);
+				assert.equal(status, 0, stderr);
+				const offline = balsa(`${BUILD_IT} --interpreter`, { ...variables, OFFLINE: "1" });
+				assert.match(offline.stderr, /Cannot establish.*espressif\/onewire_bus.*internet/s);
 			});
 		});
 

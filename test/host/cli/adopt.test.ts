@@ -56,6 +56,12 @@ describeXs("balsa adopt", () => {
 		await timesOut(/NO_LEADER: .*guest network/);
 	});
 
+	it("names the target for the chip's own USB port if a board stays silent", async () => {
+		// With another target, the console is on a UART, so nothing comes from that port.
+		desk.cables[0].chip.onOutput = () => {};
+		await timesOut(/NO_ANSWER: .*_cdc/);
+	});
+
 	it("commits the board that an earlier run did not reach", async () => {
 		const [{ chip }, , last] = desk.cables;
 		desk.onStep = () => {

@@ -75,7 +75,7 @@ export class BoardLine {
 			if (response !== undefined) return this.stateOf(response);
 		} while (performance.now() < endMs);
 		throw refused(
-			`NO_ANSWER: ${path} did not answer in ${patience.timeoutMs} ms. It needs a release build of Balsa, and no other program on its port. Then run this command again`,
+			`NO_ANSWER: ${path} did not answer in ${patience.timeoutMs} ms. It needs a release build of Balsa, and no other program on its port. If its cable leads to the chip's own USB port, build for the target that ends in _cdc, such as esp32/esp32c6_cdc. Then run this command again`,
 		);
 	}
 
