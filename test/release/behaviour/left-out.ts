@@ -99,13 +99,13 @@ const INTERNAL: readonly Group[] = [
 		why: "They reach into a running member or client, or replace its clock.",
 		tests: [
 			["0.1.0", "reads all 64 events of a ring in their order"],
-			["0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0", "restores a full store into a tree"],
-			["0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0", "show after an hour how long the flash lasts"],
-			["0.3.0 0.4.0 0.5.0 0.6.0", "writes in each waking beside 29 others"],
-			["0.3.0 0.4.0 0.5.0 0.6.0", "counts with the rights of its prefix, and closes a session"],
-			["0.4.0 0.5.0 0.6.0", "test/host/testing/expiry.test.ts"],
-			["0.5.0 0.6.0", "test/core/application/renewals.test.ts"],
-			["0.5.0 0.6.0", "reads only the waiters of a job and of a share"],
+			["0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 0.7.0", "restores a full store into a tree"],
+			["0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 0.7.0", "show after an hour how long the flash lasts"],
+			["0.3.0 0.4.0 0.5.0 0.6.0 0.7.0", "writes in each waking beside 29 others"],
+			["0.3.0 0.4.0 0.5.0 0.6.0 0.7.0", "counts with the rights of its prefix, and closes a session"],
+			["0.4.0 0.5.0 0.6.0 0.7.0", "test/host/testing/expiry.test.ts"],
+			["0.5.0 0.6.0 0.7.0", "test/core/application/renewals.test.ts"],
+			["0.5.0 0.6.0 0.7.0", "reads only the waiters of a job and of a share"],
 		],
 	},
 	{
@@ -116,7 +116,7 @@ const INTERNAL: readonly Group[] = [
 			["0.1.0", "produces the same bytes on every engine"],
 			["0.1.0", "share a few sessions, happen once each"],
 			["0.3.0 0.4.0", "repeats a renewal four times a second"],
-			["0.3.0 0.4.0 0.5.0 0.6.0", "changes ever more seldom in a network"],
+			["0.3.0 0.4.0 0.5.0 0.6.0 0.7.0", "changes ever more seldom in a network"],
 		],
 	},
 	{
@@ -125,13 +125,13 @@ const INTERNAL: readonly Group[] = [
 	},
 	{
 		why: "It compares a text for people, and the example with which a new project begins.",
-		tests: [["0.2.0 0.3.0 0.4.0 0.5.0 0.6.0", "keeps the files and the Balsa that a project has"]],
+		tests: [["0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 0.7.0", "keeps the files and the Balsa that a project has"]],
 	},
 	{
 		why: "They put a `Cluster` together from the release's own parts, in scripts/measure. Today's files have the same tests.",
 		tests: [
-			["0.4.0 0.5.0 0.6.0", "test/core/application/scans.test.ts"],
-			["0.5.0 0.6.0", "end with NO_SPACE in a full store on flash"],
+			["0.4.0 0.5.0 0.6.0 0.7.0", "test/core/application/scans.test.ts"],
+			["0.5.0 0.6.0 0.7.0", "end with NO_SPACE in a full store on flash"],
 		],
 	},
 	{
@@ -148,7 +148,7 @@ const INTERNAL: readonly Group[] = [
 	},
 	{
 		why: "It asks the name service, and these tests stay on loopback.",
-		tests: [["0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0", "accepts a host name with an underscore"]],
+		tests: [["0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 0.7.0", "accepts a host name with an underscore"]],
 	},
 ];
 
