@@ -51,7 +51,7 @@ async function play(program: string): Promise<void> {
 	await tryFaults({ program, seeds: 1, extraMs: 0, goal, strict: true, thorough: "all" });
 }
 
-/** Runs the manual's examples with the DS18X20 and the SHT3x on simulated boards, under all faults. */
+/** Runs the manual's examples with the DS18B20 and the SHT3x on simulated boards, under all faults. */
 export function testExamples(folder: string): Promise<string[]> {
 	return problemsOf(play(writeSensorProject(folder, ["celsius", "humidity"])));
 }

@@ -7,9 +7,9 @@ import { type Board, Boards, type BoardsOptions } from "../../../host/exports/te
 import { tryQuietly } from "../../../host/testing/faults/try-faults";
 import { readingsOf, writeSensorProject } from "../../../scripts/build/sensors-page";
 import { page } from "../../docs/references";
+import { SAY } from "./one-board";
 import { projects } from "./project";
 
-const SAY = `const say = (...values) => trace("said " + values + "\\n");`;
 const QUICK = { boards: 1, key: false, strict: true };
 const saidBy = ({ lines }: Board) => lines.flatMap((line) => (line.startsWith("said ") ? line.slice(5) : []));
 
@@ -75,11 +75,53 @@ describe("a driver of the SDK", () => {
 		);
 	});
 
+	describe("whose path has a variable", () => {
+		const BY_VARIABLE = "$(PROBES)/probe/manifest.json";
+		const DRIVERS = "$(MODULES)/drivers";
+		const own = (value: number) => ({
+			"probe/manifest.json": '{ "modules": { "embedded:sensor/Probe": "./probe" } }',
+			"probe/probe.js": `export default () => ${value};`,
+		});
+		/** @param before a manifest in the folder lib, which is included first */
+		function saidWith(manifest: object, before: object = {}): Promise<string[]> {
+			const program = project(PROGRAM, { include: ["./lib/manifest.json", BY_VARIABLE], ...manifest });
+			write(dirname(program), { ...own(1), "lib/manifest.json": JSON.stringify(before) });
+			write(join(dirname(program), "lib"), own(2));
+			return said(program);
+		}
+		afterEach(() => delete process.env["PROBES"]);
+
+		it("takes it from an earlier include", async () =>
+			assert.deepEqual(await saidWith({}, { build: { PROBES: DRIVERS } }), ["146"]));
+
+		it("takes it from ?= unless the shell has it, and otherwise prefers the manifest", async () => {
+			assert.deepEqual(await saidWith({ build: { "PROBES ?=": DRIVERS } }), ["146"]);
+			process.env["PROBES"] = `${process.env["MODDABLE"]}/modules/drivers`;
+			assert.deepEqual(await saidWith({}), ["146"]);
+			assert.deepEqual(await saidWith({ build: { "PROBES ?=": "./lib" } }), ["146"]);
+			assert.deepEqual(await saidWith({ build: { PROBES: "./lib" } }), ["2"]);
+		});
+
+		it("begins ./ at the manifest that defines it", async () => {
+			assert.deepEqual(await saidWith({}, { build: { PROBES: "./" } }), ["2"]);
+			const modules = { "embedded:sensor/Probe": "$(PROBES)/probe" };
+			const manifest = { include: "./lib/manifest.json", modules };
+			assert.deepEqual(await saidWith(manifest, { build: { PROBES: "./probe" } }), ["2"]);
+		});
+
+		it("names it if it has no value", () => assert.rejects(saidWith({}), /PROBES has no value/));
+	});
+
 	it("says what to do if it cannot load", async () => {
 		await assert.rejects(said(project(PROGRAM)), /add its manifest to "include"/);
 		await assert.rejects(
 			said(project(PROGRAM, { include: "$(MODULES)/drivers/prob/manifest.json" })),
 			/Correct that path/,
+		);
+		await assert.rejects(said(project(PROGRAM, { include: "$(MODULES)/drivers/prob" })), /Correct that path/);
+		await assert.rejects(
+			said(project(PROGRAM, { include: "$(MODULES)/drivers/probe" })),
+			/probe is a folder: name its manifest/,
 		);
 		for (const driver of [
 			`export default function () @ "xs_probe";`,
@@ -152,27 +194,51 @@ describe("simulated sensors", () => {
 		await assert.rejects(said(project(code)), /counts each pulse up and down again/);
 		await assert.rejects(said(project(code, { balsa: { target: "esp32/esp32c3" } })), /no hardware/);
 	});
+});
 
-	it("serve the examples of docs/sensors.md that need no SDK", async () => {
-		const program = writeSensorProject(dirname(project("")), ["flow", "watts"]);
-		const model = ({ all, notes, nowMs }: Boards) => notes["isCut"] || all[0].setPin(3, Number(nowMs % 500 > 0));
-		const goal = ({ all }: Boards) => /^(1.9|2|2.1),1500$/.test(`${readingsOf(all[0])}`);
-		const boards = await Boards.start({ program, ...QUICK, model });
-		await boards.until(goal);
-		boards.notes["isCut"] = true;
-		boards.all[0].attachSerial(1, null);
-		await boards.until(() => readingsOf(boards.all[0]) === ",", 22_000);
-		const report = await tryQuietly({
-			program,
-			...QUICK,
-			model,
-			goal,
-			seeds: 1,
-			faults: 0,
-			extraMs: 0,
-			thorough: "all",
-		});
-		assert.doesNotMatch(`${report.notes}`, /serial port/);
+describe("the examples of docs/sensors.md that need no SDK", () => {
+	const project = projects();
+	const example = (...readings: Parameters<typeof writeSensorProject>[1]) =>
+		writeSensorProject(dirname(project("")), readings);
+
+	it("hand the heating to a standby while the holder's thermometer is shorted", async () => {
+		const boards = await Boards.start({ program: example("celsius"), key: false, strict: true });
+		await boards.until(() => boards.high(18).length === 1);
+		const [holder] = boards.high(18);
+		holder.attachOneWire(2, [{ celsius: -2.5, holdsBus: true }]);
+		await boards.until(() => holder.pin(18) === 0 && boards.high(18).length === 1, 45_000);
+		holder.attachOneWire(2, [{ celsius: -2.5 }]);
+		for (const board of boards.all) if (board !== holder) board.attachOneWire(2, []);
+		await boards.until(() => holder.pin(18), 120_000);
+	});
+
+	it("count each pulse once if the contact bounces for 20 ms", async () => {
+		const boards = await Boards.start({ program: example("flow"), ...QUICK });
+		const [board] = boards.all;
+		for (let half = 0; half < 100; half++) {
+			for (const level of [half, half + 1, half]) {
+				board.setPin(3, level % 2);
+				await boards.advance(10);
+			}
+			await boards.advance(220);
+		}
+		assert.equal(readingsOf(board), "2");
+		await boards.until(() => readingsOf(board) === "", 22_000);
+	});
+
+	it("give up the charging without a meter", async () => {
+		const boards = await Boards.start({ program: example("watts"), ...QUICK });
+		const [board] = boards.all;
+		await boards.until(() => readingsOf(board) === "1500" && board.jobs.has("charging"));
+		board.attachSerial(1, null);
+		await boards.until(() => readingsOf(board) === "" && !board.jobs.has("charging"), 25_000);
+	});
+
+	it("come back after each fault of their devices", async () => {
+		const goal = ({ all }: Boards) => readingsOf(all[0]) === "-2.5,1500";
+		const program = example("celsius", "watts");
+		const report = await tryQuietly({ program, ...QUICK, goal, seeds: 1, faults: 0, extraMs: 0, thorough: "all" });
+		assert.doesNotMatch(`${report.notes}`, /serial|Serial|DS18B20|1-Wire/);
 	});
 });
 

@@ -1,0 +1,15 @@
+/** A strict test with one board, for programs that use simulated hardware and no cluster. */
+import { Boards, type BoardsOptions, programsOf } from "../../../host/testing/boards";
+
+/** Gives a program the function `say`. */
+export const SAY = `const say = (...values) => trace("said " + values + "\\n");`;
+
+/** @param isFaithful true for the devices that each run of `thorough: "all"` has */
+export async function startOne(program: string, isFaithful: boolean, more: Partial<BoardsOptions> = {}) {
+	const options = { program, boards: 1, key: false, strict: true, thorough: isFaithful && "all", ...more };
+	const notes: string[] = [];
+	const boards = new Boards(options, await programsOf(options), (text) => notes.push(text));
+	const [board] = boards.all;
+	const said = () => board.lines.flatMap((line) => (line.startsWith("said ") ? line.slice(5) : []));
+	return { board, boards, notes, said };
+}
