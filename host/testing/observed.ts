@@ -10,6 +10,7 @@ import type * as recipes from "../../core/application/recipes/all";
 import { zoneNote } from "../../core/application/time/zone";
 import type { Transaction } from "../../core/application/transaction";
 import { boardOf, entityOf } from "../entities/entities";
+import { watchOutputs } from "./usage/outputs";
 import { watchPiles } from "./usage/piles";
 import type { Usage } from "./usage/usage";
 import { watchWrites } from "./usage/writes";
@@ -29,7 +30,7 @@ export interface Observer {
 	/** As `Usage.note`. */
 	onNote(text: string): void;
 	onTimeOfDay(): void;
-	readonly usage?: Usage;
+	readonly usage: Usage;
 	/** A callback has thrown, or its promise was rejected. */
 	onThrown(callback: string, thrown: unknown): void;
 	/** @param leaseMs 0 when the board stops leading */
@@ -113,6 +114,7 @@ function observedAmounts(observer: Observer, name: string, options: recipes.Fair
 
 /** @returns the module "balsa/recipes". Its writes need no observing, because they go through `Cluster.transaction` */
 export function observedRecipes(real: typeof recipes, observer: Observer): typeof recipes {
+	const withOutputs = <Share>(share: Share, name: unknown) => watchOutputs(share, String(name), observer.usage);
 	return {
 		...real,
 		Queue: class extends real.Queue {
@@ -149,9 +151,9 @@ export function observedRecipes(real: typeof recipes, observer: Observer): typeo
 			return clock;
 		},
 		fairShare: (cluster, name, options) =>
-			real.fairShare(cluster, name, observedAmounts(observer, String(name), options)),
+			withOutputs(real.fairShare(cluster, name, observedAmounts(observer, String(name), options)), name),
 		share: (cluster, name, options) =>
-			real.share(cluster, name, observedJob(observer, String(name), options) as typeof options),
+			withOutputs(real.share(cluster, name, observedJob(observer, String(name), options) as typeof options), name),
 	};
 }
 
@@ -197,7 +199,7 @@ export function observed(Real: ClusterClass & Pick<typeof Cluster, "runtimeOf">,
 		override lead(name: string, options: Partial<LeadOptions> = {}): ReturnType<Cluster["lead"]> {
 			const job = super.lead(name, observedJob(observer, name, options));
 			if (options.allowManyHoldersAfterMs !== undefined) noteLongRests(observer, job, name, options);
-			return job;
+			return watchOutputs(job, String(name), observer.usage);
 		}
 	}
 	for (const verb of ["put", "delete", "transaction", "propose"] as const)

@@ -33,6 +33,8 @@ export class Usage {
 	readonly outputs = new Map<number, Output>();
 	/** By name of a job: the id of the board that has started it last. */
 	readonly holders = new Map<string, number>();
+	/** The jobs of which a board has written an output while it did not hold the job. */
+	readonly fedOnStandby = new Set<string>();
 	readonly timers = new Map<string, TimerKind>();
 	/** By key: the entities that the program has given to `servePage`. */
 	readonly entities = new Map<string, Entity>();

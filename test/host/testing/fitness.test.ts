@@ -290,6 +290,44 @@ describe("an output", () => {
 	});
 });
 
+describe("a test", () => {
+	async function remarksOn(main: ProblemSite["main"]): Promise<string> {
+		const lines: string[] = [];
+		const { error } = console;
+		console.error = (line) => lines.push(line);
+		try {
+			const site = await ProblemSite.start({}, (made) => (made.main = main));
+			await site.boards.advance(10_000);
+		} finally {
+			console.error = error;
+		}
+		return lines.join("\n");
+	}
+
+	it("warns if only the holder feeds a watchdog", async () => {
+		const feeding =
+			(everywhere: boolean): ProblemSite["main"] =>
+			({ cluster, Timer }) => {
+				const job = cluster.lead("heat");
+				const heater = job.output(PIN, { watchdogMs: 5000 });
+				Timer.repeat(() => (everywhere || job.token > 0) && heater.write(1), 1000);
+			};
+		assert.match(await remarksOn(feeding(false)), /watchdog of pin 4 has expired on a standby.*write on every board/);
+		assert.equal(await remarksOn(feeding(true)), "");
+	});
+
+	it("notes a write to an output whose job has ended", async () => {
+		const remarks = await remarksOn(({ cluster, share, Timer }) => {
+			const first = share(cluster, "heat", { total: 1 });
+			const heater = first.output(PIN);
+			first.close();
+			share(cluster, "heat", { total: 1 });
+			Timer.repeat(() => heater.write(1), 1000);
+		});
+		assert.match(remarks, /pin 4 stays off, because its job heat is closed.*setFault/);
+	});
+});
+
 describe("delay", () => {
 	it("follows its input once that has been steady for onMs or offMs", async () => {
 		const site = await ProblemSite.start({ boards: 1 });

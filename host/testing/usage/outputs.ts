@@ -1,0 +1,55 @@
+/** Notices writes that an output ignores, and a watchdog that the program feeds only while its board holds the job. */
+import type { Campaign } from "../../../core/application/job/campaign";
+import type { Output, OutputOptions, Outputs } from "../../../core/application/job/output";
+import type { Usage } from "./usage";
+
+/** Replaces a method of one object. Its prototype is frozen, as on a chip, so an assignment would throw. */
+function override<Target extends object, Name extends keyof Target>(
+	target: Target,
+	name: Name,
+	value: Target[Name],
+): void {
+	Object.defineProperty(target, name, { value, writable: true, configurable: true });
+}
+
+/** @param handle what `lead`, `share` or `fairShare` has returned */
+export function watchOutputs<Handle>(handle: Handle, name: string, usage: Usage): Handle {
+	const job = handle as Campaign;
+	const open = job.output.bind(job);
+	const written = new Set<number>();
+
+	function watchWrites(output: Output, pin: number, { runtime }: Outputs): void {
+		const write = output.write.bind(output);
+		override(output, "write", (level) => {
+			written.add(pin);
+			if (job.startedMs === 0) usage.fedOnStandby.add(name);
+			// A restart or a failure closes all jobs without telling the program.
+			if (level && job.isOver && runtime.closings === 0)
+				usage.note(
+					`pin ${pin} stays off, because its job ${name} is closed. To give a job up for a while, use setFault. After a new lead, open the output again`,
+				);
+			write(level);
+		});
+	}
+
+	function watchStalls(outputs: Outputs): void {
+		const stalledPin = outputs.stalledPin.bind(outputs);
+		override(outputs, "stalledPin", (nowMs) => {
+			const pin = stalledPin(nowMs);
+			if (pin >= 0 && job.startedMs === 0 && !written.has(pin) && !usage.fedOnStandby.has(name))
+				usage.warn(
+					`the watchdog of pin ${pin} has expired on a standby, which now cannot take over the job ${name}. Call write on every board, also while it does not hold the job`,
+				);
+			return pin;
+		});
+	}
+
+	override(job, "output", (pin: number, options?: OutputOptions) => {
+		const output = open(pin, options);
+		const outputs = job.outputs as Outputs;
+		if (!Object.hasOwn(output, "write")) watchWrites(output, pin, outputs);
+		if (options?.watchdogMs !== undefined && !Object.hasOwn(outputs, "stalledPin")) watchStalls(outputs);
+		return output;
+	});
+	return handle;
+}
