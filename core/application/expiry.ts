@@ -12,11 +12,13 @@
  * Nobody can find a lease that was granted but not recorded in the key, and it takes up a slot until it expires. So
  * the grant and its recording go on even if the put fails, and a sleep or a planned restart waits for both.
  */
+
 import { RECEIPTS, spellingOf } from "../client/keys";
 import { timeToLive } from "../client/leases";
 import { bytesOf } from "../client/recipes/names";
 import { grant } from "../client/store-calls";
 import { bytesOfKept, type Kept } from "./data";
+import { DRIFT } from "./job/lease";
 import { Put, promise } from "./promised";
 import type { Activity, Runtime } from "./runtime";
 import type { Entry } from "./view";
@@ -24,8 +26,6 @@ import { ignoring, OUTLASTING, Wait } from "./waiting";
 
 /** The longest time to live of a value: a year. */
 export const TTL_SECONDS_MAX = 31_536_000;
-/** The speeds of two clocks that each drift by up to 1 % differ by less than this factor. */
-export const DRIFT = 1.021;
 
 /** A writer puts this into a marker key while it requests a lease for expiring keys to share, so that others wait. */
 const GRANTING = "?";

@@ -23,6 +23,8 @@ import type { Activity, Runtime } from "../runtime";
 
 /** The board stops relying on a lease this long before the cluster may end it, because its main loop may run late. */
 const MARGIN_MS = 1000;
+/** The speeds of two clocks that each drift by up to 1 % differ by less than this factor. */
+export const DRIFT = 1.021;
 /** The length of a lease, unless the program chooses another. */
 export const LEASE_SECONDS = 5;
 export const SECONDS_MIN = 3;

@@ -14,11 +14,10 @@
 import { DONE } from "../../reasons";
 import type { Finding } from "../../wire/problems";
 import { textOf } from "../data";
-import { DRIFT } from "../expiry";
 import { plus } from "../findings";
 import type { Runtime } from "../runtime";
 import { Campaign, type LeadOptions } from "./campaign";
-import { LEASE_SECONDS } from "./lease";
+import { DRIFT, LEASE_SECONDS } from "./lease";
 import type { Place } from "./place";
 
 /** The time allowed for the next board in the job's queue to take over after the holder's lease has expired. */

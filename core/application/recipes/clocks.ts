@@ -7,7 +7,7 @@ import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
 import type { Note } from "../../client/keys";
 import { OPERATION_METRICS } from "../../wire/client-messages";
-import { DRIFT } from "../expiry";
+import { DRIFT } from "../job/lease";
 import { type Report, reportOf } from "../member/report";
 import type { Runtime } from "../runtime";
 import { KeyRequest, Wait } from "../waiting";

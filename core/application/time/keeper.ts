@@ -18,7 +18,7 @@ import { OPERATION_TIME } from "../../wire/client-messages";
 import { TIME_AGE_MS, TIME_COLUMNS, TIME_LEVEL, TIME_STAMP_MS, UTC_MS_MAX } from "../../wire/time";
 import { Request } from "../calls";
 import { isLasting } from "../errors";
-import { DRIFT } from "../expiry";
+import { DRIFT } from "../job/lease";
 import type { Activity, Runtime } from "../runtime";
 import { Sntp } from "./sntp";
 
