@@ -110,6 +110,47 @@ describe("the meters of a fair share", () => {
 		}
 	});
 
+	/** Board 3 has two loads. The second asks for the budget `other`, gets nothing, and has a silent meter. */
+	async function startLoads(level: typeof NEWEST, other: string, terms: object) {
+		const car = { isMeasured: true };
+		const site = await start(level, {
+			alerts: { boards: {} },
+			mute: [3],
+			more({ cluster, fairShare, Timer }, { id }) {
+				if (id !== 3) return;
+				const common = { total: 16, least: 10, onAmount() {}, ...terms };
+				const mine = fairShare(cluster, "fuse", common);
+				Timer.repeat(() => car.isMeasured && mine.confirm(0), 500);
+				Timer.set(() => {
+					const waiting = fairShare(cluster, other, { ...common, maxAgeMs: 10_000 });
+					if (other === "fuse") waiting.confirm(0);
+				}, 5000);
+			},
+		});
+		return { ...site, car };
+	}
+
+	for (const other of ["fuse", "night"])
+		it(`tell of each failure of one load's meter, while another load waits for the budget ${other}`, async () => {
+			const { boards, car, messages } = await startLoads(NEWEST, other, { tolerance: 1 });
+			for (const isMeasured of [true, false, true, false]) {
+				car.isMeasured = isMeasured;
+				await boards.advance(MINUTE_MS);
+			}
+			const silent = "fuse has a load whose meter gives no readings (board 3)";
+			const ofLoad = messages().filter((one) => one.includes("gives no readings"));
+			assert.deepEqual(ofLoad, [silent, `Over: ${silent}`, silent]);
+		});
+
+	it("end for one budget, while the total of another stays stale", async () => {
+		const { boards, messages, put } = await startLoads(AT_LEVEL_6, "night", { maxAgeMs: 20_000 });
+		await boards.advance(MINUTE_MS);
+		for (let reading = 0; reading < 12; reading++, await boards.advance(5000)) await put("fuse/total", "16");
+		await boards.advance(MINUTE_MS);
+		const ofFuse = messages().filter((one) => one.includes("fuse"));
+		assert.deepEqual(ofFuse, [STALE, `Over: ${STALE}`, STALE]);
+	});
+
 	it("have words for a total below the safe amounts", async () => {
 		const { boards, messages, put } = await startLoad(AT_LEVEL_6, {});
 		await put("fuse/total", "3");
