@@ -1,6 +1,6 @@
 // Each board is a charger for a car. All hang on three phases of 32 A, which they divide fairly among the cars.
 import Cluster from "balsa";
-import { fairShare } from "balsa/recipes";
+import { delay, fairShare } from "balsa/recipes";
 import Timer from "timer";
 
 /** The current at which the clamps' reading is largest, and by how much they may read too high. */
@@ -26,10 +26,12 @@ export default function main() {
 	};
 	charger.onAmount(0);
 
+	const isPlugged = delay(cluster, { onMs: 150, offMs: 150 });
+	const isAwake = delay(cluster, { offMs: 2000 });
 	let mine;
 	let hadCar = false;
 	Timer.repeat(() => {
-		const hasCar = plug.read() === 0;
+		const hasCar = isPlugged(plug.read() === 0);
 		if (hasCar && !hadCar) {
 			mine = fairShare(cluster, "fuse", charger);
 			// The contactor opens if the program hangs or the car does not follow, because the pilot would keep its level.
@@ -40,6 +42,7 @@ export default function main() {
 		const amperes = (CLAMP_AMPERES * clamp.read()) / 4095;
 		mine?.confirm(amperes);
 		// A car that sleeps keeps only what it needs to wake up.
-		mine?.ask(amperes > 2 ? 16 : 6);
+		const most = isAwake(amperes > 2) ? 16 : 6;
+		mine?.ask(most);
 	}, 100);
 }

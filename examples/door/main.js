@@ -1,7 +1,7 @@
 // Each board has a button that asks for entry, and is wired to the door's opener. Each entry is counted exactly once.
 import Digital from "embedded:io/digital";
 import Cluster from "balsa";
-import { Queue } from "balsa/recipes";
+import { delay, Queue } from "balsa/recipes";
 import Timer from "timer";
 
 const OPEN_MS = 500;
@@ -14,9 +14,10 @@ export default function main() {
 	const cluster = new Cluster();
 	const requests = new Queue(cluster, "door/requests");
 
+	const debounce = delay(cluster, { onMs: 40, offMs: 100 });
 	let wasDown = false;
 	Timer.repeat(() => {
-		const isDown = button.read() === 0;
+		const isDown = debounce(button.read() === 0);
 		if (isDown && !wasDown)
 			requests.push(`board ${cluster.id}`, { timeoutMs: 5000, ttlSeconds: WAIT_SECONDS }).then(
 				() => trace("accepted\n"),

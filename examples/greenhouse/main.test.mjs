@@ -5,6 +5,7 @@ import { Boards, tryFaults } from "balsa/testing";
 
 const [SOIL, KNOB, VALVE, FAN] = [0, 1, 4, 5];
 const [MINUTE, HOUR] = [60_000, 3_600_000];
+const DRY_VOLTS = 1.496;
 const program = new URL("./main.ts", import.meta.url);
 /** A board that hangs keeps its fan running, but must close the valve. */
 const rule = (boards) =>
@@ -42,7 +43,20 @@ it("leaves wet soil alone, follows its setting, and cools when the thermometer i
 	await boards.until(() => fan(boards) === 0, 2000);
 	assert.equal(boards.high(VALVE).length, 0);
 	for (const board of boards.all) board.attachI2C(0x48, null);
-	await boards.until(() => fan(boards) === 1, 2000);
+	await boards.until(() => fan(boards) === 1, 7000);
+});
+
+it("does not follow the noise of the soil probe, and leaves the valve to a board whose probe works", async () => {
+	const boards = await Boards.start({ program, date: "2026-06-01T06:00+01:00", wire: weather, rule });
+	await boards.until(() => boards.high(VALVE).length === 1);
+	const [first] = boards.high(VALVE);
+	for (let second = 0; second < 120; second++) {
+		first.setAnalog(SOIL, DRY_VOLTS + 0.015 * Math.sin(second));
+		await boards.advance(1000);
+		assert.equal(first.pin(VALVE), 1);
+	}
+	first.setAnalog(SOIL, 0);
+	await boards.until(() => boards.high(VALVE).length === 1 && first.pin(VALVE) === 0, 8000);
 });
 
 it("waters although each board has restarted without the internet", async () => {

@@ -1,6 +1,6 @@
-// One board of the cluster runs the greenhouse: the fan follows the temperature, and dry soil gets water in the morning.
+// The boards run a greenhouse: the fan follows the temperature, and dry soil gets water in the morning.
 import Cluster from "balsa";
-import { type LocalTime, timeOfDay } from "balsa/recipes";
+import { alarm, delay, type LocalTime, timeOfDay } from "balsa/recipes";
 import Timer from "timer";
 
 /** London, with its summer time. */
@@ -9,6 +9,9 @@ const WATERING_HOUR = 6;
 const WATERING_MINUTES = 10;
 /** The probe's reading rises as the soil dries. */
 const DRY = 2500;
+/** A broken or shorted wire gives a reading outside this range. */
+const PROBE_MIN = 100;
+const PROBE_MAX = 4000;
 
 /** @param now undefined until a time server or another board has told the time */
 function isWateringTime(now: LocalTime | undefined): boolean {
@@ -23,28 +26,48 @@ export default function main(): void {
 	const cluster = new Cluster();
 	const clock = timeOfDay(cluster, { zone: ZONE });
 	let isMine = false;
-	const job = cluster.lead("greenhouse", { onStart: () => drive(true), onStop: () => drive(false) });
-	// The valve closes even if the program hangs. The fan's PWM would keep its level, which does no harm.
-	const valve = job.output(4);
+	cluster.lead("greenhouse", { onStart: () => cool(true), onStop: () => cool(false) });
+	const watering = cluster.lead("watering");
+	// The valve closes even if the program hangs or its timer ends. The fan's PWM would keep its level, which does no harm.
+	const valve = watering.output(4, { watchdogMs: 10_000 });
+	const isBlind = delay(cluster, { onMs: 5000 });
+	const isProbeBroken = delay(cluster, { onMs: 5000, offMs: 5000 });
+	const isDry = delay(cluster, { onMs: 10_000, offMs: 60_000 });
+	let fanShare = 0;
 
-	/** @returns 0 at the temperature of the key greenhouse/celsius, and 1 at ten degrees above it */
-	function fanShare(): number {
+	/** @returns 0 at the temperature of the key greenhouse/celsius, 1 at ten degrees above it, and NaN without a reading */
+	function readShare(): number {
 		try {
 			// A TMP102 has the temperature in register 0, in steps of 1/256 degree.
 			const celsius = ((thermometer.readUint16(0, true) << 16) >> 16) / 256;
 			const wanted = Number(cluster.get("greenhouse/celsius") ?? 25);
-			return Math.max(0, Math.min((celsius - wanted) / 10, 1));
+			return Math.max(0, Math.min((celsius - (Number.isNaN(wanted) ? 25 : wanted)) / 10, 1));
 		} catch {
-			// Without the sensor, too much air does less harm than too little.
-			return 1;
+			return Number.NaN;
 		}
 	}
 
-	function drive(holdsJob: boolean): void {
+	function cool(holdsJob: boolean): void {
 		isMine = holdsJob;
-		fan.write(isMine ? Math.round(255 * fanShare()) : 0);
-		valve.write(isWateringTime(clock.now()) && soil.read() > DRY);
+		const share = readShare();
+		const hasNoSensor = isBlind(Number.isNaN(share));
+		// Too much air does less harm than too little, so a dead sensor raises an alarm, and sets no fault that stops the fan.
+		alarm(cluster, "thermometer", hasNoSensor ? "does not answer" : undefined);
+		if (hasNoSensor) fanShare = 1;
+		else if (!Number.isNaN(share)) fanShare = share;
+		fan.write(isMine ? Math.round(255 * fanShare) : 0);
 	}
 
-	Timer.repeat(() => drive(isMine), 1000);
+	function water(): void {
+		const reading = soil.read();
+		watering.setFault(
+			isProbeBroken(reading < PROBE_MIN || reading > PROBE_MAX) ? "the soil probe is broken" : undefined,
+		);
+		valve.write(isDry(reading > DRY) && isWateringTime(clock.now()));
+	}
+
+	Timer.repeat(() => {
+		cool(isMine);
+		water();
+	}, 1000);
 }

@@ -46,7 +46,7 @@ it("lets each pump follow its float while there is no router, also after a power
 	await boards.advance(10_000);
 	boards.setWifi(false);
 	for (const board of boards.all) board.powerOn();
-	for (const pumps of [2, 0, 2]) await boards.until(() => boards.high(PUMP).length === pumps);
+	for (const pumps of [2, 0, 2]) await boards.until(() => boards.high(PUMP).length === pumps, 80_000);
 	boards.setWifi(true);
 	await boards.advance(120_000);
 });
@@ -56,6 +56,35 @@ it("keeps the cellar dry with one board, if the other pump is broken and its boa
 	await boards.advance(10_000);
 	boards.split(boards.all[1]);
 	await boards.advance(400_000);
+});
+
+for (const [broken, name, text] of [
+	[{ pump: 1 }, "Left pump", "moves too little water, or its float is stuck"],
+	[{ floatDown: 2 }, "Right pump's float", "stays down while the other pump works"],
+])
+	it(`tells the owner of ${JSON.stringify(broken)} broken until it works again, also through a power cut`, async () => {
+		let model = pit(broken);
+		const boards = await Boards.start({ program, model: (...given) => model(...given), rule });
+		const posts = () =>
+			boards.all.flatMap((board) => board.posts).filter((post) => post.code && post.name !== "pit" && !post.reminder);
+		const messages = () => posts().map((post) => post.message);
+		await boards.until(() => posts().length > 0, 400_000);
+		await boards.advance(5000);
+		for (const board of boards.all) board.powerOn();
+		await boards.advance(200_000);
+		assert.deepEqual(messages(), [`Sump: ${name}: ${text}`]);
+		model = pit();
+		await boards.until(() => messages().includes(`Sump: Over: ${name}`), 300_000);
+	});
+
+it("tells the owner when the boards brown out at each start of a pump", async () => {
+	const boards = await Boards.start({ program, model: pit() });
+	const posts = () => boards.all.flatMap((board) => board.posts);
+	while (!posts().some((post) => post.code === "RESTARTS")) {
+		assert.ok((boards.notes.level ?? 0) < FLOODED, "the cellar floods without a message");
+		await boards.until(() => boards.high(PUMP).length > 0);
+		boards.high(PUMP)[0].powerOn();
+	}
 });
 
 it("stops the pumps when the owner switches them off on the page", async () => {
@@ -75,10 +104,11 @@ it("posts an alarm if no pump lowers the water, and its end only when the water 
 	for (const board of boards.all) board.setPin(FLOAT, 0);
 	await boards.until(() => posted("Sump: pit: the water does not fall"), 160_000);
 	await boards.advance(5000);
-	const { length } = posts();
+	const ofPit = () => posts().filter((post) => post.name === "pit" || post.state === "alive");
+	const { length } = ofPit();
 	for (const board of boards.all) board.powerOn();
 	await boards.advance(120_000);
-	assert.equal(posts().length, length, "a power cut is no news");
+	assert.equal(ofPit().length, length, "a power cut is no news");
 	for (const board of boards.all) board.setPin(FLOAT, 1);
 	await boards.until(() => posted("Sump: Over: pit"));
 });

@@ -3,7 +3,7 @@ import Digital from "embedded:io/digital";
 import Cluster from "balsa";
 import { sendAlerts } from "balsa/alerts";
 import { servePage } from "balsa/page";
-import { alarm, outputRecord } from "balsa/recipes";
+import { alarm, delay, outputRecord } from "balsa/recipes";
 import entities from "entities";
 import Timer from "timer";
 
@@ -15,14 +15,21 @@ export default function main() {
 	servePage(cluster, "well", entities);
 	// The record tells the page whether the pump runs, and counts its hours.
 	const record = outputRecord(cluster, "pump/record");
-	// Pin 4 can be high only while this board holds the job. The motor rests before each start.
-	const pump = cluster.lead("pump").output(4, { restMs: 3000, record });
-	// A float switch connects pin 1 of each board to ground while the well is dry.
+	const job = cluster.lead("pump");
+	// Pin 4 can be high only while this board holds the job and the timer below runs. The motor rests before each start.
+	const pump = job.output(4, { restMs: 3000, watchdogMs: 5000, record });
+	// A float switch connects pin 1 of each board to ground while the well has water, so a broken wire stops the pump too.
+	// Rewire a float that closes when the well is dry.
 	const float = new Digital({ pin: 1, mode: Digital.InputPullUp });
+	// Two readings stop the pump, and ripples do not start it again.
+	const debounceDry = delay(cluster, { onMs: 400, offMs: 8000 });
+	const staysDry = delay(cluster, { onMs: 30_000 });
 
 	Timer.repeat(() => {
-		const isDry = float.read() === 0;
-		alarm(cluster, "dry", isDry ? "the well has no water" : undefined, OF_SITE);
+		const isDry = debounceDry(float.read() === 1);
+		alarm(cluster, "dry", isDry ? "the well has no water, or a float's wire is broken" : undefined, OF_SITE);
+		// If only this board's wire is broken, a standby takes over.
+		job.setFault(staysDry(isDry) ? "its float shows no water" : undefined);
 		pump.write(!isDry && cluster.get("pump/mode") !== "off");
 	}, 500);
 }

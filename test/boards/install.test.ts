@@ -120,7 +120,7 @@ describe("an installed Balsa", function () {
 		const before = changesOf(join(empty, "node_modules/balsa"));
 		await typeBlock(empty, "balsa new");
 		assert.deepEqual(changesOf(join(empty, "node_modules/balsa")), before);
-		assert.match(await typeBlock(project, "npm test"), /pass 5\n. fail 0/);
+		assert.match(await typeBlock(project, "npm test"), /pass 6\n. fail 0/);
 
 		const main = join(project, "main.js");
 		const sound = readFileSync(main, "utf8");
@@ -136,6 +136,7 @@ describe("an installed Balsa", function () {
 			assert.ok(started.output.includes(`Your earlier cluster keeps its keys in ${earlier}.`), started.output);
 			const [elect, off, auto, kill, start, page] = blockWith("balsa elect");
 			const pumps = () => pumpsIn(started.output);
+			await type(blockWith("balsa node pin")[0]);
 			await started.until(() => pumps().length === 1);
 			const [, id] = /^board (\d)\t/.exec(await type(elect)) ?? assert.fail("no board leads");
 			await type(off);

@@ -51,6 +51,7 @@ for (const example of ["pump", "well"])
 		}
 
 		async function checkJob(): Promise<void> {
+			if (example === "well") for (const id of MEMBERS) await balsa("node", "pin", `${id}`, "1", "0");
 			await launcher.until(() => pumping() !== "");
 			const hasAll = (waiters: string) => MEMBERS.every((id) => waiters.includes(`board ${id}`));
 			await waitFor("five waiters", PATIENCE_MS, () => ask("get", "--prefix", "pump/w"), hasAll);

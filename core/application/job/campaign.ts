@@ -59,6 +59,13 @@ export interface LeadOptions {
 	 * **Gives up the promise that only one board runs the job.** A board that has had no majority for this many
 	 * milliseconds runs the job by itself, also after a boot, with the fencing token 0. Use it where running is the
 	 * safe state, as for a sump pump. A crash of the program still switches the job's outputs off.
+	 *
+	 * A holder that loses its majority stops after `seconds` − 1 seconds, and starts again at this time. To avoid that gap,
+	 * set the option no higher, which means 4000 with the default lease. All boards then run after each short outage. A board
+	 * that runs alone counts an output's minimum off time only from its own last run.
+	 *
+	 * When the majority is back, the first living board in the queue becomes the holder without stopping, and the others
+	 * stop after `seconds` + 2 seconds. If the holder's output still rests then, the machine stays off until that ends.
 	 */
 	readonly allowManyHoldersAfterMs?: number;
 	/**
@@ -106,6 +113,9 @@ export interface Job extends Leadership {
 	 * Opens a pin that is on only while this board holds the job. A timer below the JavaScript engine switches it off
 	 * before another board can get the job, even if the program hangs. In a planned handover, the pin stays on until
 	 * `onStop` has settled.
+	 *
+	 * The printed pins of `balsa serve --app` have no such timer. On a chip, a pin may go off too late during a WPA3 login if
+	 * your own sdkconfig has `CONFIG_FREERTOS_USE_TICKLESS_IDLE`, or lacks `CONFIG_ESP_TIMER_IN_IRAM`.
 	 * @example
 	 * const pump = cluster.lead("pump").output(4);
 	 * pump.write(1); // The pin is high only while this board holds the job.

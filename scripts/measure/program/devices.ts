@@ -26,7 +26,7 @@ export function multicastReceive(): void {}
 /** Each class of `device.io`. */
 export default class Pin {
 	read(): number {
-		return 1;
+		return world().reading ?? 1;
 	}
 	readUint16(): number {
 		return 0;
@@ -42,7 +42,7 @@ interface Visit {
 }
 
 /** Modules are in flash, so the state is global. */
-export const world = () => globalThis as { visit?: Visit | undefined; hasPosted?: boolean };
+export const world = () => globalThis as { visit?: Visit | undefined; hasPosted?: boolean; reading?: number };
 
 /** Sends a request to the page. @throws Error unless the status is 200 */
 export async function browse(line: Uint8Array): Promise<void> {

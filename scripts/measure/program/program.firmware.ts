@@ -8,7 +8,7 @@ import { state } from "../../../firmware/emulated/chip/stand-ins";
 import { exit, flashRead, print, setTurn, stopWatchdog } from "../../../platform/qemu/board";
 import { CLUSTER } from "../esp32/budget.firmware";
 import { calls, fullStore, longKeys, machine } from "./calls";
-import Pin, { partitionOpen } from "./devices";
+import Pin, { partitionOpen, world } from "./devices";
 import { Counter, chargers, door, greenhouse, pump, sump, well } from "./examples.js";
 import { DOUBLE_MS, Meter, sleep } from "./meter";
 import { fullQueue, outputs, recipes } from "./recipes";
@@ -46,6 +46,8 @@ async function oldWell(meter: Meter): Promise<void> {
 }
 
 async function run(suite: string, meter: Meter): Promise<void> {
+	// The well has water, and the soil probe works.
+	world().reading = suite.endsWith("well") ? 0 : suite === "greenhouse" ? 2000 : 1;
 	if (suite === "old-well") return oldWell(meter);
 	if (suite in examples()) {
 		examples()[suite as Example]();
