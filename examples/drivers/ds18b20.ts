@@ -51,36 +51,23 @@ function parseId(text: string): ArrayBuffer {
 class Thermometer {
 	/** Undefined until the first reading, and after several misses in a row. */
 	celsius: number | undefined;
-	readonly #id: ArrayBuffer | undefined;
+	readonly id: ArrayBuffer | undefined;
 	readonly #lowest: number;
 	readonly #highest: number;
 	#misses = 0;
 
 	constructor({ highest = 110, id, lowest = -50 }: ThermometerOptions) {
 		if (!(lowest < highest)) throw new RangeError("lowest and highest must be numbers, and lowest the smaller one");
-		this.#id = id === undefined ? undefined : parseId(id);
+		this.id = id === undefined ? undefined : parseId(id);
 		this.#lowest = lowest;
 		this.#highest = highest;
 	}
 
-	/** @param bus one that has just been reset, or undefined if no sensor has answered that */
-	update(bus: Bus | undefined): void {
-		const celsius = bus && this.#read(bus);
+	update(celsius: number | undefined): void {
 		if (celsius !== undefined && this.#isPlausible(celsius)) {
 			this.celsius = celsius;
 			this.#misses = 0;
 		} else if (++this.#misses > MISSES_MAX) this.celsius = undefined;
-	}
-
-	#read(bus: Bus): number | undefined {
-		if (this.#id) bus.select(this.#id);
-		else bus.write(SKIP_ROM);
-		bus.write(READ_SCRATCHPAD);
-		const scratchpad = bus.read(9);
-		const view = new DataView(scratchpad);
-		// A shorted line reads nine zeros, whose checksum is right. But five bits of the configuration are always set.
-		const isValid = Driver.crc(scratchpad) === 0 && (view.getUint8(4) & 0x1f) === 0x1f;
-		return isValid ? view.getInt16(0, true) / 16 : undefined;
 	}
 
 	/** A sensor that has lost power reads exactly 85 °C, so that counts only if the last reading was close to it. */
@@ -127,12 +114,24 @@ export default class Thermometers {
 		Timer.set(() => this.#readAll(), CONVERSION_MS);
 	}
 
-	/** A reset of a shorted line blocks for a second, so the first one that fails is the last of this round. */
 	#readAll(): void {
-		for (const thermometer of this.#all) thermometer.update(this.#bus && this.#reset());
+		for (const thermometer of this.#all) thermometer.update(this.#read(thermometer.id));
 	}
 
-	/** @returns the bus if a sensor answers. Otherwise it is closed, because after a short only a new bus works */
+	#read(id: ArrayBuffer | undefined): number | undefined {
+		// A reset of a shorted line blocks for a second, so the first one that fails is the last of this round.
+		const bus = this.#bus && this.#reset();
+		if (bus === undefined) return undefined;
+		if (id) bus.select(id);
+		else bus.write(SKIP_ROM);
+		bus.write(READ_SCRATCHPAD);
+		const scratchpad = bus.read(9);
+		// A shorted line reads nine zeros, whose checksum is right.
+		if (new Uint8Array(scratchpad).every((byte) => byte === 0)) return this.#close();
+		return Driver.crc(scratchpad) === 0 ? new DataView(scratchpad).getInt16(0, true) / 16 : undefined;
+	}
+
+	/** @returns the bus if a sensor answers */
 	#reset(): Bus | undefined {
 		try {
 			this.#bus ??= new Driver({ pin: this.#pin });
@@ -140,10 +139,12 @@ export default class Thermometers {
 			// The heap may be short for a moment.
 			return undefined;
 		}
-		if (!this.#bus.reset()) {
-			this.#bus.close();
-			this.#bus = undefined;
-		}
-		return this.#bus;
+		return this.#bus.reset() ? this.#bus : this.#close();
+	}
+
+	/** After a short, only a new bus works. */
+	#close(): undefined {
+		this.#bus?.close();
+		this.#bus = undefined;
 	}
 }

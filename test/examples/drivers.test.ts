@@ -46,6 +46,14 @@ describe("the modules of examples/drivers", () => {
 				assert.deepEqual(await seen(6000), ["", "-2.5", "", "-2.5"]);
 			});
 
+		it("does not read 0 degrees if a short begins within a reading", async () => {
+			let resets = 0;
+			const sensor = Object.defineProperty({ celsius: 7 }, "holdsBus", { get: () => ++resets % 5 === 0 });
+			const code = "const bus = new Thermometers({ pin: 2 }); const one = bus.add({ id: bus.search()[0] })";
+			const { seen } = await start(code, "one.celsius", (board) => board.attachOneWire(2, [sensor]));
+			assert.deepEqual([...new Set(await seen(60_000))], ["", "7"]);
+		});
+
 		it("keeps its reading through three misses of each kind, and not through four", async () => {
 			const sensor = { celsius: 1 };
 			const { board, seen } = await startWith(sensor);
@@ -158,6 +166,22 @@ describe("the modules of examples/drivers", () => {
 				assert.equal(all.at(-1), "1,2,3");
 				for (const values of all) assert.match(values, /^1?,2?,3?$/);
 			});
+
+		it("waits for the second reply of a slow device that answers both tries", async () => {
+			const waiting: number[][] = [];
+			const code = `${BUS} const all = [${[1, 2].map((register) => add(1, register, "int16"))}]`;
+			const wire = answering((request) => {
+				waiting.push(reply(request, [0, request[3]]));
+				return [];
+			});
+			const { board, seen } = await start(code, VALUES, wire);
+			await seen(700);
+			for (let step = 0; step < 30; step++) {
+				board.sendSerial(1, waiting.shift() ?? []);
+				await seen(100);
+			}
+			assert.deepEqual(await seen(0), [",", "1,", "1,2"]);
+		});
 
 		for (const baud of [1200, 9600, 115_200])
 			for (const isFaithful of [true, false])
