@@ -39,7 +39,7 @@ export type Kind = "begin" | "reminder" | "end";
 export const END_MS = 30_000;
 /** If a sent notification is not noted in the store after this long, the board assumes that it had no majority. */
 const RECORDING_MS = 10_000;
-const DAY_MS = 86_400_000;
+export const DAY_MS = 86_400_000;
 
 export function isSent(state: State): boolean {
 	return state !== UNSENT && state !== UNCERTAIN;
@@ -64,8 +64,14 @@ export class Entry {
 	declare failed?: Kind;
 	/** True for an alarm that left the list of problems before the owner was notified that it had begun. */
 	declare isMissed?: true;
-	/** True once the problem has become active again before the owner was notified of its end. */
-	declare hasReturned?: true;
+	/** True for a short alarm that only other boards have seen, so that this one lacks its text. */
+	declare isHearsay?: true;
+	/** How often the problem had occurred lately, when its present occurrence began (pace.ts). */
+	declare count?: number;
+	/** True from the begin of an occurrence until the problem has been gone for END_MS. */
+	declare isCounted?: true;
+	/** True if a post about the same alarm on another board has already told the owner of this occurrence. */
+	declare isCopy?: true;
 	/** True if the owner tapped "Seen" on the web page before the problem's first notification was delivered. */
 	declare isSeenEarly?: true;
 	/**
@@ -84,11 +90,6 @@ export class Entry {
 			name: id.slice(second + 1),
 			text: "",
 		};
-	}
-
-	/** The problem's code and name, without the board's id. */
-	get subject(): string {
-		return this.id.slice(this.id.indexOf(" ") + 1);
 	}
 
 	get isAlarm(): boolean {
@@ -119,7 +120,7 @@ export class Entry {
 			this.isMissed = true;
 			this.close();
 		}
-		if (status === "active" && this.state === UNCERTAIN) this.hasReturned = true;
+		if (status === "active") delete this.isHearsay;
 		delete this.isSeenEarly;
 		this.status = status;
 		this.statusMs = nowMs;

@@ -49,6 +49,8 @@ export class Gossip extends RelayRequest {
 	/** Received lines, each naming an alert that another board has sent, not yet applied to this board's alert states. */
 	private unread: string[] = [];
 	private isUnderWay = false;
+	/** True if this board must tell the others of its posts, because the store does not record them. */
+	private hasNews = false;
 
 	constructor(runtime: Runtime, ledger: Ledger) {
 		super(runtime);
@@ -68,21 +70,14 @@ export class Gossip extends RelayRequest {
 	 * Tells the leader which alert notifications this board has sent, and fetches the same news of the other boards. It
 	 * does nothing if the store has the alert state of every problem and this board has nothing to tell.
 	 */
-	exchange(): void {
+	exchange(isUnrecorded: boolean): void {
 		const { calls, nowMs } = this.runtime;
 		if (this.own.length > 0) this.own = this.own.filter(({ untilMs }) => nowMs < untilMs);
 		if (this.isUnderWay || !calls.link.hasLeader) return;
+		this.hasNews = isUnrecorded && this.own.length > 0;
 		if (!this.hasNews && !this.ledger.hasUnrecorded) return;
 		this.isUnderWay = true;
 		calls.add(this, nowMs + LOOK_MS);
-	}
-
-	/**
-	 * True if this board must tell the others of alert notifications that it has sent, because the store cannot record
-	 * them. The rate limiter's `budget.cost` is above 1 while the store cannot do so.
-	 */
-	private get hasNews(): boolean {
-		return this.own.length > 0 && this.ledger.budget.cost > 1;
 	}
 
 	/**

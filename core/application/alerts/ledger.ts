@@ -3,17 +3,14 @@
  * announced. Every board keeps this ledger, so that any board can post. The boards share it through the store
  * (shards.ts), or through the leader if the store is full (gossip.ts). These rules hold:
  *
- * 1. A problem that ends and returns is a new occurrence, whether or not its posts were delivered (entry.ts). It stays
- *    one occurrence only if it flaps faster than the rate limit allows, and the owner has not acknowledged it.
- * 2. Only delivered posts take rate-limit tokens (budget.ts). Failed posts back off until one succeeds (backoff.ts).
- * 3. Reminders and all-clears must leave some tokens for the first post of an occurrence. A separate reserve serves
- *    only problems of which no board has notified the site's owner yet.
- * 4. From cluster level 7 on, the program's alarms have token buckets that Balsa's own problems cannot use.
+ * 1. An alarm that ends and returns is a new occurrence, whether or not its posts were delivered (entry.ts). One of
+ *    Balsa's own problems stays one occurrence until its end is posted, unless the owner has acknowledged it.
+ * 2. Only delivered posts count towards the limit (pace.ts). Failed posts back off until one succeeds (backoff.ts).
  */
 import { type Problem, THE_SITE } from "../../wire/problems";
 import { Backoff } from "./backoff";
-import { BEGIN, Budget, END, NEWS, REMINDER } from "./budget";
 import { END_MS, Entry, isSent, type Kind, SEEN, SENT, type State, type Status, UNCERTAIN, UNSENT } from "./entry";
+import { depthOf, isPromised, Pace } from "./pace";
 import { isDelivered, mayHaveArrived, NO_URL, tidy } from "./post";
 
 /** Above this many tracked problems, the ledger forgets those that are neither active nor recorded in the store. */
@@ -25,26 +22,23 @@ const ADDED_MAX = 16;
  * send the other pending notifications.
  */
 const HANDOVER_MS = 15_000;
-/** The priority of a failed notification's retry. A higher number is less urgent, so all first tries go before it. */
-const RETRY = END + 1;
-
-export type Unanswered = [subject: string, tokens: number, rankOfQuota?: number];
 
 export class Ledger {
 	entries: Entry[] = [];
-	readonly budget = new Budget();
+	readonly pace = new Pace();
 	readonly backoff = new Backoff();
 	/** The tracked problem about which this board is sending an HTTP notification right now. */
 	current: Entry | undefined = undefined;
 	/**
-	 * The last HTTP notification that got no response, and so may have arrived. It counts against the rate limit after a
-	 * restart. A restart resets the backoff, so a board that keeps restarting could otherwise send without limit.
+	 * The problem of the last post that got no response, and so may have arrived. That post counts towards the limit after
+	 * a restart, which resets the backoff. A board that keeps restarting could otherwise send without limit.
 	 */
-	unanswered: Unanswered | undefined = undefined;
+	unanswered: string | undefined = undefined;
 	/** The delay from the first notification about a problem to the first reminder that it is still active. */
 	remindMs = Infinity;
-	/** True from cluster level 7 on, where the program's alarms have priority over Balsa's own problems. */
-	hasPriorities = false;
+	/** How many boards may each send the same post, because neither the store nor the leader tells them of it. */
+	senders = 1;
+	lacksMajority = false;
 	/**
 	 * When this board last learned that another board had delivered a notification. The wait for this board's turn to
 	 * send restarts then.
@@ -83,7 +77,6 @@ export class Ledger {
 	 * against the rate limit again
 	 */
 	read(shard: number, lines: ReadonlyMap<string, State>, isFirst: boolean, nowMs: number): void {
-		this.budget.unrecorded = 0;
 		const ids = this.ids();
 		for (const id of lines.keys()) this.indexOf(id, ids);
 		for (const entry of this.entries) {
@@ -113,6 +106,8 @@ export class Ledger {
 			this.othersMs = nowMs;
 			if (!this.current) this.unanswered = undefined;
 		}
+		const isUnseen = entry.isAlarm && entry.state === UNSENT && entry.status !== "active";
+		if (!isOld && state === UNCERTAIN && isUnseen) entry.isHearsay = true;
 		entry.adopt(state, isPost, nowMs);
 	}
 
@@ -147,15 +142,38 @@ export class Ledger {
 		this.entries = this.entries.filter((one) => !isLeftover(one) || (excess-- <= 0 && one.state !== UNSENT));
 	}
 
-	/** Marks the problems that have been gone for `goneMs` as ended, so that one that returns gets a new notification. */
+	/** Marks the problems that have been gone for `goneMs` as ended, so that one that returns gets a new post. */
 	closeEnded(goneMs: number, nowMs: number): void {
-		const { budget, entries } = this;
-		for (let at = 0; at < entries.length; at++) {
-			const entry = entries[at];
-			if ((entry.status !== "cleared" && entry.status !== "absent") || nowMs < entry.statusMs + goneMs) continue;
-			const mayRecur = entry.isAlarm && nowMs >= budget.recurrenceMs(this.hasPriorities, !entry.hasReturned);
-			if (entry.state === SEEN || (mayRecur && isSent(entry.state))) entry.close();
+		for (let at = 0; at < this.entries.length; at++) {
+			const entry = this.entries[at];
+			// Another board's post of a new occurrence may be known here before the problem is listed again.
+			const sinceMs = Math.max(entry.statusMs, entry.sentMs ?? 0);
+			if ((entry.status !== "cleared" && entry.status !== "absent") || nowMs < sinceMs + goneMs) continue;
+			delete entry.isCounted;
+			if (entry.state === SEEN || (entry.isAlarm && isSent(entry.state))) entry.close();
 		}
+	}
+
+	/**
+	 * Counts one new occurrence, or looks up the count of one from before the boot.
+	 * @returns false if there was none
+	 */
+	countNext(nowMs: number): boolean {
+		const entry = this.entries.find(isUncounted);
+		if (entry?.next) this.count(entry, entry.next, nowMs);
+		return entry !== undefined;
+	}
+
+	private count(entry: Entry, kind: Kind, nowMs: number): void {
+		if (kind !== "begin" || entry.isCounted) {
+			entry.count ??= this.pace.count(entry.id, 0, nowMs);
+			return;
+		}
+		const isTold = (one: Entry) => one.status === "active" && isSent(one.state) && isPromised(one, kind);
+		if (this.namesakesOf(entry).some(isTold)) entry.isCopy = true;
+		else delete entry.isCopy;
+		entry.count = this.pace.count(entry.id, 1, nowMs);
+		entry.isCounted = true;
 	}
 
 	/**
@@ -179,40 +197,19 @@ export class Ledger {
 		);
 	}
 
+	/** @returns the problems of other boards with the same code and name */
+	private namesakesOf({ id, problem: { code, name } }: Entry): Entry[] {
+		return this.entries.filter((one) => one.problem.name === name && one.problem.code === code && one.id !== id);
+	}
+
 	/** @returns a problem with the same code and name that is active on another board */
-	copyOf({ id, subject }: Entry): Problem | undefined {
-		return this.entries.find((one) => one.subject === subject && one.id !== id && one.status === "active")?.problem;
+	copyOf(entry: Entry): Problem | undefined {
+		return this.namesakesOf(entry).find(({ status }) => status === "active")?.problem;
 	}
 
-	/**
-	 * @returns when the rate limit allows a notification about this problem. Once notifications keep failing, retries are
-	 * exempt, so that a successful retry can clear the board's "cannot post" alarm
-	 */
-	private freeMs(entry: Entry, rank: number): number {
-		return entry.failed && this.backoff.isFailing ? 0 : this.budget.freeMs(rank, this.hasQuota(entry));
-	}
-
-	private hasQuota(entry: Entry): boolean {
-		return this.hasPriorities && entry.isAlarm;
-	}
-
-	/**
-	 * @returns the key by which the notification rate limit tells problems apart, normally their code and name. From
-	 * cluster level 7 on, each board that does not answer counts as a separate problem
-	 */
-	private subjectOf(entry: Entry): string {
-		return this.hasPriorities && entry.problem.code === "NO_ANSWER" ? entry.id : entry.subject;
-	}
-
-	/** @returns the problems, by code and name, about which some board has already delivered a notification */
-	private heardSubjects(): string[] {
-		return this.entries.filter((one) => isSent(one.state)).map((one) => this.subjectOf(one));
-	}
-
-	private rankOf(entry: Entry, kind: Kind, heard = this.heardSubjects()): number {
-		if (kind !== "begin") return kind === "end" ? END : REMINDER;
-		const subject = this.subjectOf(entry);
-		return heard.includes(subject) || this.budget.hasUsedReserve(subject) ? BEGIN : NEWS;
+	/** @returns what this board's post costs. Without a majority, an alarm in time matters more than the limit */
+	private tokensOf(entry: Entry, kind: Kind): number {
+		return entry.recorded !== UNSENT || (this.lacksMajority && isPromised(entry, kind)) ? 1 : this.senders;
 	}
 
 	/**
@@ -223,53 +220,40 @@ export class Ledger {
 		const { backoff, entries } = this;
 		const mayRetry = backoff.allowsRetry(nowMs);
 		let best: Entry | undefined;
-		let heard: string[] | undefined;
-		for (let at = 0, bestOrder = Infinity; at < entries.length && (mayRetry || backoff.allowsFirstTry); at++) {
+		for (let at = 0, bestRank = -1; at < entries.length && (mayRetry || backoff.allowsFirstTry); at++) {
 			const entry = entries[at];
 			const kind = entry.next;
 			if (kind === undefined || (kind === entry.failed && !mayRetry)) continue;
-			// The first notification of an alarm that the user's program raised goes before all about Balsa's own problems.
-			const headStart = this.hasQuota(entry) && kind === "begin" ? BEGIN + 1 : 0;
-			if (NEWS - headStart >= bestOrder) continue;
 			const readyMs = entry.readyMs(kind, this.remindMs);
-			// Computing a notification's priority is slow, so first skip those that would not be due even at the highest
-			// priority.
-			if (
-				nowMs < readyMs ||
-				(kind === "begin" && nowMs < turns.turnMs(entry, Math.max(readyMs, this.freeMs(entry, NEWS))))
-			)
-				continue;
-			heard ??= this.heardSubjects();
-			const rank = this.rankOf(entry, kind, heard);
-			const order = kind === entry.failed ? RETRY : rank - headStart;
-			if (order >= bestOrder || nowMs < turns.turnMs(entry, Math.max(readyMs, this.freeMs(entry, rank)))) continue;
+			if (nowMs < readyMs) continue;
+			// Retries come last. Of equal posts, the one whose state has held longest goes first.
+			const rank = kind === entry.failed ? 0 : depthOf(entry, kind, nowMs) - entry.statusMs / (nowMs + 1);
+			if (rank <= bestRank) continue;
+			// Once posts keep failing, retries are exempt from the limit, so that one of them can clear the board's alarm.
+			const isExempt = entry.failed && backoff.isFailing;
+			const freeMs = isExempt ? 0 : this.pace.freeMs(entry, kind, this.tokensOf(entry, kind), nowMs);
+			if (nowMs < turns.turnMs(entry, Math.max(readyMs, freeMs))) continue;
 			best = entry;
-			bestOrder = order;
+			bestRank = rank;
 		}
 		return best;
 	}
 
-	begin(entry: Entry, kind: Kind, members: number): void {
+	begin(entry: Entry): void {
 		this.current = entry;
-		// Only a notification's first try is saved, to count against the rate limit after a restart. Saving each retry
-		// would wear the flash.
-		if (entry.failed) return;
-		this.unanswered = [this.subjectOf(entry), members];
-		if (this.hasQuota(entry)) this.unanswered.push(this.rankOf(entry, kind));
+		// Only a post's first try is saved, to count towards the limit after a restart. Saving each retry would wear the flash.
+		if (!entry.failed) this.unanswered = entry.id;
 	}
 
 	/** Updates the problem's state, the rate limit and the backoff once an HTTP notification has succeeded or failed. */
 	settle(entry: Entry, kind: Kind, outcome: number, nowMs: number): void {
-		const { budget } = this;
 		this.current = undefined;
 		if (!mayHaveArrived(outcome)) this.unanswered = undefined;
 		// If no URL is set for notifications, a problem's first one fails and is retried, but a reminder or an all-clear
 		// counts as delivered. Those two are still rate-limited, because recording them in the store wears the flash.
 		if (!isDelivered(outcome) && (outcome !== NO_URL || kind === "begin"))
 			return this.fail(entry, kind, outcome, nowMs);
-		const needsLine = isDelivered(outcome) && entry.recorded === UNSENT;
-		if (needsLine && budget.cost === 1) budget.unrecorded++;
-		this.spend(entry, kind, needsLine ? budget.cost : 1, nowMs);
+		this.spend(entry, kind, this.tokensOf(entry, kind), nowMs);
 		entry.delivered(kind, nowMs);
 		if (isDelivered(outcome)) this.retryAll();
 	}
@@ -290,7 +274,13 @@ export class Ledger {
 		entries.push(entries.splice(entries.indexOf(entry), 1)[0]);
 	}
 
-	private spend(entry: Entry, kind: Kind, tokens: number, nowMs: number): void {
-		this.budget.spend(this.subjectOf(entry), this.rankOf(entry, kind), tokens, nowMs, this.hasQuota(entry));
+	spend(entry: Entry, kind: Kind, tokens: number, nowMs: number): void {
+		this.count(entry, kind, nowMs);
+		this.pace.spend(entry, kind, tokens, nowMs);
+		if (isPromised(entry, kind)) for (const one of this.namesakesOf(entry)) one.isCopy = true;
 	}
+}
+
+function isUncounted({ count, isCounted, next }: Entry): boolean {
+	return next === "begin" ? !isCounted : next !== undefined && count === undefined;
 }

@@ -1,88 +1,95 @@
 /**
- * Uses two of the board's persistent settings to keep the state of HTTP notifications across a restart: their rate
- * limit, when each was last sent, and those that the replicated store has not recorded yet. A board may not know the
- * date, so times are measured in its total uptime over all boots.
+ * Keeps in two of the board's settings what the alerts must remember across a restart: the limit, when each problem was
+ * last posted, and the posts and alarms of the site that the store has not recorded. A board may not know the date, so
+ * times are measured in its total uptime over all boots.
  */
+import { THE_SITE } from "../../wire/problems";
 import type { Host } from "../host";
-import { NEWS, type SavedBudget } from "./budget";
+import type { SiteAlarms } from "../problems/site-alarms";
 import { type Entry, UNSENT } from "./entry";
-import type { Ledger, Unanswered } from "./ledger";
+import type { Ledger } from "./ledger";
+import type { SavedPace } from "./pace";
 
 const CLOCK = "alertsClock";
 const MEMO = "alertsMemo";
-/** How often the total uptime is saved. A restart loses at most this much of it. */
+/** How often the total uptime is saved while there are problems. A restart loses at most this much of it. */
 const CLOCK_MS = 60_000;
 const ENTRIES_MAX = 12;
-const EMPTY = "[[0,0,[],1],[]]";
+const EMPTY = "[[0,0,[],1],[],0,0,0,null,[],null]";
 
 /**
- * The alert state that survives a restart, as JSON. An entry's `sentMs` is the time of the last notification about that
- * problem, or 0 if the replicated store has not recorded the problem.
+ * The setting, as JSON. Releases up to 0.7.0 keep their limit in the unnamed places. An entry's `sentMs` is the time of
+ * its problem's last post, or 0 if the store has not recorded the problem.
  */
-type Saved = [budget: SavedBudget, entries: [id: string, sentMs: number][], ...Partial<Unanswered>];
+type Saved = { 1: [id: string, sentMs: number][]; 5?: SavedPace; 6?: string[][]; 7?: string };
 
 export class SavedAlertState {
 	/** The board's total uptime over all earlier boots. */
 	readonly bootMs: number;
 	private readonly settings: Host["memos"];
 	private readonly ledger: Ledger;
+	private readonly site: SiteAlarms;
 	private clockMs: number;
-	/**
-	 * The time of each problem's last notification, as saved before the restart. The times are kept here until the board
-	 * has read from the replicated store which notifications were sent.
-	 */
+	/** The saved times of the last posts, until the board has read from the store what was posted. */
 	private times: Saved[1] = [];
+	/** The names and texts of the saved alarms of the site. */
+	private alarms: string[][] = [];
 
-	constructor({ memos: settings }: Host, ledger: Ledger) {
+	constructor({ memos: settings }: Host, ledger: Ledger, site: SiteAlarms) {
 		this.settings = settings;
 		this.ledger = ledger;
+		this.site = site;
 		this.bootMs = this.clockMs = Number(settings?.read(CLOCK)) || 0;
 		try {
-			const saved: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
-			const { 0: budget, 1: entries, 2: unanswered, 3: tokens = 1, 4: rank } = saved;
-			if (this.bootMs > 0) ledger.budget.saved = budget;
-			// If the restart has interrupted an HTTP notification, count it against the rate limit. Otherwise one whose
-			// transmission causes a brownout would be sent again at every boot, without limit.
-			if (unanswered) ledger.budget.spend(unanswered, rank ?? NEWS, tokens, this.bootMs, rank !== undefined);
+			const { 1: entries, 5: pace, 6: alarms = [], 7: unanswered }: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
+			if (pace && this.bootMs > 0) ledger.pace.saved = pace;
+			// Count a post that the restart has interrupted. Otherwise one that causes a brownout would repeat without limit.
+			if (unanswered) ledger.spend(ledger.entryOf(unanswered), "begin", 1, this.bootMs);
 			for (const { 0: id, 1: sentMs } of entries) if (sentMs === 0) ledger.entryOf(id).close();
+			for (const { 0: name, 1: text } of alarms) site.hold(name, text);
 			this.times = entries.filter(({ 1: sentMs }) => sentMs > 0);
+			this.alarms = alarms;
 		} catch {
-			// Ignore a saved state that cannot be parsed. At worst, the board sends a few extra notifications.
+			// Ignore a saved state that cannot be parsed. At worst, the board sends a few extra posts.
 		}
 	}
 
 	/**
-	 * Restores the time of each problem's last notification after a restart. Call it once the board has read from the
-	 * replicated store which notifications were sent.
+	 * Restores the time of each problem's last post. Call it once the board has read from the store what was posted.
+	 * @param isStale true if the store comes from a backup, and so may lack a problem whose end is still to be posted
 	 */
-	restoreTimes(): void {
+	restoreTimes(isStale: boolean): void {
 		while (this.times.length > 0) {
 			const { 0: id, 1: sentMs } = this.times.pop() as Saved[1][number];
-			this.ledger.entryOf(id).sentMs = sentMs;
+			const entry = this.ledger.entryOf(id);
+			entry.sentMs = sentMs;
+			if (!isStale || entry.recorded !== UNSENT) continue;
+			entry.close();
+			if (entry.isAlarm && entry.problem.board === THE_SITE) this.site.hold(entry.problem.name, "");
 		}
 	}
 
-	/**
-	 * Saves the alert state on this board if it has changed. Call it before and after sending each HTTP notification, and
-	 * when the tracked problems have changed.
-	 */
+	/** Saves the state if it has changed. Call it before and after each post, and when the ledger has changed. */
 	save(nowMs: number): void {
-		const { budget, current, entries, unanswered = [] } = this.ledger;
+		const { current, entries, pace, unanswered } = this.ledger;
 		const isOpen = (one: Entry) => one.recorded === UNSENT && (one.state !== UNSENT || one === current || one.failed);
 		const open = entries.filter(isOpen).slice(0, ENTRIES_MAX);
 		const sent = entries.filter((one) => one.recorded !== UNSENT).slice(0, ENTRIES_MAX);
 		const times = this.times.length > 0 ? this.times : sent.map(({ id, sentMs }) => [id, sentMs]);
 		const lines = [...open.map(({ id }) => [id, 0]), ...times].slice(0, ENTRIES_MAX);
-		const text = JSON.stringify([budget.saved, lines, ...unanswered]);
+		this.alarms = this.site.unstored(this.alarms);
+		const text = JSON.stringify([[0, 0, [], 1], lines, 0, 0, 0, pace.saved, this.alarms, unanswered]);
 		if (text === (this.settings?.read(MEMO) || EMPTY)) return;
 		this.saveClock(nowMs);
 		this.settings?.write(MEMO, text);
 	}
 
-	/** Saves the total uptime once a minute, but only while there are problems or the rate limit is recovering. */
+	/** Saves the total uptime while it matters, a new alarm with it, and the end of a saved alarm at once. */
 	tick(nowMs: number): void {
-		const { budget, entries } = this.ledger;
-		if (nowMs >= this.clockMs + CLOCK_MS && (entries.length > 0 || this.clockMs < budget.paidMs)) this.saveClock(nowMs);
+		const { entries, pace } = this.ledger;
+		const pauseMs = entries.length > 0 ? CLOCK_MS : pace.isIdle ? Infinity : 10 * CLOCK_MS;
+		if (nowMs >= this.clockMs + pauseMs) this.saveClock(nowMs);
+		if (nowMs === this.clockMs || !this.site.holdsAll(this.alarms)) this.save(nowMs);
 	}
 
 	private saveClock(nowMs: number): void {

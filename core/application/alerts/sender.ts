@@ -6,10 +6,9 @@
 import { bytesOf } from "../../client/recipes/names";
 import { OPERATIONS_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
 import { DONE } from "../../reasons";
-import type { Finding, Problem } from "../../wire/problems";
+import { type Finding, type Problem, THE_SITE } from "../../wire/problems";
 import { doubled } from "../background-request";
 import { Cluster } from "../cluster";
-import { textOf } from "../data";
 import { clusterKeysOf, levelOf, memberIdsOf } from "../member/roster";
 import { SavedKeys } from "../member/saved-keys";
 import { ProblemList, type Reminders } from "../problems/list";
@@ -24,6 +23,7 @@ import { Ledger } from "./ledger";
 import { blamesServer, isDelivered, NO_STATUS, NO_URL, outcomeText, type Post, type Poster, UNDER_WAY } from "./post";
 import { TRIAL, URLS } from "./records";
 import { SavedAlertState } from "./saved-state";
+import { Senders, textIn } from "./senders";
 import { Shards } from "./shards";
 import { Url } from "./urls";
 import { type AlertOptions, checkAlertOptions, Wording } from "./wording";
@@ -33,6 +33,8 @@ import { type AlertOptions, checkAlertOptions, Wording } from "./wording";
  * board sends it.
  */
 const TURN_MS = 30_000;
+/** The turn of a board that cannot decrypt a URL. It may have got a new one, or be able to use the other. */
+const SHORT_TURN_MS = 5000;
 /**
  * The longest that a board waits for another board to send the HTTP notification about one of its own problems, while
  * the others have not learned of that problem. Then it sends the notification itself.
@@ -66,6 +68,7 @@ class Sender implements Activity, Reminders {
 	private readonly remindMs: number;
 	private readonly writer: Writer;
 	private readonly ledger = new Ledger();
+	private readonly senders = new Senders();
 	private readonly shards = new Shards(this.ledger);
 	/**
 	 * Tells other boards which notifications were sent, so that they send no duplicates when the store cannot record
@@ -88,7 +91,8 @@ class Sender implements Activity, Reminders {
 	private seen: readonly Problem[] | undefined | null = null;
 	private version = 0;
 	private level = 0;
-	private lacksMajority = false;
+	/** True from a refused write until all posts are recorded, which proves that the store accepts writes again. */
+	private isUnrecorded = false;
 	/**
 	 * True if the board cannot decrypt a stored URL. Outdated URLs that it sees while it catches up with the log do not
 	 * count.
@@ -111,10 +115,10 @@ class Sender implements Activity, Reminders {
 		this.wording = new Wording(options);
 		this.remindMs = 60_000 * (options.remindMinutes ?? Infinity);
 		this.writer = new Writer(runtime);
-		this.savedState = new SavedAlertState(runtime.host, this.ledger);
 		this.saved = new SavedKeys(runtime.host, bytesOf(URLS));
 		this.list = ProblemList.follow(runtime);
 		this.list.reminders = this;
+		this.savedState = new SavedAlertState(runtime.host, this.ledger, this.list.siteAlarms);
 	}
 
 	get outlivesProgram(): boolean {
@@ -128,10 +132,6 @@ class Sender implements Activity, Reminders {
 	/** The board's total uptime over all boots, which is the clock for all alert timing. */
 	private get nowMs(): number {
 		return this.savedState.bootMs + this.runtime.nowMs;
-	}
-
-	private get members(): number {
-		return memberIdsOf(this.runtime.host).length || 1;
 	}
 
 	get areOn(): boolean {
@@ -172,7 +172,7 @@ class Sender implements Activity, Reminders {
 	 * the notification. A board without a majority skips this, because its message would arrive too late.
 	 */
 	private tell(entry: Entry): void {
-		if (!this.lacksMajority) this.gossip?.tell(entry);
+		if (!this.ledger.lacksMajority) this.gossip?.tell(entry);
 	}
 
 	close(): void {
@@ -207,7 +207,7 @@ class Sender implements Activity, Reminders {
 	 * @returns true if more work may be waiting
 	 */
 	private step(nowMs: number): boolean {
-		const { savedState, runtime, shards, writer } = this;
+		const { ledger, savedState, runtime, shards, writer } = this;
 		const view = runtime.view(this.trialKey);
 		const hasCopy = view.revision !== NO_STATE;
 		this.followLevel();
@@ -216,45 +216,42 @@ class Sender implements Activity, Reminders {
 			this.seen = null;
 			return true;
 		}
-		if (hasCopy) savedState.restoreTimes();
+		if (hasCopy) savedState.restoreTimes(shards.areStale);
 		if (this.isBehind) {
 			this.followList(nowMs);
 			return true;
 		}
+		// Only the board's copy of the store says what the others have posted. A board without a majority cannot wait for it.
+		const mayPost = hasCopy || ledger.lacksMajority;
+		if (mayPost && ledger.countNext(nowMs)) return true;
+		ledger.pace.tick(nowMs);
 		savedState.tick(nowMs);
 		// Boards with higher ids mark a problem as ended a little later, so that the boards' writes do not conflict.
-		this.ledger.closeEnded(END_MS + this.waitMs / 10, nowMs);
-		this.followCost(nowMs);
+		ledger.closeEnded(END_MS + this.waitMs / 10, nowMs);
+		this.followRecording();
 		this.followUrls(nowMs);
-		if (hasCopy || this.lacksMajority) this.lacksKey = this.problemsUrl.isUnreadable || this.aliveUrl.isUnreadable;
+		if (mayPost) this.lacksKey = this.problemsUrl.isUnreadable || this.aliveUrl.isUnreadable;
 		if (hasCopy) this.followTrial(view, nowMs);
 		if (hasCopy) this.followGossip();
-		// Send no notification until this board has its copy of the store, which says what the others have already sent. A
-		// board without a majority cannot wait for that.
-		if (!this.onOutcome && nowMs >= this.untilMs && (hasCopy || this.lacksMajority) && this.beginNext(nowMs))
-			return true;
+		if (hasCopy && this.senders.follow(view, runtime.host, writer)) this.seen = null;
+		if (!this.onOutcome && nowMs >= this.untilMs && mayPost && this.beginNext(nowMs)) return true;
 		writer.offer(this.trialKey, this.trialRevision, this.trial?.answer);
 		if (hasCopy) shards.write(writer, runtime.host.limits.valueBytes, nowMs);
 		return false;
 	}
 
-	/**
-	 * Charges each notification one rate-limit token per member while the store cannot record what was sent, because each
-	 * member may then send a duplicate. The cost returns to 1 only when all sent notifications are recorded, which proves
-	 * that the store accepts writes again.
-	 */
-	private followCost(nowMs: number): void {
-		const { budget, entries } = this.ledger;
-		if (this.writer.refusal !== DONE || this.shards.areFull || this.lacksMajority)
-			budget.raiseCost(this.members, nowMs);
-		else if (budget.cost > 1 && entries.every((one) => one.state === UNSENT || one.recorded !== UNSENT))
-			budget.setCost(1, nowMs);
+	private followRecording(): void {
+		const { ledger } = this;
+		if (this.writer.refusal !== DONE || this.shards.areFull || ledger.lacksMajority) this.isUnrecorded = true;
+		else this.isUnrecorded &&= ledger.entries.some(({ recorded, state }) => state !== UNSENT && recorded === UNSENT);
+		const isAlone = ledger.lacksMajority || (this.isUnrecorded && this.level < OPERATIONS_LEVEL);
+		ledger.senders = isAlone ? memberIdsOf(this.runtime.host).length || 1 : 1;
 	}
 
 	private followGossip(): void {
 		const { ledger } = this;
-		if (ledger.hasPriorities && ledger.entries.length > 0) this.gossip ??= new Gossip(this.runtime, ledger);
-		this.gossip?.exchange();
+		if (this.level >= OPERATIONS_LEVEL && ledger.entries.length > 0) this.gossip ??= new Gossip(this.runtime, ledger);
+		this.gossip?.exchange(this.isUnrecorded);
 	}
 
 	private followUrls(nowMs: number): void {
@@ -304,11 +301,12 @@ class Sender implements Activity, Reminders {
 		const { host } = this.runtime;
 		const boardsWith = (matches: (fault: Problem) => boolean) => faults.filter(matches).map(({ board }) => board);
 		const lacksMajority = faults.some(({ code }) => code === "NO_MAJORITY");
-		if (lacksMajority && !this.lacksMajority) this.ledger.closeUnconfirmed(host.id, nowMs);
-		this.lacksMajority = lacksMajority;
-		const unable = boardsWith(({ code, text }) => code === "NO_ANSWER" || code === "NO_WIFI" || text === UNREADABLE);
-		const before = memberIdsOf(host).filter((id) => id < host.id && !unable.includes(id));
-		this.waitMs = lacksMajority ? 0 : before.length * TURN_MS;
+		if (lacksMajority && !this.ledger.lacksMajority) this.ledger.closeUnconfirmed(host.id, nowMs);
+		this.ledger.lacksMajority = lacksMajority;
+		const unable = boardsWith(({ code }) => code === "NO_ANSWER" || code === "NO_WIFI");
+		const keyless = boardsWith(({ text }) => text === UNREADABLE);
+		const before = lacksMajority ? [] : this.senders.before(host).filter((id) => !unable.includes(id));
+		this.waitMs = before.reduce((sum, id) => sum + (keyless.includes(id) ? SHORT_TURN_MS : TURN_MS), 0);
 		const failing = boardsWith((one) => one.name === OWN_ALARM && !one.isLastKnown && blamesServer(one.text));
 		this.ledger.backoff.takeTurns(failing, host.id, nowMs);
 	}
@@ -321,25 +319,27 @@ class Sender implements Activity, Reminders {
 		const { isAlarm, problem } = entry;
 		if (this.list.statusOf(problem) !== "unknown") return "cleared";
 		const isOwn = problem.board === this.runtime.host.id;
-		const isUnheard = isAlarm && entry.next === "begin";
-		if (this.ledger.hasPriorities ? isUnheard || entry.isMissed : isUnheard && !isOwn && this.lacksMajority)
-			return "active";
-		return isAlarm && isOwn && this.lacksMajority ? "absent" : "unknown";
+		if ((isAlarm && entry.next === "begin") || entry.isMissed) return "active";
+		return isAlarm && isOwn && this.ledger.lacksMajority ? "absent" : "unknown";
 	}
 
 	/** @returns when this board sends a problem's notification, unless a board with a lower id has sent it by then */
-	turnMs({ problem, status, statusMs }: Entry, dueMs: number): number {
+	turnMs({ isAlarm, isHearsay, problem, status, statusMs }: Entry, dueMs: number): number {
 		const isOwn = problem.board === this.runtime.host.id;
 		// For some problems, the notification is held back for some seconds after the affected board has booted. Another
 		// board's boot time is unknown, so count those seconds from when its problem appeared.
 		const bootMs = isOwn ? this.savedState.bootMs : statusMs;
-		const readyMs = this.ledger.hasPriorities ? Math.max(dueMs, bootMs + bootDelayMsOf(problem.code)) : dueMs;
+		// An alarm that is only remembered from before a restart may be cleared at once.
+		const isDoubtful = isAlarm && problem.board === THE_SITE && this.list.siteAlarms.isRemembered(problem.name);
+		const readyMs = Math.max(dueMs, bootMs + (isDoubtful ? END_MS : bootDelayMsOf(problem.code)));
 		// Below this feature level, boards do not share their problems, so no other board could send this notification, and
 		// there is no need to wait for one.
 		if (this.level < PROBLEMS_LEVEL) return readyMs;
 		const isOnlyHere = isOwn && status === "active" && !this.list.isShared(problem);
 		if (isOnlyHere) return readyMs + Math.min(this.waitMs, SHARING_MS);
-		return Math.max(readyMs, this.ledger.othersMs) + this.waitMs;
+		// A board that lacks an alarm's text lets all others go first.
+		const roundMs = isHearsay ? memberIdsOf(this.runtime.host).length * TURN_MS : 0;
+		return Math.max(readyMs, this.ledger.othersMs) + roundMs + this.waitMs;
 	}
 
 	/**
@@ -369,7 +369,6 @@ class Sender implements Activity, Reminders {
 		const { host } = this.runtime;
 		if (levelOf(host) === this.level) return;
 		this.level = levelOf(host);
-		this.ledger.hasPriorities = this.level >= OPERATIONS_LEVEL;
 		if (this.level >= SITE_LEVEL) this.ledger.remindMs = this.remindMs;
 		else if (this.remindMs < Infinity) host.print(`reminders need cluster level ${SITE_LEVEL}; see \`balsa status\``);
 	}
@@ -385,9 +384,9 @@ class Sender implements Activity, Reminders {
 
 	private postProblem(entry: Entry, kind: Kind): void {
 		const { ledger, runtime } = this;
-		ledger.begin(entry, kind, this.members);
+		ledger.begin(entry);
 		this.savedState.save(this.nowMs);
-		const isMissed = ledger.hasPriorities && entry.isMissed;
+		const { isMissed } = entry;
 		const ending = isMissed ? "missed" : this.list.isUnwatched(entry.problem) ? "unwatched" : undefined;
 		const isListed = this.seen?.includes(entry.problem);
 		const problem = isListed ? entry.problem : { ...entry.problem, isLastKnown: true };
@@ -395,7 +394,7 @@ class Sender implements Activity, Reminders {
 		this.post(this.problemsUrl, post, (outcome, nowMs) => {
 			ledger.settle(entry, kind, outcome, nowMs);
 			if (!entry.failed) this.tell(entry);
-			if (this.lacksMajority && isSent(entry.state)) entry.isSentAlone = true;
+			if (this.ledger.lacksMajority && isSent(entry.state)) entry.isSentAlone = true;
 			// This notification announced an alarm that is already over. Mark the alarm as ended, so that the owner is
 			// notified again if it returns.
 			if (entry.isSentAlone && isMissed && !isListed && isDelivered(outcome)) {
@@ -439,11 +438,6 @@ class Sender implements Activity, Reminders {
 		onOutcome(outcome || NO_STATUS, nowMs);
 		return true;
 	}
-}
-
-function textIn(view: View, key: Uint8Array): string {
-	const entry = view.get(key);
-	return entry ? textOf(entry.value) : "";
 }
 
 /** Implements `sendAlerts` of the module "balsa/alerts". Each platform passes its HTTP client as `poster`. */

@@ -36,6 +36,8 @@ function linesOf(entries: readonly Entry[]): Uint8Array {
 export class Shards {
 	/** True if none of the store keys that record sent notifications has room for another problem. */
 	areFull = false;
+	/** False once one of the keys is known to be written by this cluster, and not by the one that it was restored from. */
+	areStale = true;
 	private readonly ledger: Ledger;
 	private readonly shards = new Array<Shard>(SHARDS).fill(UNREAD);
 	private readonly first = bytesOf(POSTED);
@@ -69,6 +71,7 @@ export class Shards {
 			// After a restore from a backup or a forced recovery, distrust the stored list of sent notifications, because the
 			// old cluster may have sent more after writing it.
 			const isStale = isInherited(host, view.revision - revision);
+			this.areStale &&= isStale;
 			for (const line of textOf(value).match(/^[+?*#=]\d+ \w+ .*$/gm) ?? [])
 				lines.set(line.slice(1), isStale ? UNCERTAIN : (line[0] as State));
 			this.shards[at] = { revision, bytes: value.length, lines: lines.size };

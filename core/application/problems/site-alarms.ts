@@ -27,10 +27,13 @@ const ALARMS_MAX = 16;
 /** How long an alarm must stay cleared to end. In this time, a board can raise it again after a restart or an election. */
 const END_MS = 15_000;
 /**
- * Limits flash wear when alarms flap: this many alarm keys may be deleted in a burst, and then one per END_PAUSE_MS.
+ * Limits flash wear when alarms flap: this many keys may be deleted in a burst, and then one per END_PAUSE_MS. Beyond
+ * that, each name has a slower limit of its own, so that an alarm that flaps cannot keep another one from ending.
  */
 const ENDS_AT_ONCE = 16;
 const END_PAUSE_MS = 600_000;
+const OWN_ENDS_AT_ONCE = 12;
+const OWN_END_PAUSE_MS = 7_200_000;
 
 class SiteAlarm {
 	readonly name: string;
@@ -50,6 +53,8 @@ class SiteAlarm {
 	isUnstored = false;
 	/** Since when some board has reported the alarm as cleared while none has raised it. */
 	clearedMs = Infinity;
+	/** True once this board has seen some board raise it. */
+	wasRaised = false;
 
 	constructor(name: string) {
 		this.name = name;
@@ -69,6 +74,11 @@ class SiteAlarm {
 	}
 }
 
+/** Only the first alarms keep their texts, because a board's setting has at most 4,000 bytes. */
+function savedOf(alarm: SiteAlarm, at: number): string[] {
+	return [alarm.name, at < 6 ? relayed(alarm).text : ""];
+}
+
 export class SiteAlarms {
 	private readonly runtime: Runtime;
 	private readonly prefix = bytesOf(PREFIX);
@@ -80,6 +90,8 @@ export class SiteAlarms {
 	/** The names of the alarms that another board reports as active. */
 	private standing: readonly string[] = [];
 	private readonly ends = new TokenBucket(END_PAUSE_MS);
+	/** The limits of the names that have ended lately. */
+	private ownEnds: { name: string; ends: TokenBucket }[] = [];
 	private writer: Writer | undefined = undefined;
 	/** The store's revision when the board last read the alarms' keys. */
 	private revision = NO_STATE;
@@ -119,6 +131,7 @@ export class SiteAlarms {
 			if (this.arePlain && !alarm.isHeld)
 				host.print(`below cluster level ${SITE_LEVEL}, ${name} is an alarm of this board; see \`balsa status\``);
 			alarm.word = "SITE_RAISED";
+			alarm.wasRaised = true;
 			alarm.text = text;
 			alarm.isUnstored = alarm.revision === 0;
 			alarm.clearedMs = Infinity;
@@ -128,6 +141,36 @@ export class SiteAlarms {
 		// gone. So in that time, ignore a call that clears an alarm which this board has not raised.
 		else if (isReady || alarm.word !== undefined) alarm.word = "SITE_CLEARED";
 		return true;
+	}
+
+	/** Lets an alarm from before a restart stand until a board clears it, although the store lacks its key. */
+	hold(name: string, text: string): void {
+		const alarm = this.alarmOf(name, 2 * ALARMS_MAX);
+		if (alarm === undefined) return;
+		alarm.text ||= text;
+		alarm.isUnstored = alarm.revision === 0;
+	}
+
+	/**
+	 * @param known an earlier result, whose texts stay, so that a text with a changing number wears no flash
+	 * @returns the name and the text of each alarm that a restart would lose
+	 */
+	unstored(known: readonly string[][]): string[][] {
+		return this.alarms
+			.filter(({ isUnstored }) => isUnstored && !this.arePlain)
+			.slice(0, ALARMS_MAX)
+			.map((alarm, at) => known.find(({ 0: name }) => name === alarm.name) ?? savedOf(alarm, at));
+	}
+
+	/** @returns true if all these results of `unstored` still hold */
+	holdsAll(known: readonly string[][]): boolean {
+		for (let at = 0; at < known.length; at++) if (!this.find(known[at][0])?.isUnstored) return false;
+		return true;
+	}
+
+	/** @returns true if the alarm stands, although this board has seen no board raise it */
+	isRemembered(name: string): boolean {
+		return this.find(name)?.wasRaised === false;
 	}
 
 	/**
@@ -202,6 +245,7 @@ export class SiteAlarms {
 		const { heard } = alarm;
 		const isRaised = alarm.word === "SITE_RAISED" || heard === "SITE_RAISED";
 		if (isRaised) alarm.isUnstored = alarm.revision === 0;
+		alarm.wasRaised ||= isRaised;
 		// Forget that this board cleared the alarm, if that was long ago and another board still raises it. Otherwise the
 		// alarm would end as soon as that board restarts and its report disappears.
 		if (isRaised && isSure && alarm.word === "SITE_CLEARED" && nowMs >= alarm.wordMs + END_MS) alarm.word = undefined;
@@ -211,7 +255,19 @@ export class SiteAlarms {
 
 	private end(alarm: SiteAlarm, nowMs: number): void {
 		alarm.isUnstored = false;
-		if (alarm.revision > 0 && nowMs >= this.ends.freeMs(ENDS_AT_ONCE)) this.write(alarm, null);
+		if (alarm.revision === 0) return;
+		const ownMs = this.ownEndsOf(alarm.name, nowMs)?.freeMs(OWN_ENDS_AT_ONCE) ?? Infinity;
+		if (nowMs >= Math.min(ownMs, this.ends.freeMs(ENDS_AT_ONCE))) this.write(alarm, null);
+	}
+
+	/** @returns undefined if too many names have ended lately */
+	private ownEndsOf(name: string, nowMs: number): TokenBucket | undefined {
+		this.ownEnds = this.ownEnds.filter(({ ends }) => nowMs < ends.paidMs);
+		const known = this.ownEnds.find((one) => one.name === name);
+		if (known || this.ownEnds.length === ALARMS_MAX) return known?.ends;
+		const ends = new TokenBucket(OWN_END_PAUSE_MS);
+		this.ownEnds.push({ name, ends });
+		return ends;
 	}
 
 	private write({ name, revision }: SiteAlarm, value: Uint8Array | null): void {
@@ -237,8 +293,9 @@ export class SiteAlarms {
 			stored.push(alarm);
 		}
 		for (const alarm of this.alarms) {
-			if (stored.includes(alarm)) continue;
-			if (alarm.revision > 0) this.ends.spend(runtime.nowMs, 1, ENDS_AT_ONCE);
+			if (alarm.revision === 0 || stored.includes(alarm)) continue;
+			this.ends.spend(runtime.nowMs, 1, ENDS_AT_ONCE);
+			this.ownEndsOf(alarm.name, runtime.nowMs)?.spend(runtime.nowMs, 1, OWN_ENDS_AT_ONCE);
 			alarm.revision = 0;
 		}
 	}

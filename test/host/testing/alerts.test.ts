@@ -7,7 +7,7 @@ import type { sendAlerts } from "../../../host/exports/alerts";
 import type { Board } from "../../../host/testing/board";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { Random } from "../../../sim/random";
-import { MINUTE_MS, start } from "./alert-site";
+import { AT_LEVEL_8, MINUTE_MS, start } from "./alert-site";
 import type { Kit } from "./problem-site";
 
 const SEEDS = Number(process.env["BALSA_ALERT_SEEDS"] ?? 3);
@@ -74,6 +74,35 @@ describe("sendAlerts", () => {
 		await site.shows("ALARM pit at 1");
 	});
 
+	it("does not wait for a member without a sender from level 8 on, but for one that gets it later", async () => {
+		const mute = [1];
+		const { alarm, boards, posted, taken } = await start(AT_LEVEL_8, { mute });
+		await boards.advance(5000);
+		alarm(3, "pit", "full");
+		await posted("pit: full (board 3)", 8000);
+		await boards.advance(5000);
+		mute.length = 0;
+		boards.all[0].powerOn();
+		await boards.advance(15_000);
+		alarm(3, "smoke", "hall");
+		await boards.advance(90_000);
+		assert.deepEqual(
+			taken.flatMap(({ from, name }) => (name ? `${from} ${name}` : [])),
+			["2 pit", "1 smoke"],
+		);
+	});
+
+	for (const members of [1, 3])
+		it(`posts once that a board of ${members} keeps restarting, and sends no signs of life meanwhile`, async () => {
+			const { boards, messages, taken } = await start({ ...AT_LEVEL_8, boards: members });
+			for (let boot = 1; boot <= 20; boot++) {
+				if (boot === 6) taken.splice(0, Infinity, ...taken.filter(({ state }) => state !== "alive"));
+				boards.all[0].powerOn();
+				await boards.advance(boot % 2 === 0 ? 7000 : 45_000);
+			}
+			assert.deepEqual([taken.length, messages()[0]?.split(":")[0]], [1, "RESTARTS"]);
+		});
+
 	it("backs off while the server refuses, shows that, and lets other posts pass", async () => {
 		const { alarm, boards, posted, server, site, tries } = await start({ boards: 1 });
 		const refusals = [429, 500, 302, 404];
@@ -86,7 +115,7 @@ describe("sendAlerts", () => {
 		await posted("good: y (board 1)", 10_000);
 		alarm(1, "bad");
 		server.answer = () => 200;
-		await posted("Over: bad (board 1)", 6 * MINUTE_MS);
+		await posted("Over: bad: x (board 1)", 6 * MINUTE_MS);
 		await site.shows("ALARM good at 1");
 	});
 
@@ -96,7 +125,7 @@ describe("sendAlerts", () => {
 			alarm(2, "door", flap % 2 === 0 ? "open" : undefined);
 			await boards.advance(flap % 2 === 0 ? 5000 : 70_000);
 		}
-		assert.ok(messages().length >= 16 && messages().length <= 21, `${messages().length}`);
+		assert.ok(messages().length >= 16 && messages().length <= 24, `${messages().length}`);
 		alarm(2, "fire", "hot");
 		await posted("fire: hot (board 2)", 8000);
 	});
@@ -115,8 +144,9 @@ describe("sendAlerts", () => {
 		await posted("Over: new (board 2)", 3 * MINUTE_MS);
 	});
 
-	for (const trouble of ["a full store", "no majority"])
-		it(`keeps the burst of the site with ${trouble}, where each board posts by itself`, async () => {
+	// A day adds 72 to the first number. The second is each board's NO_MAJORITY and 24 alarms, and 17 again after the boot.
+	for (const [trouble, most] of Object.entries({ "a full store": 249 - 72, "no majority": 3 * (25 + 17) }))
+		it(`bounds the posts of 72 different alarms with ${trouble}, where each board posts by itself`, async () => {
 			const { alarm, boards, fill, messages } = await start();
 			if (trouble === "a full store") await fill();
 			else for (const board of boards.all) board.setLink({ loss: 1 });
@@ -127,11 +157,11 @@ describe("sendAlerts", () => {
 			await boards.advance(2 * MINUTE_MS);
 			for (const board of boards.all) board.powerOn();
 			await boards.advance(1.5 * MINUTE_MS);
-			assert.ok(messages().length > 48 && messages().length <= 56, `${messages().length} posts`);
+			assert.ok(messages().length > 48 && messages().length <= most, `${messages().length} posts`);
 		});
 
 	for (const members of [4, 5, 7])
-		it(`posts all alarms of a board that is cut off from a site of ${members}, and then holds further ones back`, async () => {
+		it(`posts all alarms of a board that is cut off from a site of ${members}`, async () => {
 			const { alarm, boards } = await start({ boards: members });
 			const [board] = boards.all;
 			const begun = () => board.posts.filter(({ state }) => state === "begun").length;
@@ -143,7 +173,7 @@ describe("sendAlerts", () => {
 			alarm(1, "room 0");
 			alarm(1, "room 16", "cold");
 			await boards.advance(30_000);
-			assert.equal(begun(), 17);
+			assert.equal(begun(), 18);
 		});
 
 	it("counts the posts of a board that browns out during each of them", async () => {
@@ -154,7 +184,7 @@ describe("sendAlerts", () => {
 			await boards.until(() => messages().length > boot || boards.nowMs > endMs);
 			boards.all[0].powerOn();
 		}
-		assert.equal(messages().length, 32 + 1);
+		assert.ok(messages().length > 10 && messages().length <= 20, `${messages().length}`);
 	});
 
 	it("posts an alarm again that returns after its end was posted by a board that died at once", async () => {

@@ -52,7 +52,7 @@ describe("the messages to the owner", () => {
 		alarm(5, "smoke", "hall");
 		await posted("smoke: hall (board 5)");
 		await boards.advance(3 * MINUTE_MS);
-		assert.ok(messages().length <= 36, `${messages().length}`);
+		assert.ok(messages().length <= 8 + 5 + 36, `${messages().length}`);
 	});
 
 	it("have the alarm of a board that dies after a failed post", async () => {

@@ -13,7 +13,8 @@ async function spendTokens({ boards }: Site, tokens: number): Promise<void> {
 	for (const board of boards.all) {
 		board.cutPower();
 		board.chip.nvs.set("alertsClock", "1");
-		board.chip.nvs.set("alertsMemo", JSON.stringify([[tokens * 10 * MINUTE_MS, 0, [], 1], []]));
+		const pace = [tokens * 20 * MINUTE_MS, 0, [0, 0], {}];
+		board.chip.nvs.set("alertsMemo", JSON.stringify([[0, 0, [], 1], [], 0, 0, 0, pace]));
 		board.powerOn();
 	}
 	await boards.advance(20_000);
@@ -48,7 +49,7 @@ describe("an occurrence of an alarm", () => {
 	it('ends its "Seen", although the limit holds its end back', async () => {
 		const site = await start(AT_LEVEL_6, { ...WITH_REMINDERS, ofSite: true });
 		const { alarm, boards, messages, posted } = site;
-		await spendTokens(site, 20);
+		await spendTokens(site, 40);
 		alarm(2, "pit", "full");
 		await posted("pit: full");
 		await tapSeen(site);
@@ -59,16 +60,19 @@ describe("an occurrence of an alarm", () => {
 		assert.deepEqual(messages(), ["pit: full", "pit: again"]);
 	});
 
-	it("is posted at its first return, although the limit holds its end back, and then counts as flapping", async () => {
+	it("is posted at each return, although the limit holds its end back", async () => {
 		const site = await start(AT_LEVEL_6);
-		await spendTokens(site, 20);
+		await spendTokens(site, 40);
 		for (let flood = 1; flood <= 4; flood++) {
 			site.alarm(2, "pit", `flood ${flood}`);
 			await site.boards.advance(20_000);
 			site.alarm(2, "pit");
 			await site.boards.advance(MINUTE_MS);
 		}
-		assert.deepEqual(site.messages(), ["pit: flood 1 (board 2)", "pit: flood 2 (board 2)"]);
+		assert.deepEqual(
+			site.messages(),
+			[1, 2, 3, 4].map((flood) => `pit: flood ${flood} (board 2)`),
+		);
 	});
 
 	for (const waitMs of [0, 2000])
@@ -95,10 +99,9 @@ describe("an occurrence of an alarm", () => {
 		assert.deepEqual(site.messages(), ["pit: full (board 1)"]);
 	});
 
-	it("gets its begin, reminder and end ten times, although the limit is used up", async () => {
+	it("gets its begin, reminder and end ten times", async () => {
 		const site = await start({ ...AT_LEVEL_7, boards: 1 }, WITH_REMINDERS);
 		const { alarm, boards, messages, posted } = site;
-		await spendTokens(site, 33);
 		for (let flood = 1; flood <= 10; flood++) {
 			alarm(1, "pit", `flood ${flood}`);
 			await posted(`Still: pit: flood ${flood} (board 1)`, 2.5 * MINUTE_MS);
@@ -108,14 +111,14 @@ describe("an occurrence of an alarm", () => {
 		}
 	});
 
-	it("uses up its quota if it flaps, also through restarts, and another alarm is still news", async () => {
+	it("is slowed down if it chatters, also through restarts, and another alarm is still news", async () => {
 		const { alarm, boards, messages, posted } = await start({ ...AT_LEVEL_7, boards: 1 });
 		for (let flap = 1; flap <= 60; flap++) {
 			alarm(1, "door", flap % 2 === 1 ? "open" : undefined);
 			await boards.advance(flap % 2 === 1 ? 10_000 : 50_000);
 			if (flap % 20 === 0) boards.all[0].powerOn();
 		}
-		assert.equal(messages().length, 2 * 12 + 1);
+		assert.ok(messages().length >= 2 * 10 && messages().length <= 25, `${messages().length}`);
 		alarm(1, "fire", "hot");
 		await posted("fire: hot (board 1)");
 	});
@@ -123,7 +126,7 @@ describe("an occurrence of an alarm", () => {
 	it("is repeated in time by the last living board, which also posts the next one", async () => {
 		const site = await start(AT_LEVEL_7, WITH_REMINDERS);
 		const { alarm, boards, posted } = site;
-		await spendTokens(site, 33);
+		await spendTokens(site, 24);
 		for (const board of boards.all.slice(0, 2)) board.cutPower();
 		for (const text of ["hot", "hot again"]) {
 			await boards.advance(MINUTE_MS);
@@ -148,6 +151,38 @@ describe("an occurrence of an alarm", () => {
 		boards.heal();
 		await posted("Still: pit: again", 3 * MINUTE_MS);
 	});
+
+	for (const [doors, ids] of [
+		[15, [1]],
+		[5, [1, 2, 3]],
+	] as const)
+		it(`is posted after a door has opened ${doors} times on ${ids.length} boards, and so is the next one`, async () => {
+			const { alarm, boards, posted } = await start(AT_LEVEL_7);
+			for (let flap = 0; flap < 2 * doors; flap++) {
+				for (const id of ids) alarm(id, "door", flap % 2 === 0 ? "open" : undefined);
+				await boards.advance(flap % 2 === 0 ? 5000 : 40_000);
+			}
+			for (const text of ["full", "full again"]) {
+				alarm(2, "pit", text);
+				await posted(`pit: ${text} (board 2)`);
+				alarm(2, "pit");
+				await boards.advance(2 * MINUTE_MS);
+			}
+		});
+
+	for (const level of [AT_LEVEL_6, AT_LEVEL_7])
+		it(`has its text if it lasts 300 ms, on any board at level ${level === AT_LEVEL_6 ? 6 : 7}`, async () => {
+			const { boards, messages, site } = await start({ ...level, boards: 5 });
+			for (const board of boards.all) {
+				for (const text of [`open at ${board.id}`, undefined]) {
+					await site.on(board, ({ alarm, cluster }) => alarm(cluster, "gate", text, { site: true }));
+					await boards.advance(300);
+				}
+				await boards.advance(60_100 + 30_000 * board.id);
+				assert.match(messages().join(), new RegExp(`gate: open at ${board.id}`));
+			}
+			assert.ok(messages().length <= 6, `${messages()}`);
+		});
 
 	it("has its text in its end if it came and went without the internet", async () => {
 		const { alarm, boards, posted } = await start({ ...AT_LEVEL_7, boards: 1 });
@@ -197,7 +232,7 @@ describe("an occurrence of an alarm", () => {
 describe("Balsa's own problems at level 7", () => {
 	it("have a post for each further dead board, although the limit is used up", async () => {
 		const site = await start({ ...AT_LEVEL_7, boards: 5 });
-		await spendTokens(site, 33);
+		await spendTokens(site, 36);
 		for (const board of site.boards.all.slice(3)) {
 			board.cutPower();
 			await site.posted(`NO_ANSWER: the leader does not hear the board (board ${board.id})`);
@@ -253,7 +288,7 @@ describe("posts that fail", () => {
 
 	it("stop being a problem when the server is back, although the limit holds ends back", async () => {
 		const site = await start({ ...AT_LEVEL_6, boards: 1 });
-		await spendTokens(site, 25);
+		await spendTokens(site, 40);
 		site.server.answer = () => 500;
 		site.alarm(1, "pit", "full");
 		await site.boards.advance(MINUTE_MS);

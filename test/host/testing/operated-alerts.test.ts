@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { NO_URL } from "../../../core/application/alerts/post";
 import { sealUrl, TRIAL, URLS } from "../../../core/application/alerts/records";
+import { ROLE_WITNESS } from "../../../core/configuration";
 import type { Secret } from "../../../core/journal/secret";
 import { leaveCluster, RECOVERY_STEP, readSurvivor, type Survivor } from "../../../core/replica/recover";
 import type { Board } from "../../../host/testing/board";
@@ -83,6 +84,16 @@ describe("the alerts during a rotation of the cluster key", () => {
 		await flood();
 	});
 
+	it("get one trial message when a URL that no board could open is set again", async () => {
+		const { boards, messages, put, setUrl, site } = await startWithUrl();
+		await setUrl(NEW);
+		await site.shows(/^(ALARM balsa.alerts at .(, )?){3}$/);
+		await setUrl(OLD);
+		await put(TRIAL, "problems");
+		await boards.advance(90_000);
+		assert.deepEqual(messages(), ["A trial message (board 1)"]);
+	});
+
 	it("fail a trial of a URL that the board cannot open, although a simulated board needs none", async () => {
 		const { boards, put } = await start({ key: true });
 		await put(KEY, sealUrl(NODE_CIPHER, NEW, () => 7, "https://phone.invalid/") as Uint8Array);
@@ -94,10 +105,11 @@ describe("the alerts during a rotation of the cluster key", () => {
 
 describe("the alerts of a restored cluster", () => {
 	/** Gives all boards a new cluster with the state of a flash, whose revisions go on `step` higher. */
-	function restore(boards: readonly Board[], flash: Uint8Array, step: number): void {
+	function restore(boards: readonly Board[], flash: Uint8Array, step: number, witness = 0): void {
 		const profile = profileOf(flash);
 		const { configuration, store } = readSurvivor(new ImageFlash(flash, flash.length), profile.limits) as Survivor;
 		leaveCluster(store, store.revision + step);
+		if (witness > 0) configuration.roles[configuration.slotOf(witness)] = ROLE_WITNESS;
 		configuration.index = store.appliedIndex += step;
 		for (const board of boards) {
 			const identity = { clusterHigh: 0x11111111, clusterLow: 0x22222222, id: board.id, incarnation: 1 };
@@ -107,6 +119,34 @@ describe("the alerts of a restored cluster", () => {
 			board.powerOn();
 		}
 	}
+
+	it("do not wait for a witness with the lowest id", async () => {
+		const { alarm, boards, posted, site } = await start(AT_LEVEL_6, { mute: [1] });
+		await boards.advance(3000);
+		restore(boards.all, site.leader.chip.flash.bytes.slice(), RECOVERY_STEP, 1);
+		await boards.advance(30_000);
+		await site.shows("", boards.all.slice(1));
+		alarm(3, "pit", "full");
+		await posted("pit: full (board 3)", 8000);
+	});
+
+	for (const ofSite of [false, true])
+		it(`end an alarm of ${ofSite ? "the site" : "a board"} that began after the backup, but not before it is cleared`, async () => {
+			const { alarm, alarms, boards, posted, site, taken } = await start(AT_LEVEL_6, { ofSite });
+			const states = () => taken.filter(({ name }) => name === "pit").map(({ state }) => state);
+			await boards.advance(3000);
+			const backup = site.leader.chip.flash.bytes.slice();
+			alarm(3, "pit", "full");
+			await posted(ofSite ? "pit: full" : "pit: full (board 3)");
+			await boards.advance(5000);
+			if (ofSite) alarms.clear();
+			restore(boards.all, backup, RECOVERY_STEP);
+			await boards.advance(ofSite ? 2 * MINUTE_MS : 0);
+			assert.ok(!states().includes("ended"));
+			alarm(3, "pit");
+			await boards.advance(3 * MINUTE_MS);
+			assert.deepEqual(states().slice(-2), ["begun", "ended"]);
+		});
 
 	for (const [title, step, isLate] of [
 		["soon after an earlier restore", 100_000, false],

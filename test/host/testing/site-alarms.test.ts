@@ -1,6 +1,6 @@
 /** Alarms of the site, and the problems of the node, on simulated boards. */
 import assert from "node:assert/strict";
-import { AT_LEVEL_6, MINUTE_MS, start } from "./alert-site";
+import { AT_LEVEL_6, AT_LEVEL_7, MINUTE_MS, start } from "./alert-site";
 
 const KEY = "balsa/alerts/site/pit";
 const startSite = (options = {}) => start({ ...AT_LEVEL_6, ...options }, { ofSite: true });
@@ -92,6 +92,37 @@ describe("an alarm of the site", () => {
 		await posted("Over: pit");
 	});
 
+	for (const trouble of ["no majority", "a full store"])
+		for (const isDry of [false, true])
+			it(`outlasts a power cut of all boards with ${trouble}, ${isDry ? "and ends without a new begin if it is cleared at once" : "until it is cleared"}`, async () => {
+				const { alarm, alarms, boards, fill, posted, site, taken } = await startSite(AT_LEVEL_7);
+				if (trouble === "a full store") await fill();
+				else for (const board of boards.all.slice(0, 2)) board.cutPower();
+				alarm(3, "pit", "full");
+				await posted("pit: full");
+				await boards.advance(5000);
+				alarms.clear();
+				const { length } = taken;
+				const told = () => taken.slice(length).filter(({ code, state }) => code === "ALARM" || state === "alive");
+				for (let cut = 0; cut < (isDry ? 1 : 2); cut++) {
+					for (const board of boards.all) board.powerOn();
+					if (isDry) break;
+					await boards.advance(2 * MINUTE_MS);
+					assert.deepEqual(
+						told().filter(({ message }) => message !== "pit: full"),
+						[],
+					);
+					await site.shows(/^ALARM pit at 0/, boards.all, 0);
+				}
+				alarm(1, "pit");
+				await boards.until(() => told().some(({ state }) => state === "ended"), 2 * MINUTE_MS);
+				if (isDry) assert.ok(told().every(({ state }) => state !== "begun"));
+				alarms.clear();
+				for (const board of boards.all) board.powerOn();
+				await boards.advance(MINUTE_MS);
+				await site.shows(/^(NO_SPACE.*)?$/, boards.all, 0);
+			});
+
 	it("bounds its writes while it flaps", async () => {
 		const { alarm, boards } = await start({ ...AT_LEVEL_6, boards: 1 }, { ofSite: true, mute: [1] });
 		const revision = () => boards.all[0].inside(({ side }) => side.applied);
@@ -111,9 +142,9 @@ describe("an alarm of the site", () => {
 			},
 		});
 		const listed = () => site.lists.get(boards.all[1])?.at(-1) ?? [];
-		for (const text of ["cold", undefined, "cold", undefined])
+		for (const [round, text] of ["cold", undefined, "cold", undefined].entries())
 			for (let room = 0; room < 16; room++) {
-				alarm(1, `room ${room} `.padEnd(32, "x"), text);
+				alarm(1, `room ${room} `.padEnd(32, round < 2 ? "x" : "y"), text);
 				await boards.advance(4000);
 			}
 		await put("smoke", "thick");

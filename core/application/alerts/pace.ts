@@ -1,0 +1,108 @@
+/**
+ * Limits the delivered posts of the whole site, because ntfy.sh accepts only 250 a day. A problem gets less the more it
+ * repeats. Each board counts the occurrences of each problem, and an alarm chatters once it has had more than MANY.
+ *
+ * The post that tells of an occurrence of an alarm that does not chatter comes from an allowance of its own, which
+ * lasts for ten such occurrences and for the beginnings of ten alarms that turn out to chatter. All other posts share
+ * a bucket, into which some may reach deeper than others (`depthOf`). That makes at most 120 + 54 + 72 posts a day.
+ */
+import { crc32c } from "../../bytes";
+import { countedBytes } from "../../text/problem-report";
+import { TokenBucket } from "../token-bucket";
+import { DAY_MS, type Entry, type Kind, UNSENT } from "./entry";
+
+/** For yesterday and today together, so that it holds for any 24 hours. */
+const ALLOWANCE = 120;
+const PAUSE_MS = 1_200_000;
+const DEPTH_MAX = 54;
+const FEW = 2;
+/** Each day takes so many off each count. It is one more than ten, because a restart may count an occurrence twice. */
+const MANY = 11;
+/** A state that has held for so long is probably the last word on its problem, and after LASTING_MS almost certainly. */
+const STEADY_MS = 600_000;
+const LASTING_MS = 7_200_000;
+const COUNTS_MAX = 64;
+
+export type SavedPace = [paidMs: number, dayMs: number, used: number[], counts: Record<number, number>];
+
+function isRare({ count = 0, isAlarm }: Entry): boolean {
+	return isAlarm && count <= MANY;
+}
+
+export function isPromised(entry: Entry, kind: Kind): boolean {
+	return isRare(entry) && !entry.isCopy && (kind === "begin" || entry.isMissed === true);
+}
+
+/** @returns when the problem's present state began, became steady or became lasting, whichever is the latest */
+function stageMs({ statusMs }: Entry, nowMs: number): number {
+	return statusMs + (nowMs >= statusMs + LASTING_MS ? LASTING_MS : nowMs >= statusMs + STEADY_MS ? STEADY_MS : 0);
+}
+
+/** @returns how many tokens may be missing from the bucket after this post */
+export function depthOf(entry: Entry, kind: Kind, nowMs: number): number {
+	const { count = 0, statusMs } = entry;
+	if (isPromised(entry, kind)) return count <= FEW ? DEPTH_MAX : 50;
+	// The owner takes the problem for over. This cannot repeat faster than the ends do.
+	if (kind === "begin" && entry.state === UNSENT && !entry.isCopy) return 40;
+	const isFirm = count <= FEW || kind === "reminder" || nowMs >= statusMs + STEADY_MS;
+	return 8 + (isFirm ? 16 : 0) + (isRare(entry) || nowMs >= statusMs + LASTING_MS ? 12 : 0);
+}
+
+export class Pace {
+	private readonly bucket = new TokenBucket(PAUSE_MS);
+	/** When the present day of counting began. */
+	private dayMs = 0;
+	/** The posts that the allowance has paid yesterday and today. */
+	private used = [0, 0];
+	/** By the checksum of a problem's id. */
+	private counts: Record<number, number> = {};
+	/** True while time changes nothing. */
+	isIdle = true;
+
+	get saved(): SavedPace | undefined {
+		return this.isIdle ? undefined : [this.bucket.paidMs, this.dayMs, this.used, this.counts];
+	}
+
+	set saved(saved: SavedPace) {
+		[this.bucket.paidMs, this.dayMs, this.used, this.counts] = saved;
+		this.isIdle = false;
+	}
+
+	/** @returns how often the problem has occurred lately, after adding `more` */
+	count(id: string, more: number, nowMs: number): number {
+		const bytes = countedBytes(id, Infinity);
+		const key = crc32c(0, bytes, 0, bytes.length) >>> 8;
+		const count = Math.min((this.counts[key] ?? 0) + more, 2 * MANY);
+		if (this.isIdle) this.dayMs = nowMs;
+		this.isIdle = false;
+		if (count > more || Object.keys(this.counts).length < COUNTS_MAX) this.counts[key] = count;
+		return count;
+	}
+
+	tick(nowMs: number): void {
+		if (this.isIdle || nowMs < this.dayMs + DAY_MS) return;
+		const { counts } = this;
+		for (const { 0: key, 1: count } of Object.entries(counts))
+			if (count > MANY) counts[+key] = count - MANY;
+			else delete counts[+key];
+		this.used = [this.used[1], 0];
+		this.dayMs = nowMs;
+		this.isIdle = Object.keys(counts).length + this.used[0] === 0 && nowMs >= this.bucket.paidMs;
+	}
+
+	/** @returns the earliest time at which the limit allows this post */
+	freeMs(entry: Entry, kind: Kind, tokens: number, nowMs: number): number {
+		if (this.isAllowed(entry, kind, tokens)) return 0;
+		return Math.max(stageMs(entry, nowMs), this.bucket.freeMs(depthOf(entry, kind, nowMs) + 1 - tokens));
+	}
+
+	/** Pays for a delivered post, also for that of another board, and also if the limit would not have allowed it. */
+	spend(entry: Entry, kind: Kind, tokens: number, nowMs: number): void {
+		if (this.isAllowed(entry, kind, tokens)) this.used[1] += tokens;
+		else this.bucket.spend(nowMs, tokens, DEPTH_MAX + 1);
+	}
+
+	private isAllowed(entry: Entry, kind: Kind, tokens: number): boolean {
+		return isPromised(entry, kind) && this.used[0] + this.used[1] + tokens <= ALLOWANCE;
+	}
+}

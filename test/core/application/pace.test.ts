@@ -1,0 +1,82 @@
+/** The limit of the posts over several days. test/host/testing/chatter.test.ts has whole boards. */
+import assert from "node:assert/strict";
+import { END_MS } from "../../../core/application/alerts/entry";
+import { Ledger } from "../../../core/application/alerts/ledger";
+import type { Problem } from "../../../core/wire/problems";
+
+const MINUTE_MS = 60_000;
+const DAY = 1440;
+
+type Source = (minute: number) => Problem[];
+
+/** Problems that are active for `lasting` of every `period` minutes, each `shift` minutes after the one before. */
+function returning(code: string, count: number, period: number, lasting: number, shift = 0): Source {
+	const all = Array.from({ length: count }, (_, at) => ({ board: 1, code, name: `${code} ${at}`, text: "" }));
+	return (minute) => all.filter((_, at) => (minute + at * shift) % period < lasting);
+}
+
+const PIT = { board: 2, code: "ALARM", name: "pit", text: "full" };
+const floods: Source = (minute) => (minute % 144 >= 100 && minute % 144 < 120 ? [PIT] : []);
+
+/** @returns the posts of a board whose server answers at once */
+function postsOf(minutes: number, source: Source, senders = 1) {
+	const ledger = Object.assign(new Ledger(), { remindMs: 15 * MINUTE_MS, senders });
+	const turns = { turnMs: (_: unknown, readyMs: number) => readyMs };
+	const posts: { minute: number; name: string; kind: string }[] = [];
+	for (let minute = 0; minute < minutes; minute++) {
+		const nowMs = (minute + 1) * MINUTE_MS;
+		for (let isWhole = false; !isWhole; ) isWhole = ledger.see(source(minute), () => "cleared", nowMs);
+		while (ledger.countNext(nowMs));
+		ledger.pace.tick(nowMs);
+		ledger.closeEnded(END_MS, nowMs + END_MS);
+		for (let entry = ledger.due(nowMs + END_MS, turns); entry?.next; entry = ledger.due(nowMs + END_MS, turns)) {
+			posts.push({ minute, name: entry.problem.name, kind: entry.next });
+			ledger.settle(entry, entry.next, 200, nowMs);
+		}
+	}
+	return posts;
+}
+
+function mostInADay(posts: readonly { minute: number }[]): number {
+	return Math.max(...posts.map((first, at) => posts.slice(at).filter((one) => one.minute < first.minute + DAY).length));
+}
+
+describe("the pace of posts", () => {
+	for (const [title, source] of Object.entries({
+		"an alarm that chatters": returning("ALARM", 1, 2, 1),
+		"ten alarms that chatter": returning("ALARM", 10, 2, 1),
+		"ten alarms that come each hour": returning("ALARM", 10, 60, 30, 6),
+		"five boards that flap": returning("NO_ANSWER", 5, 4, 2, 1),
+		"five boards that flap slowly": returning("NO_ANSWER", 5, 60, 12, 12),
+	})) {
+		it(`tells ten floods at once on each of three days, in fewer than 250 posts a day, beside ${title}`, () => {
+			const posts = postsOf(3 * DAY, (minute) => [...source(minute), ...floods(minute)]);
+			const begins = posts.filter(({ kind, name }) => name === "pit" && kind === "begin").map(({ minute }) => minute);
+			assert.deepEqual(
+				begins,
+				Array.from({ length: 30 }, (_, at) => 100 + 144 * at),
+			);
+			assert.ok(mostInADay(posts) < 250, `${mostInADay(posts)}`);
+		});
+
+		it(`makes the last word true within four hours, beside ${title}`, () => {
+			const stuck = { ...PIT, name: "stuck" };
+			const both = (minute: number) => [...(minute % 2 === 0 ? [PIT, stuck] : []), ...source(minute)];
+			const posts = postsOf(6 * 60, (minute) => (minute < 120 ? both(minute) : [stuck, ...source(minute)]));
+			const lastOf = (wanted: string) => posts.filter(({ name }) => name === wanted).at(-1);
+			assert.equal(lastOf("pit")?.kind, "end");
+			assert.ok(lastOf("stuck")?.kind !== "end" && (lastOf("stuck")?.minute ?? 0) >= 120);
+		});
+	}
+
+	for (const senders of [1, 3, 7])
+		it(`stays below 250 a day with 72 different alarms, if ${senders} boards send each post`, () => {
+			const most = senders * mostInADay(postsOf(2 * DAY, returning("ALARM", 72, 240, 60, 3), senders));
+			assert.ok(most > 150 && most < 250, `${most}`);
+		});
+
+	it("forgets that an alarm has chattered after two days", () => {
+		const posts = postsOf(2 * DAY + 120, (minute) => (minute % 2 === 0 && minute % (2 * DAY + 100) < 60 ? [PIT] : []));
+		assert.equal(posts.filter(({ kind, minute }) => minute > DAY && kind === "begin").length, 10);
+	});
+});

@@ -1,0 +1,85 @@
+/**
+ * Ten floods are told in time beside problems that keep returning. They come within half an hour here, and
+ * BALSA_CHATTER_HOURS=24 spreads them over a whole day, and prints its posts.
+ */
+import assert from "node:assert/strict";
+import { AT_LEVEL_6, AT_LEVEL_7, MINUTE_MS, start } from "./alert-site";
+
+const HOURS = process.env["BALSA_CHATTER_HOURS"];
+const MINUTES = 60 * Number(HOURS ?? 0.75);
+
+type Site = Awaited<ReturnType<typeof start>>;
+
+/** Calls `trouble` once a minute, lets the pit flood ten times, and checks the posts. */
+async function floodBeside(site: Site, trouble: (minute: number) => unknown, raisers = [2]): Promise<void> {
+	const { alarm, boards, messages, taken } = site;
+	const pause = Math.floor((MINUTES - 15) / 10);
+	const floodsMs: number[] = [];
+	for (let minute = 0; minute < MINUTES; minute++) {
+		const floods = minute >= 15 && (minute - 15) % pause === 0 && floodsMs.length < 10;
+		if (floods) floodsMs.push(boards.nowMs);
+		const isWet = boards.nowMs < (floodsMs.at(-1) ?? -Infinity) + Math.min(pause / 3, 8) * MINUTE_MS;
+		for (const id of raisers) alarm(id, "pit", isWet ? `flood ${floodsMs.length}.` : undefined);
+		const endMs = boards.nowMs + MINUTE_MS;
+		await trouble(minute);
+		await boards.advance(endMs - boards.nowMs);
+	}
+	const delaysMs = floodsMs.map(
+		(atMs, at) => (taken.find(({ message }) => message.includes(`flood ${at + 1}.`))?.atMs ?? Infinity) - atMs,
+	);
+	if (HOURS) console.log(`${messages().length} posts; the latest flood came after ${Math.max(...delaysMs)} ms`);
+	assert.equal(delaysMs.filter((delayMs) => delayMs <= 6 * MINUTE_MS).length, 10, `${delaysMs}`);
+	assert.ok(messages().length < 250, `${messages().length} posts`);
+}
+
+/** Opens each door on these boards for five seconds. */
+function slam({ alarm, boards }: Site, doors: number, ids: readonly number[]) {
+	const set = (text?: string) => {
+		for (let door = 1; door <= doors; door++) for (const id of ids) alarm(id, `door ${door}`, text);
+	};
+	return async () => {
+		set("open");
+		await boards.advance(5000);
+		set();
+	};
+}
+
+describe("each of ten floods is told within six minutes", () => {
+	for (const [doors, level] of [
+		[1, AT_LEVEL_7],
+		[3, AT_LEVEL_6],
+		[10, {}],
+	] as const)
+		it(`beside ${doors} chattering alarms`, async () => {
+			const site = await start({ ...level, boards: 2 }, { alerts: { remindMinutes: 5 } });
+			await floodBeside(site, slam(site, doors, [1]));
+		});
+
+	it("beside ten alarms that chatter on each of three boards", async () => {
+		const site = await start(AT_LEVEL_7);
+		await floodBeside(site, slam(site, 10, [1, 2, 3]), [1, 2, 3]);
+	});
+
+	it("beside three chattering alarms of the site, which do not keep the pit from ending", async () => {
+		const site = await start({ ...AT_LEVEL_7, boards: 2 }, { ofSite: true });
+		await floodBeside(site, slam(site, 3, [1]));
+	});
+
+	it("by the last living board, beside three chattering alarms", async () => {
+		const site = await start({ ...AT_LEVEL_7, boards: 5 });
+		for (const board of site.boards.all) if (board.id !== 2) board.cutPower();
+		await floodBeside(site, slam(site, 3, [2]));
+	});
+
+	for (const minutes of HOURS ? [1, 12] : [1])
+		it(`beside five boards that are off in turn, for ${minutes} minutes each`, async () => {
+			const site = await start({ ...AT_LEVEL_7, boards: 5 }, { ofSite: true });
+			const { all } = site.boards;
+			const flap = (minute: number) => {
+				if (minute % minutes > 0) return;
+				for (const board of all) if (!board.isOn) board.powerOn();
+				all[(minute / minutes) % 5].cutPower();
+			};
+			await floodBeside(site, flap, [1, 2, 3, 4, 5]);
+		});
+});
