@@ -16,10 +16,11 @@ type Surveyed =
 	| "NODE_FAULT";
 type Lines = { [Code in Exclude<ListedCode, Surveyed>]: { name: Code; text: string } };
 
-function wordsOf(members: readonly number[], subject: string, detail: string): Lines {
+function wordsOf(members: readonly number[], subject: string, detail: string, isKept: boolean): Lines {
+	const raised = isKept ? "kept" : "raised";
 	const who = `member ${members.join(" and ")}`;
 	return {
-		ALARM: { name: "ALARM", text: `${subject}: ${detail} (raised on ${who})` },
+		ALARM: { name: "ALARM", text: `${subject}: ${detail} (${raised} on ${who})` },
 		JOB_FAILS: {
 			name: "JOB_FAILS",
 			text: `the job ${subject} keeps failing to start on ${who}: ${detail}. ${detail === ENDLESS_REST ? "Check the network, and give its output a record (docs/record.md)" : "Check what its onStart needs, or correct the program (docs/debugging.md)"}`,
@@ -67,20 +68,41 @@ function wordsOf(members: readonly number[], subject: string, detail: string): L
 	};
 }
 
+interface Reported {
+	readonly id: number;
+	readonly finding: Finding & { readonly isKept?: true };
+}
+
+/**
+ * An alarm of the site stands while any member says something about it. It is named with the members that raise it, and
+ * only if none does any more, with those that keep it.
+ */
+function withSiteAlarms(all: readonly Reported[]): Reported[] {
+	const raised = all.flatMap(({ finding }) => (finding.code === "SITE_RAISED" ? finding.name : []));
+	return all.flatMap(({ finding, id }): Reported[] => {
+		if (!finding.code.startsWith("SITE_")) return [{ id, finding }];
+		const alarm = { ...finding, code: "ALARM" } as const;
+		if (finding.code === "SITE_RAISED") return [{ id, finding: alarm }];
+		return raised.includes(finding.name) ? [] : [{ id, finding: { ...alarm, isKept: true } }];
+	});
+}
+
 /**
  * @param reports the findings of each member
  * @returns one problem for each finding, with all members that report it
  */
 export function workProblems(reports: ReadonlyMap<number, readonly Finding[]>): Problem[] {
-	const all = [...reports].flatMap(([id, findings]) => findings.map((finding) => ({ id, finding })));
-	const groups = new Map<string, { finding: Finding; members: number[] }>();
+	const all = withSiteAlarms([...reports].flatMap(([id, findings]) => findings.map((finding) => ({ id, finding }))));
+	const groups = new Map<string, { finding: Reported["finding"]; members: number[] }>();
 	for (const { finding, id } of all.sort((one, other) => one.id - other.id)) {
 		const key = JSON.stringify(finding);
 		groups.set(key, { finding, members: [...(groups.get(key)?.members ?? []), id] });
 	}
 	return [...groups.values()].flatMap(({ finding, members }) => {
 		const [subject, detail] = [oneLine(finding.name), oneLine(finding.text)];
-		const words = Object.values(wordsOf(members, subject, detail)).filter(({ name }) => name === finding.code);
+		const words = Object.values(wordsOf(members, subject, detail, finding.isKept === true)).filter(
+			({ name }) => name === finding.code,
+		);
 		return words.map((one) => ({ ...one, members, isClusterWide: false, subject, detail }));
 	});
 }

@@ -329,8 +329,7 @@ class Sender implements Activity, Reminders {
 		// For some problems, the notification is held back for some seconds after the affected board has booted. Another
 		// board's boot time is unknown, so count those seconds from when its problem appeared.
 		const bootMs = isOwn ? this.savedState.bootMs : statusMs;
-		// An alarm that is only remembered from before a restart may be cleared at once.
-		const isDoubtful = isAlarm && problem.board === THE_SITE && this.list.siteAlarms.isRemembered(problem.name);
+		const isDoubtful = isAlarm && problem.board === THE_SITE && this.list.siteAlarms.isDoubtful(problem.name);
 		const readyMs = Math.max(dueMs, bootMs + (isDoubtful ? END_MS : bootDelayMsOf(problem.code)));
 		// Below this feature level, boards do not share their problems, so no other board could send this notification, and
 		// there is no need to wait for one.

@@ -74,6 +74,10 @@ class SiteAlarm {
 	}
 }
 
+function isCutFrom(text: string, longer: string): boolean {
+	return text.endsWith(MARK) && text.length <= longer.length && longer.startsWith(text.slice(0, -1));
+}
+
 /** Only the first alarms keep their texts, because a board's setting has at most 4,000 bytes. */
 function savedOf(alarm: SiteAlarm, at: number): string[] {
 	return [alarm.name, at < 6 ? relayed(alarm).text : ""];
@@ -168,9 +172,16 @@ export class SiteAlarms {
 		return true;
 	}
 
-	/** @returns true if the alarm stands, although this board has seen no board raise it */
-	isRemembered(name: string): boolean {
-		return this.find(name)?.wasRaised === false;
+	/**
+	 * @returns true if the alarm's post should wait a little. One that no board has raised since the boot may be cleared at
+	 * once, and the store may yet bring the whole of a text that a report has shortened
+	 */
+	isDoubtful(name: string): boolean {
+		const alarm = this.find(name);
+		return (
+			alarm !== undefined &&
+			(!alarm.wasRaised || (alarm.isUnstored && alarm.word !== "SITE_RAISED" && alarm.text.endsWith(MARK)))
+		);
 	}
 
 	/**
@@ -186,7 +197,8 @@ export class SiteAlarms {
 			if (one.code !== "SITE_HELD" || !alarm.heard) alarm.heard = one.code;
 			const isLost = (one.text === "" || one.text === MARK) && crowded.includes(one.board);
 			const isNews = one.code === "SITE_RAISED" && alarm.word !== "SITE_RAISED" && !isLost;
-			if (isNews || alarm.text === "") alarm.text = one.text;
+			if ((isNews && !isCutFrom(one.text, alarm.text)) || alarm.text === "" || isCutFrom(alarm.text, one.text))
+				alarm.text = one.text;
 		}
 		const hashes = reported
 			.filter(isSummary)

@@ -15,6 +15,7 @@ import { failureOf, refused } from "../../terminal/exit";
 
 const SALT_BYTES = 12;
 const NO_PAGE_ADVICE = "Call servePage in the program (docs/view.md).";
+const CUT_OFF_ADVICE = "The boards that have it are cut off from the others, or behind; see `balsa status`.";
 const RETRY_MS = 250;
 
 export interface Links {
@@ -53,23 +54,30 @@ async function addressesOf(client: BalsaClient, target: Target, options: Connect
 
 /**
  * A board may need a moment to learn of a new salt.
- * @param statuses gets the HTTP status of each answer
+ * @param onRefusal is called when the board has a page, but does not take the token yet
  * @throws the board's refusal as a string
  */
 async function nameAt(
 	address: string,
 	token: string,
 	signal: AbortSignal,
-	statuses: Set<number>,
+	onRefusal: () => void,
 ): Promise<{ address: string; name: string }> {
 	for (; ; await sleep(RETRY_MS)) {
 		const response = await fetch(`http://${address}/state?token=${token}`, { signal, redirect: "error" });
 		const text = await response.text();
-		statuses.add(response.status);
 		if (response.ok) return { address, name: (JSON.parse(text) as State).name };
 		if (response.status === 409) throw text;
 		if (response.status !== 403 && response.status !== 503) throw new Error(text);
+		onRefusal();
 	}
+}
+
+/** @returns true if the leader uses another key than this computer, as after a rotation */
+async function hasOtherKey(client: BalsaClient, { key }: Target, timeoutMs: number): Promise<boolean> {
+	const leader = (await client.members(timeoutMs)).membership?.leader;
+	const status = leader ? (await client.status(leader, timeoutMs)).status : undefined;
+	return status !== undefined && status["keyId"] !== key?.id;
 }
 
 /** @throws CommandFailure */
@@ -85,12 +93,13 @@ export async function linksOf(
 	const addresses = await addressesOf(client, target, options);
 	const found = new AbortController();
 	const signal = AbortSignal.any([found.signal, AbortSignal.timeout(options.timeout)]);
-	const statuses = new Set<number>();
-	const { address, name } = await Promise.any(addresses.map((each) => nameAt(each, read, signal, statuses)))
-		.catch(({ errors }: AggregateError) => {
-			const advice = errors.find((each) => typeof each === "string") ?? NO_PAGE_ADVICE;
+	let hasPage = false;
+	const onRefusal = () => (hasPage = true);
+	const { address, name } = await Promise.any(addresses.map((each) => nameAt(each, read, signal, onRefusal)))
+		.catch(async ({ errors }: AggregateError) => {
+			const advice = errors.find((each) => typeof each === "string") ?? (hasPage ? CUT_OFF_ADVICE : NO_PAGE_ADVICE);
 			const revoked = options.revoke ? "the earlier links are revoked, but " : "";
-			if (statuses.has(403))
+			if (hasPage && (await hasOtherKey(client, target, options.timeout)))
 				throw refused(
 					`NO_PAGE: ${revoked}the boards serve the page, but not for this key. After \`balsa secret rotate\`, give the new key with --secret-file.`,
 				);

@@ -19,6 +19,5 @@ export async function readProblems(connection: Connection, member: number, timeo
 					: [],
 		}),
 	);
-	// Whatever a member says about an alarm of the site, the alarm stands while it does.
-	return findings.map((one) => (one.code.startsWith("SITE_") ? { ...one, code: "ALARM" } : one));
+	return findings;
 }

@@ -1,5 +1,9 @@
 /** Alarms of the site, and the problems of the node, on simulated boards. */
 import assert from "node:assert/strict";
+import { DONE } from "../../../core/reasons";
+import { workProblems } from "../../../host/admin/work-problems";
+import type { Board } from "../../../host/testing/board";
+import { readProblems } from "../../../platform/node/client/problems";
 import { AT_LEVEL_6, AT_LEVEL_7, MINUTE_MS, start } from "./alert-site";
 
 const KEY = "balsa/alerts/site/pit";
@@ -32,6 +36,39 @@ describe("an alarm of the site", () => {
 			await boards.advance(20_000);
 			for (const at of [0, 2]) assert.equal(site.lists.get(boards.all[at])?.at(-1)?.[0].text, shown);
 		}
+	});
+
+	for (const letters of ["ab", "abcdef"])
+		it(`keeps its long text among ${letters.length} on seven boards`, async () => {
+			const { alarm, boards, messages, site } = await startSite({ boards: 7 });
+			const texts = Array.from(letters, (letter) => letter.repeat(100));
+			for (const text of texts) alarm(7, text[0], text);
+			await boards.advance(20_000);
+			for (const lists of site.lists.values())
+				assert.deepEqual(lists[lists.length - 1].map(({ text }) => text).sort(), texts);
+			assert.deepEqual(
+				messages().sort(),
+				texts.map((text) => `${text[0]}: ${text}`),
+			);
+		});
+
+	it("is named by `balsa status` with the board that raises it, or else with those that keep it", async () => {
+		const { alarm, boards } = await startSite();
+		const reportOf = async (board: Board) => {
+			const answer = board.runtime?.problemReport() as Uint8Array;
+			const reply = { reason: DONE, answer, answerOffset: 0, answerLength: answer.length };
+			const call = async (_ms: number, _begin: unknown, read: (call: object) => unknown) => read(reply);
+			return [board.id, await readProblems({ call } as never, board.id, 0)] as const;
+		};
+		const lines = [];
+		for (const text of ["full", null]) {
+			for (const id of [1, 2, 3]) alarm(id, "pit", id === 2 ? text : text && undefined);
+			await boards.advance(text ? 20_000 : 0);
+			if (!text) for (const board of boards.all) board.powerOn();
+			await boards.advance(10_000);
+			lines.push(...workProblems(new Map(await Promise.all(boards.all.map(reportOf)))).map((one) => one.text));
+		}
+		assert.deepEqual(lines, ["pit: full (raised on member 2)", "pit: full (kept on member 1 and 2 and 3)"]);
 	});
 
 	it("stands while one board raises it, and no earlier word ends it when that board restarts", async () => {

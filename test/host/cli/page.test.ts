@@ -1,0 +1,31 @@
+/** What `balsa page` blames if the boards refuse its link. test/boards/owner.test.ts has boards that serve the page. */
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { mock } from "node:test";
+import { HostCluster } from "./host-cluster";
+
+describe("balsa page", () => {
+	const secrets = [2, 1].map((id) => ({ id, bytes: new Uint8Array(32).fill(0xa0 + id) }));
+	let cluster: HostCluster;
+	before(async () => {
+		cluster = await HostCluster.start(1, 1, undefined, secrets);
+	});
+	after(() => cluster.stop());
+	afterEach(() => mock.restoreAll());
+
+	for (const [id, cause] of [
+		[2, /NO_PAGE: no member serves the page. The boards that have it are cut off/],
+		[1, /NO_PAGE: the boards serve the page, but not for this key/],
+	] as const)
+		it(`blames ${id === 2 ? "the boards, if it has the cluster's key" : "an old key"}`, async () => {
+			const file = join(cluster.folder, `${id}.key`);
+			writeFileSync(file, `${id} ${`a${id}`.repeat(32)}\n`);
+			// A board that has just been cut off does not know the new links.
+			mock.method(globalThis, "fetch", async (_: string, { signal }: RequestInit) => {
+				signal?.throwIfAborted();
+				return new Response("The link is wrong", { status: 403 });
+			});
+			assert.match((await cluster.balsa("page", "--secret-file", file, "--timeout", "2000")).error, cause);
+		});
+});
