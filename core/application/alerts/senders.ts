@@ -3,7 +3,7 @@ import { bytesOf } from "../../client/recipes/names";
 import { FITNESS_LEVEL } from "../../level";
 import { textOf } from "../data";
 import type { Host } from "../host";
-import { levelOf, memberIdsOf } from "../member/roster";
+import { isWitness, levelOf, memberIdsOf } from "../member/roster";
 import type { Writer } from "../problems/writer";
 import type { View } from "../view";
 import { SENDERS } from "./records";
@@ -30,8 +30,7 @@ export class Senders {
 
 	/** @returns the members that may post before this board. It trusts the list only if it has found room there itself */
 	before(host: Host): number[] {
-		const members = host.node?.member?.raft.configuration;
-		const ids = memberIdsOf(host).filter((id) => id < host.id && !members?.isWitnessAt(members.slotOf(id)));
+		const ids = memberIdsOf(host).filter((id) => id < host.id && !isWitness(host, id));
 		return this.ids.includes(host.id) ? ids.filter((id) => this.ids.includes(id)) : ids;
 	}
 }

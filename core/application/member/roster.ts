@@ -47,6 +47,11 @@ export function hasStore(host: Host): boolean {
 	return committedOf(host) !== null || host.node?.member?.work.isMidway === true;
 }
 
+export function isWitness(host: Host, id: number): boolean {
+	const configuration = host.node?.member?.raft.configuration;
+	return configuration?.isWitnessAt(configuration.slotOf(id)) === true;
+}
+
 export function memberIdsOf(host: Host): number[] {
 	const configuration = host.node?.member?.raft.configuration;
 	return configuration ? Array.from(configuration.ids.subarray(0, configuration.count)).filter((id) => id !== 0) : [];

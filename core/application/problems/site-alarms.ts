@@ -26,6 +26,8 @@ const PREFIX = "balsa/alerts/site/";
 const ALARMS_MAX = 16;
 /** How long an alarm must stay cleared to end. In this time, a board can raise it again after a restart or an election. */
 const END_MS = 15_000;
+/** A board stores one alarm a second, so this is enough for all of them. */
+const TEXT_MS = 20_000;
 /**
  * Limits flash wear when alarms flap: this many keys may be deleted in a burst, and then one per END_PAUSE_MS. Beyond
  * that, each name has a slower limit of its own, so that an alarm that flaps cannot keep another one from ending.
@@ -53,8 +55,8 @@ class SiteAlarm {
 	isUnstored = false;
 	/** Since when some board has reported the alarm as cleared while none has raised it. */
 	clearedMs = Infinity;
-	/** True once this board has seen some board raise it. */
-	wasRaised = false;
+	/** When this board first saw some board raise it. */
+	raisedMs = Infinity;
 
 	constructor(name: string) {
 		this.name = name;
@@ -62,6 +64,18 @@ class SiteAlarm {
 
 	get isHeld(): boolean {
 		return this.isUnstored || this.revision > 0;
+	}
+
+	/** @returns true while the board that raises the alarm may yet store the whole of a text that its report has cut */
+	awaitsText(nowMs: number): boolean {
+		const isCut = this.text === "" || this.text.endsWith(MARK);
+		return (
+			isCut &&
+			this.isUnstored &&
+			this.word !== "SITE_RAISED" &&
+			this.heard === "SITE_RAISED" &&
+			nowMs < this.raisedMs + TEXT_MS
+		);
 	}
 
 	/**
@@ -135,7 +149,7 @@ export class SiteAlarms {
 			if (this.arePlain && !alarm.isHeld)
 				host.print(`below cluster level ${SITE_LEVEL}, ${name} is an alarm of this board; see \`balsa status\``);
 			alarm.word = "SITE_RAISED";
-			alarm.wasRaised = true;
+			alarm.raisedMs = Math.min(alarm.raisedMs, nowMs);
 			alarm.text = text;
 			alarm.isUnstored = alarm.revision === 0;
 			alarm.clearedMs = Infinity;
@@ -173,15 +187,12 @@ export class SiteAlarms {
 	}
 
 	/**
-	 * @returns true if the alarm's post should wait a little. One that no board has raised since the boot may be cleared at
-	 * once, and the store may yet bring the whole of a text that a report has shortened
+	 * @returns true if the alarm's post should wait a little, for its text, or because no board has raised it since the
+	 * boot, so that it may be cleared at once
 	 */
 	isDoubtful(name: string): boolean {
 		const alarm = this.find(name);
-		return (
-			alarm !== undefined &&
-			(!alarm.wasRaised || (alarm.isUnstored && alarm.word !== "SITE_RAISED" && alarm.text.endsWith(MARK)))
-		);
+		return alarm !== undefined && (alarm.raisedMs === Infinity || alarm.awaitsText(this.runtime.nowMs));
 	}
 
 	/**
@@ -246,7 +257,7 @@ export class SiteAlarms {
 		for (const alarm of this.alarms) {
 			this.judge(alarm, isSure, nowMs);
 			if (nowMs >= alarm.clearedMs + END_MS) this.end(alarm, nowMs);
-			if (alarm.isUnstored && alarm.clearedMs === Infinity) toStore = alarm;
+			if (alarm.isUnstored && alarm.clearedMs === Infinity && !alarm.awaitsText(nowMs)) toStore = alarm;
 			if (!alarm.isHeld && !this.standing.includes(alarm.name)) this.forget(alarm);
 		}
 		// Store a new alarm only after the deletions, so that a write which a full store refuses does not block them.
@@ -257,7 +268,7 @@ export class SiteAlarms {
 		const { heard } = alarm;
 		const isRaised = alarm.word === "SITE_RAISED" || heard === "SITE_RAISED";
 		if (isRaised) alarm.isUnstored = alarm.revision === 0;
-		alarm.wasRaised ||= isRaised;
+		if (isRaised) alarm.raisedMs = Math.min(alarm.raisedMs, nowMs);
 		// Forget that this board cleared the alarm, if that was long ago and another board still raises it. Otherwise the
 		// alarm would end as soon as that board restarts and its report disappears.
 		if (isRaised && isSure && alarm.word === "SITE_CLEARED" && nowMs >= alarm.wordMs + END_MS) alarm.word = undefined;
