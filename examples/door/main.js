@@ -1,7 +1,7 @@
 // Each board has a button that asks for entry, and is wired to the door's opener. Each entry is counted exactly once.
 import Digital from "embedded:io/digital";
 import Cluster from "balsa";
-import { delay, Queue } from "balsa/recipes";
+import { Queue } from "balsa/recipes";
 import Timer from "timer";
 
 const OPEN_MS = 500;
@@ -14,16 +14,15 @@ export default function main() {
 	const cluster = new Cluster();
 	const requests = new Queue(cluster, "door/requests");
 
-	const debounce = delay(cluster, { onMs: 40, offMs: 100 });
-	let wasDown = false;
+	// Two readings in a row count as a press, so neither a spike nor a bouncing contact opens the door.
+	let downs = 0;
 	Timer.repeat(() => {
-		const isDown = debounce(button.read() === 0);
-		if (isDown && !wasDown)
+		downs = button.read() === 0 ? downs + 1 : 0;
+		if (downs === 2)
 			requests.push(`board ${cluster.id}`, { timeoutMs: 5000, ttlSeconds: WAIT_SECONDS }).then(
 				() => trace("accepted\n"),
 				(error) => trace(`refused: ${error.code}\n`),
 			);
-		wasDown = isDown;
 	}, 50);
 
 	// If this board dies before it has finished, the request returns, and another board opens the door.

@@ -31,11 +31,25 @@ cluster.sleep(3000);
 Timer.set(() => trace("dreams\\n"), 1500);
 `;
 
-/** Lets the sump's boards also say how old the key of the last pump is. */
+/** Lets the sump's boards also say how old their record is. */
 const WITH_AGE = `import { ageOf } from "balsa/recipes";
 export default function withAge() {
 	main();
-	Timer.repeat(() => trace("age ", ageOf(globalThis.balsa, "sump/last"), "\\n"), 2000);
+	Timer.repeat(() => trace("age ", ageOf(globalThis.balsa, "sump/record"), "\\n"), 2000);
+}`;
+
+/** The loop of the board that the key "stop" names ends, as after an error that nobody catches. */
+const THERMOSTAT = `
+import Cluster from "balsa";
+import Timer from "timer";
+
+export default async function main() {
+	const cluster = new Cluster();
+	const heater = cluster.lead("heating").output(4, { watchdogMs: 5000 });
+	while (cluster.get("stop") !== String(cluster.id)) {
+		heater.write(1);
+		await new Promise((resolve) => Timer.set(resolve, 500));
+	}
 }`;
 
 describe("the examples on emulated boards", () => {
@@ -190,6 +204,17 @@ describe("the examples on emulated boards", () => {
 		await launcher.until(() => high(2).length === 2);
 		await balsa("node start 3");
 		await launcher.until(() => high(2).length === 1);
+	});
+
+	it("a job leaves a holder whose loop has ended, and the owner learns why", async () => {
+		writeFileSync(join(folder, "thermostat.js"), THERMOSTAT);
+		await start("--app", join(folder, "thermostat.js"));
+		await launcher.until(() => high(1).length === 1);
+		const [first] = high(1);
+		await follow([["put", "stop", `${first}`, "--timeout", `${PATIENCE_MS}`]]);
+		await launcher.until(() => high(1).length === 1 && high(1)[0] !== first);
+		const names = (status: string) => new RegExp(`member ${first}: the program does not write pin 4`).test(status);
+		await waitFor("the problem", PATIENCE_MS, () => balsa("status"), names);
 	});
 
 	it("refuses a client board for a cluster without a key", async () => {
