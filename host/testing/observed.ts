@@ -97,7 +97,7 @@ function noteLongRests(observer: Observer, job: Job, name: string, { seconds = 0
 			);
 		return output;
 	};
-	Object.defineProperty(job, "output", { value, writable: true });
+	Object.defineProperty(job, "output", { value, writable: true, configurable: true });
 }
 
 /** @returns the options of `fairShare`, for which a board counts as a holder while its amount is above 0 */
