@@ -10,12 +10,13 @@ import { DIFFERENCES } from "./differences";
 import { Recording } from "./recording";
 import { type Notes, Site, type Story } from "./site";
 import { CALLS } from "./stories/calls";
+import { FITNESS } from "./stories/fitness";
 import { JOBS } from "./stories/jobs";
 import { KEYS } from "./stories/keys";
 import { SCRIPTS } from "./stories/scripts";
 
 /** By the name of their file. */
-const SIMULATED = { calls: CALLS, keys: KEYS, jobs: JOBS };
+const SIMULATED = { calls: CALLS, keys: KEYS, jobs: JOBS, fitness: FITNESS };
 const ADVICE =
 	"Keep the old behaviour, and offer the new one as an option. List only an addition or a corrected wrong result in differences.ts";
 
