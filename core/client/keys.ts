@@ -42,6 +42,24 @@ const ENTRIES_MAX = 0xffffffffff;
 /** No receipt and no note is longer. */
 const VALUE_BYTES_MAX = 64;
 
+/** The hexadecimal digits of a lease's id or of an item's revision, which have 48 bits. */
+const ID_DIGITS = 12;
+/** The weight of the first of those digits. */
+const FIRST_DIGIT_WEIGHT = 0x100000000000;
+/** The lengths of NOTE, and of RECEIPTS without its slash. */
+const NOTE_BYTES = 6;
+const RECEIPT_BYTES = 7;
+
+/** Characters as bytes. */
+const SLASH = 0x2f;
+const DIGIT_0 = 0x30;
+const DIGIT_9 = 0x39;
+const LETTER_A = 0x61;
+const LETTER_F = 0x66;
+const LETTER_R = 0x72;
+const LETTER_T = 0x74;
+const LETTER_W = 0x77;
+
 export interface Pair {
 	readonly key: Uint8Array;
 	readonly value: Uint8Array;
@@ -67,7 +85,7 @@ export function waiterKey(name: string | Uint8Array, kind: string, lease: number
 	const { length } = start;
 	const key = new Uint8Array(length + WAITER_BYTES);
 	copy(key, 0, start, 0, length);
-	key[length] = 0x2f;
+	key[length] = SLASH;
 	key[length + 1] = kind.charCodeAt(0);
 	const high = lease < 0x1000000 ? 0 : Math.floor(lease / 0x1000000);
 	writeSixDigits(key, length + 2, high);
@@ -80,7 +98,7 @@ function writeSixDigits(bytes: Uint8Array, at: number, number: number): void {
 	let rest = number | 0;
 	for (let index = at + 5; index >= at; index--) {
 		const digit = rest & 15;
-		bytes[index] = digit + (digit < 10 ? 0x30 : 0x57);
+		bytes[index] = digit + (digit < 10 ? DIGIT_0 : LETTER_A - 10);
 		rest >>= 4;
 	}
 }
@@ -124,7 +142,7 @@ export function isInQueueOf(name: Uint8Array, key: Uint8Array): boolean {
 
 /** @returns the id of the lease that a key spells in the manner of a waiter, or 0 */
 export function spelledLease(key: Uint8Array): number {
-	if (key[key.length - WAITER_BYTES] !== 0x2f) return 0;
+	if (key[key.length - WAITER_BYTES] !== SLASH) return 0;
 	const end = spellingOf(key.subarray(key.length - WAITER_BYTES));
 	return /^\/[wr][0-9a-f]+$/.test(end) ? Number.parseInt(end.slice(2), 16) : 0;
 }
@@ -155,11 +173,11 @@ export function isWaiter({ key, lease }: Pair, leases: { hasLease(id: number): b
 
 /** @param prefix the name of a queue and a slash, with which the key begins */
 export function isItem(key: Uint8Array, prefix: Uint8Array): boolean {
-	if (key.length !== prefix.length + 12) return false;
+	if (key.length !== prefix.length + ID_DIGITS) return false;
 	// A queue asks this for each of its keys, and a regular expression takes XS several times as long.
 	for (let at = prefix.length; at < key.length; at++) {
 		const digit = key[at];
-		if (digit < 0x30 || (digit > 0x39 && digit < 0x61) || digit > 0x66) return false;
+		if (digit < DIGIT_0 || (digit > DIGIT_9 && digit < LETTER_A) || digit > LETTER_F) return false;
 	}
 	return true;
 }
@@ -201,7 +219,7 @@ export function noteText({ boards, clock, endMs, failures, takes }: Note): strin
 }
 
 export function isNote({ key, value }: Pair): boolean {
-	if (key[key.length - NOTE.length] !== 0x2f || value.length > VALUE_BYTES_MAX) return false;
+	if (key[key.length - NOTE_BYTES] !== SLASH || value.length > VALUE_BYTES_MAX) return false;
 	return /\/[0-9a-f]{12}\/takes$/.test(spellingOf(key)) && /^\d+ takes/.test(spellingOf(value));
 }
 
@@ -224,16 +242,17 @@ export function isHidden(pair: Pair, leases: { hasLease(id: number): boolean }):
 /** @returns true for each key that `isHidden` may accept, and for few others. It reads a few bytes, and allocates nothing */
 export function mayBeHidden(bytes: Uint8Array, key: number, length: number, leaseIdMax: number): boolean {
 	let at = key + length - 1;
-	while (at > key && bytes[at] !== 0x2f) at--;
+	while (at > key && bytes[at] !== SLASH) at--;
 	const tailBytes = key + length - at;
 	if (bytes[key] === 0) return true;
 	// "/w" or "/r", and the first digit of an id
-	if (tailBytes === WAITER_BYTES && (bytes[at + 1] === 0x77 || bytes[at + 1] === 0x72)) {
-		const digit = bytes[at + 2] - (bytes[at + 2] > 0x39 ? 0x57 : 0x30);
-		if (digit * 0x100000000000 <= leaseIdMax) return true;
+	if (tailBytes === WAITER_BYTES && (bytes[at + 1] === LETTER_W || bytes[at + 1] === LETTER_R)) {
+		const digit = bytes[at + 2] - (bytes[at + 2] > DIGIT_9 ? LETTER_A - 10 : DIGIT_0);
+		if (digit * FIRST_DIGIT_WEIGHT <= leaseIdMax) return true;
 	}
 	// "/takes" after an item
-	if (tailBytes === 6 && at - 13 >= key && bytes[at - 13] === 0x2f && bytes[at + 1] === 0x74) return true;
+	const item = at - ID_DIGITS - 1;
+	if (tailBytes === NOTE_BYTES && item >= key && bytes[item] === SLASH && bytes[at + 1] === LETTER_T) return true;
 	// The first and the last letter of "receipt"
-	return at - 7 >= key && bytes[at - 7] === 0x72 && bytes[at - 1] === 0x74;
+	return at - RECEIPT_BYTES >= key && bytes[at - RECEIPT_BYTES] === LETTER_R && bytes[at - 1] === LETTER_T;
 }
