@@ -36,8 +36,6 @@ export class Election {
 	 * @throws RecipeFailure if the cluster does not answer
 	 */
 	async leader(): Promise<Place | undefined> {
-		const waiters = await this.line.waiters((verb) => ask(this.driver, verb));
-		if (waiters.length === 0) return undefined;
-		return waiters.reduce((first, waiter) => (waiter.token < first.token ? waiter : first));
+		return (await this.line.waiters((verb) => ask(this.driver, verb)))[0];
 	}
 }

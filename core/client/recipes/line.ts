@@ -7,7 +7,7 @@
  *   printer/w000000000033   created at revision 12   waits for the key above to go
  *
  * The waiter with the lowest create revision holds the lock. Each other waiter watches only its predecessor, so one change
- * wakes one program. etcd's package `concurrency` does the same.
+ * wakes one program. etcd's package `concurrency` does the same, and on Node.js its keys count too (`Driver.isEtcdWaiter`).
  */
 import { U32_MAX } from "../../command";
 import { BAD_REQUEST, DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../reasons";
@@ -126,8 +126,8 @@ export class Line {
 		wait: Wait,
 		checkMs: number,
 	): Promise<Ownership | undefined> {
-		const { driver } = this;
-		const key = waiterKey(this.name, kind, lease.id);
+		const { driver, name } = this;
+		const key = waiterKey(name, kind, lease.id);
 		const patience = {
 			leftMs: () => Math.min(lease.leftMs(), wait.leftMs()),
 			hear: (reason: number) => wait.hear(reason),
@@ -140,10 +140,13 @@ export class Line {
 		// A key that is older than its lease was somebody else's. Its create revision would overtake the holder.
 		while (token > lease.revision && lease.isAlive()) {
 			const waiters = await this.waiters(repeat);
-			if (!waiters.some((waiter) => waiter.token === token)) return undefined;
-			const ahead = waiters.filter((waiter) => waiter.token < token && (kind === EXCLUDING || !isSharing(waiter.key)));
-			if (ahead.length === 0) return new Ownership(key, token, lease);
-			const last = ahead.reduce((latest, waiter) => (waiter.token > latest.token ? waiter : latest));
+			// Walk from the end of the queue to this program's key, and on to the nearest one that it must wait for.
+			let last = waiters.pop();
+			while (last && last.token !== token) last = waiters.pop();
+			if (!last) return undefined;
+			do last = waiters.pop();
+			while (last && kind !== EXCLUDING && isInQueueOf(name, last.key) && isSharing(last.key));
+			if (!last) return new Ownership(key, token, lease);
 			if (wait.isOver) return undefined;
 			await wait.forChange(last.key, bytesOf(""), last.revision + 1, checkMs);
 		}
@@ -154,7 +157,7 @@ export class Line {
 	 * Reads the holder and all waiters. The pages may be of different revisions. That is safe, because a new waiter never
 	 * gets ahead of an existing one, and because the watch of a key begins at the revision of its page.
 	 * @param read makes a call
-	 * @returns an empty array if a read fails, because a part of the queue could show the wrong holder
+	 * @returns them in the order of their tokens; an empty array if a read fails, because a part of the queue could show the wrong holder
 	 */
 	async waiters(read: (verb: Verb) => Promise<CallAnswer>): Promise<Place[]> {
 		const { name, to } = this;
@@ -164,7 +167,7 @@ export class Line {
 		for (;;) {
 			const start = from;
 			const page = await read((client, call) => client.range(call, 0, start, 0, start.length, to, 0, to.length));
-			const { revision, value } = page;
+			const { value } = page;
 			if (page.reason !== DONE) return [];
 			reader.begin(0, value.length);
 			while (reader.next(value) === PAGE_PAIR) {
@@ -172,11 +175,12 @@ export class Line {
 				from = nextKey(key);
 				// Other keys may have the same prefix: "printer/tray" can be another lock, or a setting.
 				const id = isInQueueOf(name, key) ? possibleLease(key, reader) : 0;
-				if (id === 0 || (id !== reader.lease && !(await mayExist(id, read)))) continue;
+				if (!id && !this.driver.isEtcdWaiter?.(name, key, reader.lease)) continue;
+				if (id && id !== reader.lease && !(await mayExist(id, read))) continue;
 				const content = value.slice(reader.valueOffset, reader.valueOffset + reader.valueLength);
-				found.push({ key, token: reader.createRevision, value: content, revision });
+				found.push({ key, token: reader.createRevision, value: content, revision: page.revision });
 			}
-			if (!page.more || start === from) return found;
+			if (!page.more || start === from) return found.sort((one, other) => one.token - other.token);
 		}
 	}
 }

@@ -5,9 +5,9 @@ const LIMIT_MS = 60_000;
 const POLL_MS = 10;
 
 /** Waits until a condition holds, and fails by name after a time limit. */
-export async function until(what: string, holds: () => boolean): Promise<void> {
+export async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
 	const endMs = performance.now() + LIMIT_MS;
-	while (!holds()) {
+	while (!(await holds())) {
 		if (performance.now() > endMs) throw new Error(`timed out waiting until ${what}`);
 		await new Promise((resolve) => setTimeout(resolve, POLL_MS));
 	}
