@@ -10,7 +10,8 @@ import { Census } from "./census";
 import { Follower, type Source } from "./follower";
 import { type Entry, entryOf, gapOfAll, History } from "./history";
 import { shared } from "./shared";
-import { boundsOf, covers, isOneKey, type Span } from "./span";
+import { boundsOf, bytesOf, covers, isOneKey, type Span } from "./span";
+import { UnchangedKeys } from "./unchanged";
 
 /** If no member has a free watch slot for so long, the feed ends, and its subscribers get the reason. */
 const SLOT_WAIT_MS = 5000;
@@ -22,6 +23,9 @@ export interface Present {
 	readonly member: number;
 	readonly revision: number;
 }
+
+/** A subscriber that waits for past revisions, and the first of them. */
+type Recall = [subscriber: Follower, first: number];
 
 export class Feed implements Source {
 	readonly history: History;
@@ -184,13 +188,32 @@ export class Feed implements Source {
 		while (waiting.length > 0) {
 			const oldest = await this.#readFrom(waiting.reduce((least, [, first]) => Math.min(least, first), Infinity));
 			if (oldest === 0) break;
-			for (const [subscriber, first] of waiting) if (first < oldest) subscriber.end(COMPACTED, oldest);
-			waiting = waiting.filter(([, first]) => first >= oldest);
+			waiting = await this.#passCompacted(waiting, oldest);
 		}
 		for (const [subscriber] of waiting) {
 			subscriber.isRecalling = false;
 			subscriber.wake();
 		}
+	}
+
+	/**
+	 * Ends the subscribers that want revisions before `oldest`, unless their one key is unchanged (unchanged.ts).
+	 * @returns those that go on, each with the first revision that it needs now
+	 */
+	async #passCompacted(waiting: readonly Recall[], oldest: number): Promise<Recall[]> {
+		const unchanged = new UnchangedKeys(this.#client, oldest);
+		const left: Recall[] = [];
+		for (const [subscriber, wanted] of waiting) {
+			const { span } = subscriber;
+			const first = wanted < oldest && isOneKey(span) ? await unchanged.resumption(bytesOf(span.from), wanted) : wanted;
+			if (first < oldest) {
+				subscriber.end(COMPACTED, oldest);
+				continue;
+			}
+			subscriber.skipTo(first);
+			left.push([subscriber, first]);
+		}
+		return left;
 	}
 
 	/**

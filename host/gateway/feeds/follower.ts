@@ -80,6 +80,11 @@ export class Follower {
 		return entry;
 	}
 
+	/** Passes over the revisions before `first`, which have not changed the subscriber's keys. */
+	skipTo(first: number): void {
+		this.#first = Math.max(this.#first, first);
+	}
+
 	/** Notifies the subscriber of the history's newest entry. */
 	hear(entry: Entry): void {
 		if (this.#isDue || entry.revision < this.#first || !entry.touches(this.span)) return;

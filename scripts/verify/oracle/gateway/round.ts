@@ -21,6 +21,10 @@ function lastOf({ request }: Watch, puts: number): number {
 	return start_revision > last ? 0 : last;
 }
 
+function isForOneKey({ key = Buffer.alloc(0), range_end = Buffer.alloc(0) }: Message): boolean {
+	return range_end.length === 0 || range_end.equals(Buffer.concat([key, Buffer.of(0)]));
+}
+
 export class Round {
 	readonly #pair: Pair;
 	readonly #requests: RandomRequests;
@@ -70,8 +74,8 @@ export class Round {
 		const wanted = this.#requests.watch(this.#watches[0].open.map(({ id }) => id));
 		const start = Number(wanted["start_revision"] ?? 0);
 		const isCompacted = start !== 0 && start <= pair.known.compacted;
-		// etcd keeps the id of such a watch in use.
-		const request = isCompacted ? { ...wanted, watch_id: "0" } : wanted;
+		// etcd keeps the id of such a watch in use. The gateway may serve it if it is for one key, so it gets a range.
+		const request = isCompacted ? { ...wanted, watch_id: "0", ...(isForOneKey(wanted) && EVERY_KEY) } : wanted;
 		const requests = [request, pair.begin({ name: "Watch.Watch", request }).request];
 		const [found, expected] = await this.#both((watches, side) => watches.create(requests[side]));
 		pair.compare(`Watch.create ${found["cancel_reason"] || "done"}`, found, expected);
