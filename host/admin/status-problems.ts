@@ -1,5 +1,5 @@
 /** Finds the problems of a cluster in its members' statuses: each has a name, the affected members, and what to do. */
-import { ROLE_NONE } from "../../core/configuration";
+import { isVoting, ROLE_NONE } from "../../core/configuration";
 import { READY, STARTING, statusName, UNKNOWN_FORMAT } from "../../core/journal/status";
 import { LEADER } from "../../core/raft/data/role";
 import { OTHER_KEY, reasonName } from "../../core/reasons";
@@ -151,6 +151,36 @@ function noLeader(members: readonly Heard[], asked: number): Problem {
 		isClusterWide: true,
 		text: `no member that answers leads or hears a leader (${members.length} of ${asked} answer). An election takes some seconds; if this lasts, bring back a majority of the voters. If it is gone for good: docs/recovery.md`,
 	};
+}
+
+/** True for a node that is formatted to join, and has never had a leader. */
+function isBlank(one: Heard): boolean {
+	return runs(one) && !isVoting(one.status.memberRole) && one.status.lastIndex === 0 && one.status.leader === 0;
+}
+
+/**
+ * Finds the new nodes that answer in the place of members, and that the cluster has not added yet.
+ * @param peers what the leader says of the members; without a leader, only a node's empty log shows that it is new
+ */
+export function waitingProblems(asked: readonly Asked[], peers: readonly Peer[]): Problem[] {
+	const waits = (one: Heard) => {
+		if (peers.length === 0) return isBlank(one);
+		const added = peers.filter(({ id }) => id === one.id).map(({ incarnation }) => incarnation);
+		return added.length > 0 && one.status.incarnation > Math.max(...added);
+	};
+	const next = (id: number) =>
+		peers.length > 0
+			? `Run \`balsa member replace ${id} ${id}\``
+			: "When the cluster has a leader, run `balsa member replace`, or `balsa member add` if the id is new";
+	return asked
+		.filter(hasAnswered)
+		.filter(waits)
+		.map(({ id, status }) => ({
+			name: "NOT_A_MEMBER",
+			members: [id],
+			isClusterWide: false,
+			text: `the new node ${id}.${status.incarnation} waits to be added, so it neither votes nor keeps the data. ${next(id)} (docs/members.md)`,
+		}));
 }
 
 /** @returns one problem for all members that do not answer, or none */

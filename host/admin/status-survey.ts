@@ -15,7 +15,8 @@ import type { Target } from "../connect/target";
 import { leaderOf, pathNotes, takesNothing } from "./path-notes";
 import { askPrograms } from "./program-problems";
 import { type SpareReports, spareProblems, spareReportOf } from "./spare-report";
-import { HEARD_MS, type Problem, problemsOf, silenceProblems } from "./status-problems";
+import { type Asked, HEARD_MS, type Problem, problemsOf, silenceProblems, waitingProblems } from "./status-problems";
+import { witnessStatus } from "./witness-status";
 
 /** Time limit for a question to a node that does not run. */
 const SILENT_MS = 1000;
@@ -111,6 +112,15 @@ async function askAgain(
 	);
 }
 
+/** Fills in what the leader knows of the witnesses, which do not answer a client key. */
+function withWitnesses(rows: readonly Surveyed[], leader: number, peers: readonly Peer[]): Surveyed[] {
+	const led = rows.find(({ member }) => member.id === leader)?.answer.status;
+	return rows.map(({ answer, member }) => {
+		const status = answer.status === undefined ? witnessStatus(member.id, led, peers) : undefined;
+		return { member, answer: status === undefined ? answer : { ...answer, reason: DONE, status } };
+	});
+}
+
 /** @param timeoutMs limits each question, because any member can die between two of them */
 export async function survey(client: BalsaClient, target: Target, timeoutMs: number): Promise<Survey> {
 	const startMs = performance.now();
@@ -127,27 +137,24 @@ export async function survey(client: BalsaClient, target: Target, timeoutMs: num
 	]);
 	const spare = new Map(metrics.flatMap((one, at) => (one ? [[running[at], spareReportOf(one.samples)]] : [])));
 	const isFull = metrics[running.indexOf(leader)]?.samples.some(([metric]) => metric === METRIC_STORE_FULL) === true;
+	if (target.key?.user) rows = withWitnesses(rows, leader, peers);
 	return { rows, programs, leader, peers, isFull, spare };
 }
 
-/** @returns the ids of the members in whose place a later incarnation answers, which the cluster has not added yet */
-export function waitingIds({ peers, rows }: Survey): number[] {
-	return rows.flatMap(({ answer: { status }, member: { id } }) => {
-		const added = peers.filter((peer) => peer["id"] === id).map((peer) => peer["incarnation"]);
-		return status !== undefined && added.length > 0 && status["incarnation"] > Math.max(...added) ? id : [];
-	});
+function askedOf({ rows }: Survey): Asked[] {
+	return rows.map(({ answer, member }) => ({ id: member.id, status: answer.status }));
 }
 
 /** The members' probes are for the incarnation that they know, so a node that waits to be added answers none. */
 export function membersSpare(found: Survey): SpareReports {
-	const waiting = waitingIds(found);
+	const waiting = waitingProblems(askedOf(found), found.peers).flatMap(({ members }) => members);
 	return new Map([...(found.spare ?? [])].filter(([id]) => !waiting.includes(id)));
 }
 
 /** @returns the problems: those that the statuses show, and those that only a survey finds */
 export function allProblems(found: Survey): Problem[] {
-	const { isFull, leader, peers, programs = [], rows } = found;
-	const asked = rows.map(({ answer, member }) => ({ id: member.id, status: answer.status }));
+	const { isFull, leader, peers, programs = [] } = found;
+	const asked = askedOf(found);
 	const problems = [...problemsOf(asked, peers), ...programs, ...spareProblems(membersSpare(found))];
 	const add = (name: string, members: number[], text: string) =>
 		problems.push({ name, members, text, isClusterWide: false });
@@ -159,5 +166,5 @@ export function allProblems(found: Survey): Problem[] {
 			asked.filter(({ status }) => status !== undefined && status["witness"] !== 1).map(({ id }) => id),
 			`the store is full, with ${led["keys"]} keys in ${led["liveBytes"]} bytes, so it may refuse new keys, longer values, locks and elections: save them with \`balsa backup\`, then delete keys (docs/store.md)`,
 		);
-	return [...problems, ...silenceProblems(asked)];
+	return [...problems, ...waitingProblems(asked, peers), ...silenceProblems(asked)];
 }

@@ -27,7 +27,7 @@ function freeText(bytes: number): string {
 	return bytes < 2 ** 20 ? `${Math.floor(bytes / 1024)}K free` : `${Math.floor(bytes / 2 ** 20)}M free`;
 }
 
-/** The head and the text of each column. */
+/** The head and the text of each column. A status that the leader gives for a witness lacks most numbers. */
 export const STATUS_COLUMNS: readonly (readonly [string, (status: Status) => string])[] = [
 	// A node that does not run shows the reason: UNFORMATTED, or the result of its journal's recovery.
 	[
@@ -38,13 +38,13 @@ export const STATUS_COLUMNS: readonly (readonly [string, (status: Status) => str
 		},
 	],
 	["term", (status) => String(status.term)],
-	["commit", (status) => String(status.commitIndex)],
-	["applied", (status) => String(status.appliedIndex)],
+	["commit", (status) => String(status.commitIndex ?? "-")],
+	["applied", (status) => String(status.appliedIndex ?? "-")],
 	["leader", (status) => (status.leader === 0 ? "-" : String(status.leader))],
 	// A node takes nearly all of a board's heap at its start, so a percentage would look like an alarm.
 	["heap", ({ heapBytes, heapUsedBytes }) => (heapBytes > 0 ? freeText(heapBytes - heapUsedBytes) : "-")],
-	["packets", (status) => `${status.datagramsReceived}/${status.datagramsSent}`],
-	["programs", (status) => String(status.flashPrograms)],
+	["packets", ({ datagramsReceived: got, datagramsSent: sent }) => (got === undefined ? "-" : `${got}/${sent}`)],
+	["programs", (status) => String(status.flashPrograms ?? "-")],
 	["flash lasts", ({ flashDays }) => (flashDays > 0 ? daysText(flashDays) : "-")],
 	["hash", ({ stateHash }) => (stateHash === undefined ? "-" : hex32(stateHash))],
 ];

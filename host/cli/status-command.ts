@@ -9,7 +9,7 @@ import { pathNotes, takesNothing } from "../admin/path-notes";
 import { spareNotes } from "../admin/spare-report";
 import { memberJson, peerJson } from "../admin/status-json";
 import type { Problem } from "../admin/status-problems";
-import { allProblems, membersSpare, type Survey, survey, waitingIds } from "../admin/status-survey";
+import { allProblems, membersSpare, type Survey, survey } from "../admin/status-survey";
 import { STATUS_COLUMNS, table } from "../admin/status-table";
 import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
 import type { Target } from "../connect/target";
@@ -38,7 +38,6 @@ function textOf(found: Survey, problems: readonly Problem[], advice: readonly st
 		...table([["node", ...STATUS_COLUMNS.map(([head]) => head)], ...cells], 2),
 		...pathNotes(leader, served),
 		...spareNotes(membersSpare(found)),
-		...waitingIds(found).map((id) => `The new node ${id} waits for \`balsa member replace\` (docs/members.md)`),
 		...advice,
 		...problems.map(({ name, text }) => `${name}: ${text}`),
 	];

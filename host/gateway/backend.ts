@@ -1,11 +1,20 @@
 /** The cluster behind a gateway, and what all of etcd's answers say about it. */
 import { status } from "@grpc/grpc-js";
 import { U48_MAX } from "../../core/command";
+import { isVoting } from "../../core/configuration";
+import { LEADER } from "../../core/raft/data/role";
 import { LEASE_NOT_FOUND } from "../../core/reasons";
-import { type Answer, BalsaClient, type ClientOptions, type StatusAnswer } from "../../platform/node/client/client";
+import {
+	type Answer,
+	BalsaClient,
+	type ClientOptions,
+	type Status,
+	type StatusAnswer,
+} from "../../platform/node/client/client";
 import { clusterIdText } from "../../platform/node/drivers/cluster-id";
 import type { Endpoint } from "../../platform/node/drivers/network";
 import type { Asked } from "../admin/status-problems";
+import { witnessStatus } from "../admin/witness-status";
 import { statusAt } from "../connect/identify";
 import { check, etcdFailure } from "./failure";
 import { Feeds } from "./feeds/feeds";
@@ -45,6 +54,10 @@ export class Backend {
 	readonly #cluster: ClientOptions;
 	/** The members that the leader named last, so that the gateway can ask them while there is none. */
 	#ids: ReadonlySet<number>;
+	/** The members that had no vote then. */
+	learnerIds: readonly number[] = [];
+	/** True if the gateway has a client key. */
+	readonly #isUser: boolean;
 	/** True once the cluster has a revision above 0. */
 	#isWritten: boolean;
 	#firstWrite: Promise<Answer> | undefined;
@@ -56,10 +69,10 @@ export class Backend {
 	private constructor(client: BalsaClient, watcher: BalsaClient, cluster: ClientOptions) {
 		this.client = client;
 		this.#watcher = watcher;
-		const isUser = (cluster.key?.user ?? 0) > 0;
+		this.#isUser = (cluster.key?.user ?? 0) > 0;
 		// The rights of a client's key are in the store.
-		this.#isWritten = isUser;
-		this.feeds = new Feeds(watcher, isUser);
+		this.#isWritten = this.#isUser;
+		this.feeds = new Feeds(watcher, this.#isUser);
 		this.lines = new Lines(client, this.feeds);
 		this.#writers = new Writers(() => ({ ...cluster, members: client.connection.endpoints }));
 		this.#cluster = cluster;
@@ -107,7 +120,19 @@ export class Backend {
 	/** Asks each member for its status, whether the cluster has a leader or not. */
 	async statuses(timeoutMs: number): Promise<readonly Asked[]> {
 		const ids = await this.memberIds(timeoutMs);
-		return Promise.all(ids.map(async (id) => ({ id, status: (await this.client.status(id, timeoutMs)).status })));
+		const ask = async (id: number) => ({ id, status: (await this.client.status(id, timeoutMs)).status });
+		const asked = await Promise.all(ids.map(ask));
+		const isComplete = !this.#isUser || asked.every(({ status }) => status !== undefined);
+		return isComplete ? asked : (await this.withPeers(asked, timeoutMs)).members;
+	}
+
+	/** Asks the leader among some members for its peers, and fills in the witnesses, which do not answer a client key. */
+	async withPeers<One extends Asked>(asked: readonly One[], timeoutMs: number) {
+		const leaders = asked.flatMap(({ status }) => (status?.["role"] === LEADER ? [status] : []));
+		const leader: Status | undefined = leaders.sort((one, other) => other["term"] - one["term"])[0];
+		const peers = leader === undefined ? [] : (await this.client.peers(leader["id"], timeoutMs)).peers;
+		const filled = (one: One): One => ({ ...one, status: one.status ?? witnessStatus(one.id, leader, peers) });
+		return { leader, peers, members: this.#isUser ? asked.map(filled) : asked };
 	}
 
 	/** Asks a new node. @param node as members reach it; this machine reaches an emulated board elsewhere */
@@ -123,7 +148,12 @@ export class Backend {
 	/** @returns the members that the leader names, or that it named last. `client` can ask each of them */
 	async memberIds(timeoutMs: number): Promise<number[]> {
 		const answer = await this.client.members(Math.min(MEMBERS_MS, timeoutMs));
-		if (answer.membership !== undefined) this.#ids = new Set(answer.membership.rows.map(({ id }) => id));
+		const rows = answer.membership?.rows;
+		if (rows !== undefined) {
+			this.#ids = new Set(rows.map(({ id }) => id));
+			const voters = rows.filter(({ outgoingRole, role }) => isVoting(role) || isVoting(outgoingRole));
+			this.learnerIds = this.knownIds.filter((id) => voters.every((voter) => voter.id !== id));
+		}
 		this.client.connection.introduce(answer);
 		return this.knownIds;
 	}

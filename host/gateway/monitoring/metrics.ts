@@ -1,12 +1,12 @@
 /** The cluster's numbers in the form of Prometheus. Each request asks the members, so the gateway keeps nothing. */
 import { Counter, collectDefaultMetrics, Gauge, Registry } from "prom-client";
 import { READY } from "../../../core/journal/status";
-import { LEADER } from "../../../core/raft/data/role";
 import { DONE } from "../../../core/reasons";
 import { LATENCY_BUCKETS_MS, METRIC_COMMIT_TIME } from "../../../core/wire/records";
+import type { Peer, Status } from "../../../platform/node/client/client";
 import type { NodeMetrics } from "../../../platform/node/client/records";
 import { askPrograms } from "../../admin/program-problems";
-import { type Asked, type Problem, problemsOf, silenceProblems } from "../../admin/status-problems";
+import { type Asked, type Problem, problemsOf, silenceProblems, waitingProblems } from "../../admin/status-problems";
 import type { Backend } from "../backend";
 import { NODE_METRICS } from "./metric-names";
 import { whyNotReady } from "./readiness";
@@ -25,7 +25,12 @@ function tell(registry: Registry, name: string, help: string, rows: readonly Row
 	for (const [labels, value] of rows) if (value !== undefined) metric.inc(labels, value);
 }
 
-function tellNodes(registry: Registry, members: readonly Member[]): void {
+function tellNodes(
+	registry: Registry,
+	members: readonly Member[],
+	peers: readonly Peer[],
+	learnerIds: readonly number[],
+): void {
 	const ofEach = (name: string, help: string, of: (member: Member) => readonly Row[]) => {
 		const rows = members.flatMap((member) =>
 			of(member).map(([labels, value]): Row => [{ node: `${member.id}`, ...labels }, value]),
@@ -34,18 +39,28 @@ function tellNodes(registry: Registry, members: readonly Member[]): void {
 	};
 	ofEach("up", "1 if the node answers.", ({ status }) => [[{}, status === undefined ? 0 : 1]]);
 	ofEach("ready", "1 if the node can serve.", ({ status }) => [[{}, whyNotReady(status) === "" ? 1 : 0]]);
+	ofEach("is_learner", "1 if the member has no vote.", ({ id }) => [[{}, learnerIds.includes(id) ? 1 : 0]]);
 	for (const { help, name, of } of NODE_METRICS) ofEach(name, help, ({ status }) => (status ? [[{}, of(status)]] : []));
 	for (const [name, [help, of]] of Object.entries(SAMPLE_METRICS))
 		ofEach(name, help, ({ metrics }) => (metrics ? of(metrics) : []));
 	const problems = [
 		...problemsOf(members),
 		...members.flatMap(({ programs }) => programs),
+		...waitingProblems(members, peers),
 		...silenceProblems(members),
 	];
 	const namesAt = (id: number) => new Set(problems.filter((one) => one.members.includes(id)).map(({ name }) => name));
 	ofEach("problem", "1 for each problem that `balsa status` would name, at the members that it concerns.", ({ id }) =>
 		[...namesAt(id)].map((name) => [{ problem: name }, 1]),
 	);
+}
+
+function tellPeers(registry: Registry, leader: Status, all: readonly Peer[]): void {
+	const peers = all.filter(({ id }) => id !== leader["id"]);
+	const lag = peers.map(({ id, match }): Row => [{ peer: `${id}` }, Math.max(0, leader["lastIndex"] - match)]);
+	tell(registry, "peer_lag_entries", "Entries of the leader's log that the member is not known to have.", lag);
+	const silence = peers.map(({ id, silentMs }): Row => [{ peer: `${id}` }, silentMs / 1000]);
+	tell(registry, "peer_silent_seconds", "Time since the leader last heard the member.", silence);
 }
 
 /** The library's histogram takes only single observations, and the nodes have counted theirs already. */
@@ -87,9 +102,10 @@ export class Metrics {
 			const ids = await this.#backend.memberIds(timeoutMs);
 			return Promise.all(ids.map((id) => known.get(id) ?? this.#ask(id, timeoutMs)));
 		};
-		const [members] = await Promise.all([askAll(), this.#tellLeases(registry, timeoutMs), ...known.values()]);
-		tellNodes(registry, members);
-		await this.#tellPeers(registry, members, timeoutMs);
+		const [asked] = await Promise.all([askAll(), this.#tellLeases(registry, timeoutMs), ...known.values()]);
+		const { leader, members, peers } = await this.#backend.withPeers(asked, timeoutMs);
+		tellNodes(registry, members, peers, this.#backend.learnerIds);
+		if (leader !== undefined) tellPeers(registry, leader, peers);
 		return `${await Registry.merge([registry, this.#own]).metrics()}\n${latencyText(members)}`;
 	}
 
@@ -111,16 +127,5 @@ export class Metrics {
 		tell(registry, "read_seconds", "How long the cluster took to answer a linearizable read just now.", [
 			[{}, seconds],
 		]);
-	}
-
-	async #tellPeers(registry: Registry, members: readonly Member[], timeoutMs: number): Promise<void> {
-		const leader = members.find(({ status }) => status?.["role"] === LEADER);
-		if (leader?.status === undefined) return;
-		const { lastIndex } = leader.status;
-		const peers = (await this.#backend.client.peers(leader.id, timeoutMs)).peers.filter(({ id }) => id !== leader.id);
-		const lag = peers.map(({ id, match }): Row => [{ peer: `${id}` }, Math.max(0, lastIndex - match)]);
-		tell(registry, "peer_lag_entries", "Entries of the leader's log that the member is not known to have.", lag);
-		const silence = peers.map(({ id, silentMs }): Row => [{ peer: `${id}` }, silentMs / 1000]);
-		tell(registry, "peer_silent_seconds", "Time since the leader last heard the member.", silence);
 	}
 }

@@ -208,7 +208,7 @@ function sense(cluster: Cluster): void {
 			Buffer.from(`join ${cluster[3]} 3.4\nkey ${keyWord(readSecretFile(desk.adoption.secretFile))}\nrestart\n`),
 		);
 		const text = await statusAfter(30_000);
-		assert.match(text, /^The new node 3 waits for `balsa member replace`/m);
+		assert.match(text, /^NOT_A_MEMBER: the new node 3\.4 waits .* `balsa member replace 3 3`/m);
 		assert.doesNotMatch(text, /NO_SPARE_PATH/);
 		assert.match(text, /works between members 1, 2, with/);
 	});
