@@ -1,6 +1,6 @@
 /** `--restore`: a new local cluster begins with the state of a backup. */
 import { BUILD, speaks } from "../../core/raft/data/levels";
-import { firstRevision } from "../../platform/node/member/first-revision";
+import { clockWarning, firstRevision } from "../../platform/node/member/first-revision";
 import type { Profile } from "../../platform/node/member/profile";
 import { lastIndexOf, restoredImage, storeOf } from "../../platform/node/member/restored-image";
 import { Refusal } from "../../platform/node/refusal";
@@ -13,7 +13,12 @@ import { hasCluster } from "../emulator/project";
  * @param folder of the local cluster
  * @throws Refusal CLUSTER_THERE, LEVEL_NOT_SPOKEN, NO_SPACE; CommandFailure if the file is no intact backup
  */
-export function imagesOfBackup(path: string, folder: string, profile: Profile): FirstImage {
+export function imagesOfBackup(
+	path: string,
+	folder: string,
+	profile: Profile,
+	warn: (text: string) => void,
+): FirstImage {
 	if (hasCluster(folder))
 		throw new Refusal(
 			"CLUSTER_THERE",
@@ -28,9 +33,11 @@ export function imagesOfBackup(path: string, folder: string, profile: Profile): 
 			"NO_SPACE",
 			`${path} holds more than profile ${profile.name} allows; choose a larger one with --profile`,
 		);
-	const { revision } = firstRevision(lastIndexOf(backup));
+	const first = firstRevision(lastIndexOf(backup));
+	const warning = first.warning || clockWarning(backup.taken);
+	if (warning !== "") warn(`balsa: warning: ${warning}`);
 	return (identity, configuration, secrets) => {
 		for (const name of SHARED_NUMBERS) configuration[name] = backup.configuration[name];
-		return restoredImage(backup, identity, configuration, profile, secrets, revision);
+		return restoredImage(backup, identity, configuration, profile, secrets, first.revision);
 	};
 }

@@ -8,7 +8,7 @@ import { clusterIdText, randomClusterId } from "../../../platform/node/drivers/c
 import { addressNumber } from "../../../platform/node/drivers/network";
 import { bytesWriter } from "../../../platform/node/files/durable-file";
 import { readSecretFile } from "../../../platform/node/files/secret-file";
-import { firstRevision } from "../../../platform/node/member/first-revision";
+import { clockWarning, firstRevision } from "../../../platform/node/member/first-revision";
 import { flashPath } from "../../../platform/node/member/member";
 import { PROFILES, type Profile, profileNamed } from "../../../platform/node/member/profile";
 import { lastIndexOf, restoredImage, storeOf } from "../../../platform/node/member/restored-image";
@@ -98,7 +98,11 @@ async function restore(path: string, options: RestoreOptions, output: Output): P
 		write: (file: number) => bytesWriter(imageOf(id))(file),
 	}));
 	writeImages(options.data, images, options.force === true);
-	for (const warning of [...gapsOf(path, backup, options), first.warning, mixedLoopback(configuration)])
+	for (const warning of [
+		...gapsOf(path, backup, options),
+		first.warning || clockWarning(backup.taken),
+		mixedLoopback(configuration),
+	])
 		if (warning !== "") output.error(`balsa: warning: ${warning}`);
 	const files = images.map((image) => image.path).join(" ");
 	const settings = `profile ${profile.name}, ${keyText(secrets)}; revisions go on at ${first.revision}`;

@@ -13,10 +13,34 @@ const REVISIONS_PER_MS = 100;
 /** The sixteenth that this leaves lasts for 500 years at a thousand writes a second. */
 const FIRST_MAX = INDEX_MAX - 2 ** 44;
 
+/** The clocks of two machines may differ by so much without being wrong. */
+const SKEW_MS = 60_000;
+/** A wrong clock is about as likely as a backup of this age. */
+const BACKUP_AGE_MS = 365 * 86_400_000;
+
 export interface FirstRevision {
 	readonly revision: number;
 	/** For people, if the clock was of no use; else "". */
 	readonly warning: string;
+}
+
+function clockText(nowMs: number): string {
+	return `this machine's clock says ${new Date(nowMs).toISOString()}`;
+}
+
+/**
+ * Compares the clock with the date of a backup, which is the only other time that a restore knows.
+ * @param taken that date, in ISO 8601
+ * @returns a warning for people, or ""
+ */
+export function clockWarning(taken: string, nowMs = Date.now()): string {
+	const ageMs = nowMs - Date.parse(taken);
+	const advice = "If the clock is wrong, set it, and restore again before you use the new cluster";
+	if (ageMs < -SKEW_MS)
+		return `${clockText(nowMs)}, which is before the backup's date, ${taken}. So revisions and fencing tokens may be lower than those that the old cluster has given out. ${advice}`;
+	if (ageMs > BACKUP_AGE_MS)
+		return `${clockText(nowMs)}, which is more than a year after the backup's date, ${taken}. If the clock is ahead, a later restore may give out lower revisions and fencing tokens than this cluster. ${advice}`;
+	return "";
 }
 
 /**
@@ -25,7 +49,7 @@ export interface FirstRevision {
  */
 export function firstRevision(last: number, nowMs = Date.now()): FirstRevision {
 	const byClock = (nowMs - EPOCH_MS) * REVISIONS_PER_MS;
-	const clock = `this machine's clock says ${new Date(nowMs).toISOString()}`;
+	const clock = clockText(nowMs);
 	if (byClock > FIRST_MAX)
 		throw new Refusal("BAD_CLOCK", `${clock}, which leaves too few revisions; nothing was written: set the clock`);
 	// No step is added: that would run ahead of the clock, and the next restore would begin below this one.

@@ -7,9 +7,10 @@ import { STAYS_DOWN } from "../../../core/journal/superblock";
 import { openSurvivor } from "../../../core/replica/recover";
 import { type Backup, backupText, readBackup, readBackupFile } from "../../../host/admin/backup/file";
 import { isUser } from "../../../host/admin/backup/users";
+import { imagesOfBackup } from "../../../host/launcher/restore";
 import { readSecretFile } from "../../../platform/node/files/secret-file";
 import { ImageFlash } from "../../../platform/node/member/image";
-import { profileOf } from "../../../platform/node/member/profile";
+import { profileNamed, profileOf } from "../../../platform/node/member/profile";
 import { survivorOf } from "../../../platform/node/member/tree-image";
 import { FIRST_RELEASE as golden, Scratch } from "../../stored/golden";
 import { CLUSTER_ID, PEERS } from "../../stored/samples";
@@ -53,8 +54,29 @@ describe("a new cluster from old data", () => {
 		return { error, profile: profile.name, secrets: readSecrets(flash), survivor };
 	}
 
+	/** @returns the path of a backup with the settings, whose date is so many days before now */
+	function takenAgo(days: number): string {
+		const taken = new Date(Date.now() - days * 86_400_000).toISOString();
+		return scratch.write("dated.balsa", backupText({ ...readBackupFile(WITH_SETTINGS), taken }));
+	}
+
+	it("warns if the clock is before the backup's date, or far after it", async () => {
+		const expected = {
+			"-30": /warning: .*clock.* before the backup's date/,
+			30: /^$/,
+			400: /warning: .* a year after/,
+		};
+		for (const [days, warning] of Object.entries(expected)) {
+			const backup = takenAgo(Number(days));
+			assert.match(made(await withVariable(KEY, restore(backup))).error, warning);
+			let ofBoards = "";
+			imagesOfBackup(backup, scratch.path("boards"), profileNamed("A"), (text) => (ofBoards += text));
+			assert.match(ofBoards, warning);
+		}
+	});
+
 	it("keeps key, profile, level, timeouts, priorities and users", async () => {
-		const { error, profile, secrets, survivor } = made(await withVariable(KEY, restore(WITH_SETTINGS)));
+		const { error, profile, secrets, survivor } = made(await withVariable(KEY, restore(takenAgo(0))));
 		const { leaseMs, level, priorities } = survivor.configuration;
 		assert.deepEqual([error, profile, secrets], ["", "A", [readSecretFile(KEY)]]);
 		assert.deepEqual([level, leaseMs, priorities[0], survivor.store.keys.count], [2, 500, 3, 3]);
