@@ -44,6 +44,7 @@ import {
 import { Burst } from "./burst";
 import type { ClientOptions } from "./client-options";
 import type { Place } from "./membership";
+import { Silence } from "./silence";
 
 export const LIMITS: ClientLimits = Object.freeze({
 	members: 15,
@@ -113,6 +114,7 @@ export class Connection {
 	readonly #names: Names;
 	/** Gets problems that fail no call. */
 	readonly warn: Warn;
+	readonly #silence: Silence;
 	readonly #clock: NodeClock;
 	#jumps = 0;
 
@@ -134,6 +136,7 @@ export class Connection {
 		this.#options = options;
 		this.#locate = options.locate;
 		this.warn = options.warn ?? WARN;
+		this.#silence = new Silence(options, this.warn);
 		this.#names = new Names((member) => this.#setAddress(member), this.warn);
 		for (const member of options.members) this.learn(member);
 		this.defaultTimeoutMs = options.timeoutMs ?? this.#client.timeoutMs;
@@ -397,7 +400,8 @@ export class Connection {
 				this.#doubt(1 << call.target);
 				// Otherwise every later call with such a timeout would go to the same dead leader.
 				client.leader.lost(call.target);
-			}
+				this.#silence.note(call.sentMs, client.attempts.nowMs);
+			} else if (call.member !== 0) this.#silence.end();
 			const answered = this.#waiting.get(call.call);
 			this.#waiting.delete(call.call);
 			answered?.(call);
