@@ -260,6 +260,17 @@ describe("the package", () => {
 			});
 	});
 
+	it("has a short example of Raft alone, in which a leader dies and a sixth node becomes a voter", async () => {
+		const source = readFileSync(join(folder, "node_modules/balsa/examples/five-nodes.mjs"), "utf8");
+		assert.ok(source.split("\n").length <= 120);
+		assert.deepEqual(source.match(/\b(import|require)\b.*/g), ['import * as balsa from "balsa/core";']);
+		writeFileSync(join(folder, "five-nodes.mjs"), source);
+		assert.match(
+			(await run("node", ["five-nodes.mjs"], { cwd: folder })).stdout,
+			/^node (\d) leads, .* dies\nnode (?!\1)\d leads now\nnode 6 is one of 6 voters, and has the value 42\n$/,
+		);
+	});
+
 	it("tests an application on simulated boards", async () => {
 		// In place of the optional dependency.
 		symlinkSync(join(ROOT, "node_modules/esbuild"), join(folder, "node_modules/esbuild"));

@@ -7,6 +7,17 @@
 export { ClusterError } from "../../core/application/errors";
 export { SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../core/client/optimistic";
 export * from "../../core/reasons";
+export {
+	KEYS_ADD,
+	KEYS_REMOVE,
+	KEYS_USE,
+	UPDATE_BEGIN,
+	UPDATE_CONFIRM,
+	UPDATE_INSTALL,
+	UPDATE_LOOK,
+	UPDATE_REJECT,
+	UPDATE_WRITE,
+} from "../../core/wire/client-messages";
 export * from "../../platform/node/client/client";
 export type { Listing, RemoteCluster } from "../../platform/node/client/remote-cluster";
 export { type ConnectOptions, connect } from "../connect/connect";

@@ -8,6 +8,41 @@ import { FOLDER, referencePages } from "../../scripts/build/reference/pages";
 import { moduleLines } from "../release/surface/modules";
 import { ROOT } from "./references";
 
+const MODDABLE_PAGE = "api-moddable.md";
+
+/** Internal names with which a page explains something. The reader needs none of them in a program. */
+const ONLY_MENTIONED = [
+	// Commands of the store, and messages on the wire.
+	..."COMPARE_AND_PUT DELETE DELETE_RANGE GRANT PUT PUT_LEASED REGISTER RESULT REVOKE TRANSACTION".split(" "),
+	..."HELLO OPERATION_WATCH READ_RESPONSE RECORD_JOBS RECORD_PROBLEMS RESPONSE".split(" "),
+	// Defaults, and what is reported under that name.
+	..."FOREIGN_IDENTITY NO_KEY PAGE_BROKEN PAGE_END RESETS SECRET_BYTES SECTOR_BYTES TIMEOUT_MS WORK_PER_TURN".split(
+		" ",
+	),
+	// Classes whose instances the reader is given.
+	..."Endpoints Question View".split(" "),
+];
+
+/** @returns the names of the classes, functions and constants that Balsa's modules share with each other */
+function declaredNames(): Set<string> {
+	const sources = ["core", "platform/node"].flatMap((folder) =>
+		readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
+			.filter((name) => name.endsWith(".ts"))
+			.map((name) => readFileSync(join(ROOT, folder, name), "utf8")),
+	);
+	return new Set(sources.join("\n").match(/(?<=^export (class|const|(async )?function\*?) )\w+/gm));
+}
+
+/** @returns the words in a page's prose that are spelled like a class, a function or a constant, and that it does not describe */
+function namesIn(file: string, text: string): string[] {
+	const prose = text.replace(/```.*?```/gs, "");
+	const quoted = prose.match(/(?<=`)(?=\w*[a-z])\w*[A-Z]\w*(?=[`.(])/g) ?? [];
+	// On the main page, capitals are the codes of errors and problems, which are strings.
+	const capitals = file === "api.md" ? [] : (prose.match(/\b[A-Z][A-Z\d_]{2,}\b/g) ?? []);
+	const isDescribed = (name: string) => RegExp(`# .(\\w+\\.)?${name}\\b|\\b${name}(\\?\\(|\\??: | = )`).test(text);
+	return [...quoted.filter((name) => !isDescribed(name)), ...capitals.filter((name) => name !== "NAME")];
+}
+
 describe("the generated reference", () => {
 	it("is up to date", () => {
 		const pages = referencePages();
@@ -33,6 +68,19 @@ describe("the generated reference", () => {
 			exported.filter((name) => !known.has(name)),
 			[],
 		);
+	});
+
+	it("tells the reader to use no class, function or constant that is not exported", () => {
+		const declared = declaredNames();
+		const lacking = [...referencePages()].flatMap(([file, text]) => {
+			if (!file.startsWith("api")) return [];
+			// A program for Node.js cannot import the modules for Moddable.
+			const reachable = entries().filter((entry) => file === MODDABLE_PAGE || entry.file !== MODDABLE_PAGE);
+			const exported = new Set(["Cluster", ...reachable.flatMap(({ exports }) => [...exports.keys()])]);
+			const names = [...new Set(namesIn(file, text))].filter((name) => declared.has(name) && !exported.has(name));
+			return names.filter((name) => !ONLY_MENTIONED.includes(name)).map((name) => `${file}: ${name}`);
+		});
+		assert.deepEqual(lacking, [], "export these names, reword their docstrings, or list them in ONLY_MENTIONED");
 	});
 
 	it("has a link in the index of the manual for each page", () => {

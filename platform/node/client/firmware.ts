@@ -8,7 +8,7 @@ import type { Connection } from "./connection";
 import { bytesOf } from "./data";
 
 export interface FirmwareOrder {
-	/** An UPDATE number of core/wire/client-messages.ts. */
+	/** One of the UPDATE_ constants. */
 	readonly step: number;
 	readonly image?: number;
 	/** Bytes of the image for UPDATE_BEGIN; the offset of the chunk for UPDATE_WRITE. */

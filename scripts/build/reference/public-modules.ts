@@ -27,7 +27,7 @@ const DOCUMENTED: Modules = {
 	"core/ports": [],
 	"core/program": [],
 	"core/reasons": [],
-	"core/replica/format": ["formatNode"],
+	"core/replica/format": ["formatNode", "joiningConfiguration"],
 	"core/replica/lsm/replica": ["LsmReplica"],
 	"core/replica/recover": ["readSurvivor"],
 	"core/reply": [],
