@@ -18,7 +18,10 @@ groups:
         labels: { severity: warning }
         annotations: { summary: "Member {{ $labels.node }} does not answer." }
       - alert: BalsaNoReserve
-        expr: sum(balsa_up) <= floor(count(balsa_up) / 2) + 1
+        # Each gateway reports every member, and only voters count.
+        expr: |
+          sum(max by (node) (balsa_ready) unless on (node) balsa_is_learner == 1)
+            <= floor(count(max by (node) (balsa_ready) unless on (node) balsa_is_learner == 1) / 2) + 1
         for: 2m
         labels: { severity: critical }
         annotations: { summary: "If one more member fails, nobody can read or write." }
@@ -28,7 +31,7 @@ groups:
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.problem }} at member {{ $labels.node }}: `balsa status` says what to do." }
       - alert: BalsaLeaderMovesOften
-        expr: sum(increase(balsa_elections_won_total[1h])) > 3
+        expr: sum(max by (node) (increase(balsa_elections_won_total[1h]))) > 3
         labels: { severity: warning }
         annotations: { summary: "The leader changed {{ $value | humanize }} times in an hour." }
       - alert: BalsaMemberBehind

@@ -25,10 +25,15 @@ services:
     networks: { members: { ipv4_address: 172.30.77.13 } }
   gateway:
     <<: *balsa
-    command: [gateway, --listen, "0.0.0.0:2379", --listen-metrics, "0.0.0.0:2381"]
+    command:
+      - gateway
+      - --listen=0.0.0.0:2379
+      - --listen-metrics=0.0.0.0:2381
+      # Clients such as Patroni go on at this address. For clients in containers, write http://gateway:2379.
+      - --advertise-client-urls=http://127.0.0.1:2379
     environment:
       BALSA_CLUSTER: 172.30.77.11:7000,172.30.77.12:7000,172.30.77.13:7000
-      BALSA_CLUSTER_ID: ${BALSA_CLUSTER_ID:?16 hexadecimal digits, made once with openssl rand -hex 8}
+      BALSA_CLUSTER_ID: ${BALSA_CLUSTER_ID:?put the id of the cluster into ops/.env, as ops/README.md shows}
       # Each caller has the rights of this key: a client's, which may only read and write.
       BALSA_SECRET_FILE: /data/gateway.key
     volumes: ["gateway:/data"]

@@ -62,7 +62,19 @@ spec:
           image: localhost/balsa:local
           imagePullPolicy: Never
           command: [sh, -c, 'id=${HOSTNAME##*-}; exec balsa serve --id "$id" --data /data --peers "$id=0.0.0.0:7000"']
-          # For the commands that you type in this container.
+          # A member is ready if it serves a linearizable read, here of a key that does not exist. An update waits for that.
+          readinessProbe:
+            exec:
+              command:
+                - sh
+                - -c
+                - >-
+                  id=${HOSTNAME##*-};
+                  balsa get balsa/nothing --follower --from "$id" --cluster "$id=127.0.0.1:7000"
+                  --secret-file /keys/cluster.key --timeout 5000 2>&1 | grep KEY_NOT_FOUND
+            periodSeconds: 20
+            timeoutSeconds: 15
+          # For the probe, and the commands that you type in this container.
           envFrom: [{ configMapRef: { name: balsa } }]
           ports: [{ containerPort: 7000, protocol: UDP }]
           volumeMounts: [{ name: data, mountPath: /data }, { name: key, mountPath: /keys, readOnly: true }]
@@ -70,6 +82,14 @@ spec:
   volumeClaimTemplates:
     - metadata: { name: data }
       spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 64Mi } } }
+---
+# Draining the nodes of Kubernetes must leave a majority.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: balsa }
+spec:
+  maxUnavailable: 1
+  selector: { matchLabels: { app: balsa } }
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -84,10 +104,17 @@ spec:
         - name: gateway
           image: localhost/balsa:local
           imagePullPolicy: Never
-          args: [gateway, --listen, "0.0.0.0:2379", --listen-metrics, "0.0.0.0:2381"]
+          args:
+            - gateway
+            - --listen=0.0.0.0:2379
+            - --listen-metrics=0.0.0.0:2381
+            # Clients such as Patroni go on at this address.
+            - --advertise-client-urls=http://balsa-gateway.$(NAMESPACE).svc:2379
           envFrom: [{ configMapRef: { name: balsa } }]
-          # Each caller has the rights of this key: a client's, which may only read and write.
-          env: [{ name: BALSA_SECRET_FILE, value: /keys/gateway.key }]
+          env:
+            # Each caller has the rights of this key: a client's, which may only read and write.
+            - { name: BALSA_SECRET_FILE, value: /keys/gateway.key }
+            - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
           volumeMounts: [{ name: key, mountPath: /keys, readOnly: true }]
           ports: [{ containerPort: 2379 }, { containerPort: 2381 }]
           readinessProbe: { httpGet: { path: /ready, port: 2381 }, timeoutSeconds: 3 }

@@ -10,6 +10,7 @@ import { Ajv } from "ajv";
 import { Deployment } from "kubernetes-models/apps/v1/Deployment";
 import { StatefulSet } from "kubernetes-models/apps/v1/StatefulSet";
 import { NetworkPolicy } from "kubernetes-models/networking.k8s.io/v1/NetworkPolicy";
+import { PodDisruptionBudget } from "kubernetes-models/policy/v1/PodDisruptionBudget";
 import { ConfigMap } from "kubernetes-models/v1/ConfigMap";
 import { Service } from "kubernetes-models/v1/Service";
 import { parse, parseAllDocuments } from "yaml";
@@ -65,6 +66,33 @@ function* commandLines(value: unknown): Generator<string[]> {
 	if (typeof value === "object" && value !== null) for (const part of Object.values(value)) yield* commandLines(part);
 }
 
+/**
+ * Makes a unit test of the alert rules for promtool.
+ * @param members a letter for each: `v` for a voter or a witness, and `l` for a learner. A capital one is down
+ * @param alerts those of the two rules that count members which must fire
+ */
+function ruleTest(gateways: number, members: string, elections: number, alerts: readonly string[]): object {
+	const seriesOf = (gateway: number, letter: string, at: number) =>
+		Object.entries({
+			balsa_up: `${Number(/[vl]/.test(letter))}x5`,
+			balsa_ready: `${Number(/[vl]/.test(letter))}x5`,
+			balsa_is_learner: `${Number(/l/i.test(letter))}x5`,
+			balsa_elections_won_total: `0 ${at === 0 ? elections : 0}x4`,
+		}).map(([name, values]) => ({ series: `${name}{node="${at + 1}",instance="${gateway}"}`, values }));
+	const all = Array.from({ length: gateways }, (_, gateway) =>
+		[...members].map((one, at) => seriesOf(gateway, one, at)),
+	);
+	const expr = 'count by (alertname) (ALERTS{alertstate="firing",alertname=~"BalsaNoReserve|BalsaLeaderMovesOften"})';
+	const exp_samples = alerts.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 }));
+	const name = `${gateways} gateways, members ${members}, ${elections} elections`;
+	return {
+		name,
+		interval: "1m",
+		input_series: all.flat(2),
+		promql_expr_test: [{ expr, eval_time: "5m", exp_samples }],
+	};
+}
+
 describe("ops/", () => {
 	let metrics = "";
 	before(async () => {
@@ -95,8 +123,30 @@ describe("ops/", () => {
 		rmSync(folder, { recursive: true });
 	});
 
+	withPromtool("counts each voter and each election once, however many gateways and learners there are", () => {
+		const tests = [1, 3].flatMap((gateways) => [
+			...["vvv", "vvvvV", "vvvll", "vvvLL"].map((members) => ruleTest(gateways, members, 2, [])),
+			...["vvV", "vvvVV", "vvVll", "vvl"].map((members) => ruleTest(gateways, members, 0, ["BalsaNoReserve"])),
+			ruleTest(gateways, "vvv", 4, ["BalsaLeaderMovesOften"]),
+		]);
+		const folder = mkdtempSync(join(tmpdir(), "balsa-"));
+		const file = join(folder, "members.yml");
+		writeFileSync(file, JSON.stringify({ rule_files: [join(ROOT, "ops/alerts.yml")], tests }));
+		try {
+			promtool(["test", "rules", file]);
+		} finally {
+			rmSync(folder, { recursive: true });
+		}
+	});
+
+	it("keeps the files that its steps write out of a commit (needs git)", () => {
+		const written = new Set(Array.from(read("README.md").matchAll(/ > (\S+)$/gm), ([, path]) => path));
+		assert.ok(written.has("keys/cluster.key"));
+		for (const path of written) assert.equal(spawnSync("git", ["check-ignore", path], { cwd: ROOT }).status, 0, path);
+	});
+
 	it("has manifests that fit the schemas of Kubernetes", () => {
-		const models = { ConfigMap, Deployment, NetworkPolicy, Service, StatefulSet };
+		const models = { ConfigMap, Deployment, NetworkPolicy, PodDisruptionBudget, Service, StatefulSet };
 		for (const document of parseAllDocuments(read("kubernetes.yaml"), { merge: true })) {
 			const manifest = document.toJS();
 			new models[manifest.kind as keyof typeof models](manifest).validate();
@@ -114,7 +164,7 @@ describe("ops/", () => {
 			for (const { imagePullPolicy } of [...containers, ...initContainers]) assert.equal(imagePullPolicy, "Never");
 		const [, gateway] = pods;
 		assert.deepEqual(gateway.volumes, [{ name: "key", secret: { secretName: "balsa-gateway-key" } }]);
-		assert.deepEqual(gateway.containers[0].env, [{ name: "BALSA_SECRET_FILE", value: "/keys/gateway.key" }]);
+		assert.deepEqual(gateway.containers[0].env[0], { name: "BALSA_SECRET_FILE", value: "/keys/gateway.key" });
 	});
 
 	withSystemd("has units in which systemd finds no fault", () => {

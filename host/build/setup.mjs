@@ -20,7 +20,7 @@ Installs what Balsa needs and is not there yet:
                     (as root or with sudo, which asks for a password only on a terminal; else the lines to type are printed)
   node modules      as package-lock.json names them (node_modules/); for tests: its devDependencies
   XS, lwIP, mbedTLS C sources, pinned by hash (build/vendor/)
-  other programs    for tests: Debian's etcd, Mosquitto, Prometheus, and the checkers of ops/ (unpacked in build/)
+  other programs    for tests: Debian's etcd, Mosquitto, Prometheus, iproute2, and the checkers of ops/ (unpacked in build/)
 --boards leaves out all that is for tests. --quick leaves out the other programs, which \`npm test\` needs only with --all.
 --modules installs only the node modules.
 --browser also installs chromium, for the tests of the page.

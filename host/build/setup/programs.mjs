@@ -1,6 +1,6 @@
 /**
  * Programs of Debian for tests, in folders of build/: a real etcd to compare Balsa with (also for `npm run oracle`), a
- * client of it, an MQTT broker, and the checkers of ops/. They are unpacked and not installed, because the installed
+ * client of it, an MQTT broker, and what checks and runs the files of ops/. They are unpacked and not installed, because the installed
  * packages start services. With the argument `go` or `patroni`, this program fetches that in their place.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
@@ -16,6 +16,13 @@ import { ask, run, SetupFailure, say } from "./run.mjs";
 const FOLDERS = {
 	etcd: { packages: ["etcd-client", "etcd-server"], programs: { etcd: "--version", etcdctl: "version" } },
 	etcd3gw: { packages: ["python3-etcd3gw"], hasNeeds: true, programs: {}, others: /^usr\/lib$/ },
+	// Debian has moved its program from bin to usr/bin.
+	iproute2: {
+		packages: ["iproute2"],
+		hasNeeds: true,
+		programs: {},
+		others: /^(usr\/)?(bin\/ip|lib\/[^/]+-linux-[^/]+)$/,
+	},
 	jinja: { packages: ["python3-jinja2"], hasNeeds: true, programs: {}, others: /^usr\/lib$/ },
 	// Its program is in sbin, and needs libraries that few machines have.
 	mosquitto: {
