@@ -17,7 +17,7 @@ const PATH = /^(\.\/\w+|a|b|new|[\w/-]+\.(key|balsa|flash))$/;
 
 /** @returns the commands in the blocks of a section, also those inside a list of steps, without those of a transcript */
 function commandsOf(page: string, title: string): string[] {
-	const sections = readFileSync(join(ROOT, "docs", page), "utf8").split(/\n##? /);
+	const sections = readFileSync(join(ROOT, "docs", page), "utf8").split(/\n#{1,3} /);
 	const section = sections.find((text) => text.replace(/^# /, "").startsWith(`${title}\n`)) ?? "";
 	const lines = Array.from(section.matchAll(/^ *balsa (.*)$/gm), ([, line]) => line);
 	assert.ok(lines.length > 0, `${page} has no commands under "${title}"`);
@@ -78,8 +78,8 @@ describe("the pages, for a cluster with a key", () => {
 		assert.match(await follow("../ops/README.md", "Replace a process"), /^done: 6\.2 has replaced 6\.1$/m);
 	});
 
-	it("witnesses.md adds a witness", async () =>
-		assert.match(await follow("witnesses.md", "Add a witness"), /^done: 3\.1 votes$/m));
+	it("members.md adds a witness", async () =>
+		assert.match(await follow("members.md", "Add a witness"), /^done: 3\.1 votes$/m));
 
 	it("operate.md makes a backup, and a new cluster of it", async () => {
 		const [backup, verify] = commandsOf("operate.md", "Back up");

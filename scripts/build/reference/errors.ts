@@ -63,7 +63,7 @@ const EXPLAINED: { readonly [name: string]: string } = {
 	NO_SPARE_PATH:
 		"Some boards could not reach each other if the router failed, and the message says which and why. Give every board the spare path, on one channel and within range of the others (docs/radio.md).",
 	SMALL_STACK:
-		"The manifest gives XS too small a stack. Raise `stack` under `creation` to the size that the message names (docs/esp32-builds.md).",
+		"The manifest gives XS too small a stack. Raise `stack` under `creation` to the size that the message names (docs/esp32.md).",
 	STOPPED:
 		"The member of `balsa serve` has stopped because of the error that the message quotes, such as a failed disk. Fix the cause, and start the member again.",
 };
@@ -126,7 +126,7 @@ export function errorsPage(): string {
 		codeTable(flashStatuses()),
 		"## Errors on the console of a board",
 		"[When a node does not start](../esp32-console.md#when-a-node-does-not-start) explains what an ESP32 prints if it cannot run as a member. " +
-			"`SELF_TEST_FAILED` concerns [the release of the SDK](../esp32-builds.md#other-releases-of-the-sdk). " +
+			"`SELF_TEST_FAILED` concerns [the release of the SDK](../esp32.md#other-releases-of-the-sdk). " +
 			"A board of profile F restarts with `TABLE_DAMAGED` if keys on its flash are corrupt. If that happens again, replace the board.",
 		messageTable(messagesIn(["core/lsm"])),
 		"## Other errors of the command and of Node.js programs",
