@@ -120,6 +120,21 @@ const INTERNAL: readonly Group[] = [
 		],
 	},
 	{
+		why: "They pin the numbers of the alerts' rate limit, or the words of an end, which are tuning too. Today's files check the rest.",
+		tests: [
+			["0.5.0 0.6.0 0.7.0", "backs off while the server refuses, shows that"],
+			["0.5.0 0.6.0 0.7.0", "bounds the posts of a flapping alarm"],
+			["0.6.0 0.7.0", "keeps the burst of the site with"],
+			["0.6.0 0.7.0", "and then holds further ones back"],
+			["0.6.0 0.7.0", "counts the posts of a board that browns out"],
+			["0.6.0 0.7.0", "have a new name within a minute, behind forty copies"],
+			["0.7.0", 'ends its "Seen", although the limit'],
+			["0.7.0", "is posted at its first return"],
+			["0.7.0", "uses up its quota if it flaps"],
+			["0.7.0", "does not hide a plain alarm from the other boards while its end waits"],
+		],
+	},
+	{
 		why: "It needs the library cborg, which is no longer installed. 0.2.0 has the same tests.",
 		tests: [["0.1.0", "test/core/client/transaction-builder.test.ts"]],
 	},
