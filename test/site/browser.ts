@@ -26,8 +26,6 @@ export class Browser {
 	/** The setting that the owner wants, and tries until the page has accepted it. */
 	wish: string | undefined = undefined;
 	accepted: string | undefined = undefined;
-	/** True if the wish went to a board of the last release, which does not mark it as a person's change. */
-	isUnmarked = false;
 	/** What the owner will tap once, when the page has answered next. */
 	readonly taps = new Set<"Seen" | "button">();
 	readonly presses: Press[] = [];
@@ -65,7 +63,6 @@ export class Browser {
 			this.shown = state?.entities[0].value;
 			if (board && state && wish !== this.accepted) {
 				const line = `POST /control?token=${token}&key=${state.entities[0].key}&value=${wish}&seen=${state.uptimeMs}`;
-				this.isUnmarked = board.sources !== undefined;
 				this.accepted = (yield* request(board, line)) === undefined ? undefined : wish;
 			} else if (board && state) yield* this.#tap(board, state, `token=${token}&seen=${state.uptimeMs}`);
 			for (let step = 0; step < (state ? PAUSE_STEPS : 10); step++) yield;

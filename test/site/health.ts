@@ -1,4 +1,5 @@
 /** What the faults have done to each board. The promises take their conditions from here. */
+import { RESET_POWER_ON } from "../../core/text/resets";
 import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
 
@@ -31,7 +32,7 @@ export class Health {
 	dropouts = 0;
 	/** Since when a sick minority is the only fault. */
 	sickSinceMs = Infinity;
-	/** True once a program has thrown, or has hung. */
+	/** True once a program has thrown. */
 	hasFailed = false;
 	/** True while the operator's computer runs a witness. */
 	hasWitness = false;
@@ -39,6 +40,8 @@ export class Health {
 	readonly worn = new Set<number>();
 	/** The boards whose program has thrown, and has not been started again. */
 	readonly crashed = new Set<number>();
+	/** By id: when the program has last thrown or hung, unless the board has been switched on since. */
+	readonly failedMs = new Map<number, number>();
 	/** By id: what the program runs into. */
 	readonly traps = new Map<number, (place: Place, timer: Delays) => void>();
 	readonly #boots = new Map<Board, number>();
@@ -55,7 +58,12 @@ export class Health {
 	crash(id: number, place: Place = "timer"): never {
 		if (place === "timer") this.crashed.add(id);
 		this.hasFailed = true;
+		this.failedMs.set(id, this.#nowMs);
 		throw plantedError();
+	}
+
+	noteBoot(id: number, reason: number): void {
+		if (reason === RESET_POWER_ON) this.failedMs.delete(id);
 	}
 
 	noteStart(id: number): void {
@@ -99,7 +107,8 @@ export class Health {
 		this.isWhole = working.length === members.length;
 		this.dropouts += dropouts;
 		this.dark = members.filter(({ isOn }) => !isOn);
-		this.hasFailed ||= members.some(({ chip }) => chip.isOn && chip.busyUntilMs > nowMs + 10 * HANG_MS);
+		for (const { chip, id } of members)
+			if (chip.isOn && chip.busyUntilMs > nowMs + 10 * HANG_MS) this.failedMs.set(id, nowMs);
 		this.#nowMs = nowMs;
 		for (const { id } of working) if (!this.works(id)) this.#sinceMs[id] = nowMs;
 		[this.members, this.reachable, this.working] = [members, reachable, working];

@@ -6,20 +6,25 @@ import { checkOut } from "../release/builds";
 import { drawLife, NIGHT_EVERY } from "./plan";
 import { seedsFrom, sweep } from "./sweep";
 
-const { commit, jobs, log, nights, seed, seeds } = npmCommand(
+const { commit, jobs, log, mixed, nights, seed, seeds } = npmCommand(
 	"check -- site",
 	"Runs whole sites in a world that misbehaves, and checks their promises.",
 )
 	.option("--seeds <count>", "how many seeds", Number, 500)
 	.option("--seed <number>", "the first one", Number, 1)
 	.option("--nights", "take only the seeds that draw a bad night")
+	.option("--mixed", "take only the seeds that draw boards of the last release")
 	.option("--commit <hash>", "run the firmware of this commit instead of today's")
 	.option("--jobs <count>", "how many processes", Number, availableParallelism())
 	.option("--log", "print the faults, the posts and the boards' lines")
 	.parse()
-	.opts<{ commit?: string; jobs: number; log?: boolean; nights?: boolean; seed: number; seeds: number }>();
+	.opts<
+		{ commit?: string } & Record<"jobs" | "seed" | "seeds", number> & Partial<Record<"log" | "mixed" | "nights", true>>
+	>();
 
-const { failures, procedures, sum } = await sweep(drawLife, seedsFrom(seed, seeds, nights ? NIGHT_EVERY : 1), {
+const isTaken = (each: number) => (!nights || each % NIGHT_EVERY === 0) && (!mixed || drawLife(each).old !== undefined);
+
+const { failures, procedures, sum } = await sweep(drawLife, seedsFrom(seed, seeds, isTaken), {
 	isLoud: log === true,
 	jobs,
 	sources: commit && checkOut(commit),

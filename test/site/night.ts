@@ -16,6 +16,8 @@ function apply([kind, target]: Spell, isOn: boolean, { boards }: Stage, world: W
 	switch (kind) {
 		case "alarm":
 			return (sensors[target].isBad = isOn);
+		case "tap":
+			return isOn && world.browser.taps.add("Seen");
 		case "no router":
 			return boards.setWifi(!isOn);
 		case "no internet":
@@ -61,6 +63,7 @@ export async function liveThrough({ seconds, spells }: Night, stage: Stage, worl
 
 function nameOf([kind, target]: Spell, { sensors }: World): string {
 	if (kind === "alarm") return `the cause of ${sensors[target].subject}`;
+	if (kind === "tap") return "the owner looks at the page";
 	if (target > 0) return `board ${target}, ${kind}`;
 	return kind.startsWith("no ") ? kind : `the server ${kind}`;
 }

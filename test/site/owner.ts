@@ -1,13 +1,14 @@
 /** What a site promises its owner. The bounds are the owner's, and do not follow from how the boards limit their posts. */
 import { OPERATIONS_LEVEL, PROBLEMS_LEVEL } from "../../core/level";
+import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
 import type { SitePromise } from "./judge";
 import { POSTS_A_DAY } from "./phone";
-import type { Occurrence, Sensor } from "./sensor";
-import { isAllWell, isListed, listedAlarmsMax, truthOf } from "./truth";
+import { BEGINS_A_DAY, type Occurrence, type Sensor } from "./sensor";
+import { isAllWell, isCrowded, isListed, truthOf } from "./truth";
 import { PINS, type World } from "./world";
 
-const [SECOND, MINUTE, HOUR] = [1000, 60_000, 3_600_000];
+const [SECOND, MINUTE] = [1000, 60_000];
 export const PATIENCE_MS = 6 * MINUTE;
 
 /** A plain alarm counts for each board that raises it. */
@@ -15,61 +16,69 @@ function countOf(begins: Sensor["begins"]): number {
 	return begins.reduce((sum, { boards }) => sum + boards.size, 0);
 }
 
-/** A board of the last release does not keep what is promised for an ordinary day. */
-function isOrdinary({ plan, sensors }: World): boolean {
-	return !plan.old && sensors.reduce((sum, { begins }) => sum + countOf(begins), 0) <= 10;
+/** On an ordinary day, all alarms together begin at most ten times. */
+function isOrdinary({ sensors }: World): boolean {
+	return sensors.reduce((sum, { begins }) => sum + countOf(begins), 0) <= BEGINS_A_DAY;
 }
 
-/** The manual lets ends and reminders wait after 16 posts, and other repeats after 32. */
-function isQuiet({ phone, plan }: World, posts = 16): boolean {
-	return phone.counted + (plan.old ? phone.unanswered * plan.boards : 0) <= posts - plan.boards;
-}
-
-/** From level 7 on, the number of posts is no excuse on an ordinary day. */
-function isPunctual(world: World, posts?: number): boolean {
-	return (world.plan.level >= OPERATIONS_LEVEL && isOrdinary(world)) || isQuiet(world, posts);
+/** The last release is punctual only on an ordinary day, and only from level 7 on. */
+function isPunctual(world: World, board: Board): boolean {
+	return !world.isOld(board) || (world.plan.level >= OPERATIONS_LEVEL && isOrdinary(world));
 }
 
 /** @returns the members that know an occurrence and have the internet */
-function tellersOf({ knowers }: Occurrence, { network }: Boards): number[] {
-	return [...knowers].filter((knower) => network.members.some(({ chip, id }) => id === knower && chip.isOnline));
+function tellersOf({ knowers }: Occurrence, { network }: Boards): Board[] {
+	return network.members.filter(({ chip, id }) => knowers.has(id) && chip.isOnline);
 }
 
 const NEWS: SitePromise = {
 	sentence:
-		"On an ordinary day, the program's alarms begin at most ten times. The owner then hears of each occurrence within six minutes, once a board that still knows it can reach the server. If that board does not raise it any more, it needs a majority. After a lost post, the server must answer, because only one post is retried at a time. The first occurrence of an alarm is told on any day. Below level 7, the manual's limit of posts may hold the others back.",
+		"An alarm chatters once it has begun more than ten times in a day. Until then, the owner hears of each occurrence within six minutes and with its text, once a board that still knows it can reach the server. Other alarms and problems do not change that, unless more are active than a board lists. If that board does not raise it any more, it needs a majority. After a lost post, the server must answer, because only one post is retried at a time.",
 	everyMs: SECOND,
 	check(world, boards, judge) {
 		const { health, phone, plan, sensors } = world;
-		for (const { current } of sensors)
+		for (const { current, isBad } of sensors) {
 			if (current && (!phone.delivers || tellersOf(current, boards).length < current.knowers.size))
 				current.needsRetry = true;
+			if (current && isBad && isCrowded(world)) current.isCrowded = true;
+		}
 		if (!plan.hasAlerts || !phone.delivers) return;
-		if (sensors.filter(({ begins }) => begins.length > 0).length > listedAlarmsMax(world)) return;
 		for (const { current, occurrences, raisers, subject } of sensors)
-			for (const [at, one] of occurrences.entries())
-				for (const id of one.heardMs === Infinity && (phone.answers || !one.needsRetry) ? tellersOf(one, boards) : []) {
-					const isActive = one === current && raisers.has(id);
-					const mayMerge = phone.says(subject) && occurrences[at - 1]?.seenMs.size === 0;
-					const isOwed = isPunctual(world, isActive && !mayMerge ? 32 : 16) || (at === 0 && isActive && !plan.old);
-					if (isOwed && (isActive || (phone.answers && health.isCalm && health.works(id))))
+			for (const [at, one] of occurrences.entries()) {
+				if (one.heardMs < Infinity || one.isChatter || one.isCrowded || (one.needsRetry && !phone.answers)) continue;
+				for (const { id } of tellersOf(one, boards).filter((board) => isPunctual(world, board)))
+					if ((one === current && raisers.has(id)) || (phone.answers && health.isCalm && health.works(id)))
 						judge.allow(PATIENCE_MS, `board ${id} is silent about occurrence ${at + 1} of ${subject}`);
-				}
+			}
 	},
 };
 
+/**
+ * A site that has used much of its day's posts may keep the rest for new alarms. Its other posts may then wait for longer
+ * than a run lasts.
+ * @returns how long a post may wait that is not the first about an occurrence; undefined if it is not judged
+ */
+function patienceMsOf(world: World, isOfAlarm: boolean): number | undefined {
+	const { length } = world.phone.messages;
+	if (!isOfAlarm) return length < POSTS_A_DAY / 10 ? PATIENCE_MS : undefined;
+	if (isOrdinary(world)) return PATIENCE_MS;
+	return length < POSTS_A_DAY / 3 ? 30 * MINUTE : undefined;
+}
+
 const REMINDERS: SitePromise = {
 	sentence:
-		"On an ordinary day, an alarm that is active and unseen is repeated as remindMinutes says, at most six minutes late. Below level 7, that holds for the first 16 posts.",
+		"An alarm that is active and unseen, and does not chatter, is repeated as remindMinutes says. That is at most six minutes late on an ordinary day, and otherwise 30 minutes while the site has used less than a third of its day's posts.",
 	everyMs: SECOND,
 	check(world, boards, judge) {
 		const { nowMs, phone, plan, remindMs, sensors } = world;
-		if (!phone.answers || !isPunctual(world) || !isListed(world, true)) return;
-		for (const { current, newsMs, raisers, subject } of sensors) {
-			if (!current || current.isReminded || current.isTapped || current.heardMs + remindMs === Infinity) continue;
-			for (const id of tellersOf(current, boards)) {
+		const patienceMs = patienceMsOf(world, true);
+		if (!phone.answers || !patienceMs || isCrowded(world)) return;
+		for (const { chatters, current, newsMs, raisers, subject } of sensors) {
+			if (!current || chatters || current.isReminded || current.isTapped || current.heardMs + remindMs === Infinity)
+				continue;
+			for (const { id } of tellersOf(current, boards).filter((board) => isPunctual(world, board))) {
 				const dueMs = Math.max(newsMs, raisers.get(id)?.firstMs ?? Infinity) + remindMs;
-				if (nowMs > dueMs) judge.allow(PATIENCE_MS, `board ${id} does not remind of ${subject}`);
+				if (nowMs > dueMs) judge.allow(patienceMs, `board ${id} does not remind of ${subject}`);
 				// If the server has dropped the first post, all depends on the reminder. So the run waits for it.
 				else if (plan.server === "drops" && dueMs < Infinity) judge.pendingMs = nowMs;
 			}
@@ -89,33 +98,55 @@ const SEEN: SitePromise = {
 	},
 };
 
-/** @returns true if the owner has a claim to a true last word about this subject */
-function isWordOwed(world: World, subject: string, stands: boolean): boolean {
+/** @returns how long the phone may be wrong about this subject; undefined if it is not judged */
+function wordPatienceMsOf(world: World, subject: string, stands: boolean): number | undefined {
 	const { health, phone, plan, sensors } = world;
-	const isAlarm = sensors.some((sensor) => sensor.subject === subject);
-	if (stands) {
-		const isDeath = subject.startsWith("NO_ANSWER") && plan.level >= OPERATIONS_LEVEL;
-		const isNew = isDeath ? !phone.words.has(subject) : !phone.knows(subject);
-		return (isNew && !plan.old) || (isAlarm ? isPunctual : isQuiet)(world, 32);
-	}
+	const sensor = sensors.find((one) => one.subject === subject);
+	if (!isListed(world, subject, stands)) return undefined;
+	if (stands && (sensor ? !sensor.chatters : !phone.words.has(subject))) return PATIENCE_MS;
 	// Below level 5, no other board ends the alarms of a board that restarts.
-	if (phone.forgotten.has(subject) || (health.dropouts > 0 && plan.level < PROBLEMS_LEVEL)) return false;
-	return isAlarm ? isPunctual(world) : isQuiet(world);
+	if (!stands && (phone.forgotten.has(subject) || (health.dropouts > 0 && plan.level < PROBLEMS_LEVEL)))
+		return undefined;
+	return patienceMsOf(world, sensor !== undefined);
 }
 
 const LAST_WORD: SitePromise = {
 	sentence:
-		"While the server answers, the last message about an alarm is true within six minutes on an ordinary day. Its end needs all boards. Each new problem and each board's death is told as soon. Other posts, and all repeats below level 7, are that prompt within the manual's limit of posts.",
+		"While the server answers, the last message about a problem becomes true. An end needs all boards. It takes six minutes for the begin of an alarm that does not chatter, for a new problem, and for each post about an alarm on an ordinary day. Other posts about alarms take 30 minutes while the site has used less than a third of its day's posts, and those about other problems six minutes below a tenth.",
 	everyMs: SECOND,
 	check(world, boards, judge) {
 		const { health, phone, plan, sensors } = world;
 		if (!plan.hasAlerts || !phone.answers || !boards.network.hasInternet) return;
-		const truth = health.hasMajority ? truthOf(world, boards) : new Map<string, boolean>();
-		for (const { current, raisers, subject } of plan.old ? [] : sensors)
-			if (current && tellersOf(current, boards).some((id) => raisers.has(id))) truth.set(subject, true);
-		for (const [subject, stands] of truth)
-			if (phone.says(subject) !== stands && isListed(world, stands) && isWordOwed(world, subject, stands))
-				judge.allow(PATIENCE_MS, `the phone is silent about the ${stands ? "begin" : "end"} of ${subject}`);
+		// Below level 5, a board posts only its own problems.
+		const canPost = (board: Board) => isPunctual(world, board) && (plan.level >= PROBLEMS_LEVEL || !plan.old);
+		const truth =
+			health.hasMajority && health.reachable.some(canPost) ? truthOf(world, boards) : new Map<string, boolean>();
+		if (!health.reachable.some((board) => !world.isOld(board)))
+			for (const subject of truth.keys()) if (!sensors.some((one) => one.subject === subject)) truth.delete(subject);
+		for (const { current, raisers, subject } of sensors)
+			if (current && tellersOf(current, boards).some((board) => raisers.has(board.id) && isPunctual(world, board)))
+				truth.set(subject, true);
+		for (const [subject, stands] of truth) {
+			const patienceMs = phone.says(subject) === stands ? undefined : wordPatienceMsOf(world, subject, stands);
+			const what = `the phone is silent about the ${stands ? "begin" : "end"} of ${subject}`;
+			if (patienceMs) judge.allow(patienceMs, what);
+		}
+	},
+};
+
+const NO_FALSE_COMFORT: SitePromise = {
+	sentence:
+		'Once a board has posted an alarm of the site, neither its end nor "All is well" is posted while its cause lasts. That holds without a stored copy too, and after a power cut of all boards. Other boards must have had the time to hear from that one.',
+	check({ health, plan, posted, sensors }, _, judge) {
+		for (const { message, sender, state, subject } of posted)
+			for (const sensor of sensors) {
+				if (!sensor.isBad || !(state === "alive" || (state === "ended" && subject === sensor.subject))) continue;
+				// Below level 7, a board does not wait for the others' reports after its boot.
+				const meetingMs = plan.level < OPERATIONS_LEVEL ? 15 * SECOND : Math.min(15 * SECOND, health.workedMs(sender));
+				const isHeard = (id: number) => health.works(sender) && health.works(id) && health.workedMs(id) >= meetingMs;
+				if ([...sensor.posters].some((id) => id === sender || isHeard(id)))
+					judge.fail(`board ${sender} posts "${message}", although nobody has cleared ${sensor.subject}`);
+			}
 	},
 };
 
@@ -124,10 +155,10 @@ const NEWEST_EVENTS: SitePromise = {
 		"On an ordinary day, the newest four occurrences of alarms are among the events within six minutes, if a majority has known them and the store has room. Below level 7, that holds until a fifth has begun, unless active problems fill half of the list.",
 	everyMs: SECOND,
 	check(world, _, judge) {
-		const { health, listedAlarms, losses, plan, sensors } = world;
+		const { health, listedAlarms, plan, sensors } = world;
 		for (const { current } of world.isListCrowded && plan.level < OPERATIONS_LEVEL ? sensors : [])
-			if (current) current.mayHaveWaited = true;
-		if (!plan.events || plan.freeKeys !== undefined || losses > 0 || !health.isCalm || !isOrdinary(world)) return;
+			if (current) current.mayLackEvent = true;
+		if (!plan.events || plan.freeKeys !== undefined || !health.isCalm || !isOrdinary(world)) return;
 		const begins = sensors.flatMap((sensor) => sensor.begins);
 		if (plan.level < OPERATIONS_LEVEL && countOf(begins) > 4) return;
 		// Alarms that begin at nearly the same time may be listed in any order.
@@ -137,7 +168,7 @@ const NEWEST_EVENTS: SitePromise = {
 			return (plan.alarms?.areOfHolder ? countOf(later) : later.length) < 4;
 		};
 		for (const { occurrences, subject } of sensors) {
-			const owed = occurrences.filter((one) => one.isShared && !one.mayHaveWaited && isNewest(one));
+			const owed = occurrences.filter((one) => one.isShared && !one.mayLackEvent && isNewest(one));
 			for (const [at, { begin }] of owed.entries())
 				if (
 					listedAlarms.filter((one) => one.subject === subject && one.sinceMs >= begin.atMs).length <
@@ -154,7 +185,7 @@ const ALL_IS_WELL: SitePromise = {
 	everyMs: SECOND,
 	check(world, boards, judge) {
 		const { health, nowMs, phone, plan } = world;
-		if (!isAllWell(world, boards) || (plan.old && !isQuiet(world))) return;
+		if (!isAllWell(world, boards)) return;
 		for (const board of plan.hasContact ? health.working : [])
 			if (board.pin(PINS.contact) === 0) judge.allow(PATIENCE_MS, `the contact of board ${board.id} is open`);
 		if (plan.hasAlerts && nowMs > phone.alive.atMs + 5 * MINUTE) judge.allow(PATIENCE_MS, "no sign of life comes");
@@ -162,11 +193,10 @@ const ALL_IS_WELL: SitePromise = {
 };
 
 const FEW_POSTS: SitePromise = {
-	sentence: "A server that answers gets at most 250 posts a day, and at most half of them in one hour.",
-	everyMs: SECOND,
-	check({ losses, nowMs, phone }, _, judge) {
-		if (phone.answered > (POSTS_A_DAY / 2) * (1 + losses + Math.max(0, nowMs - HOUR) / (23 * HOUR)))
-			judge.fail(`there are ${phone.answered} posts`);
+	sentence: "While a site has a majority and the server answers, it stays below 250 posts a day.",
+	check({ health, phone, posted }, _, judge) {
+		if (health.hasMajority && phone.answers) phone.counted += posted.filter(({ state }) => state !== "alive").length;
+		if (phone.counted >= POSTS_A_DAY) judge.fail(`there are ${phone.counted} posts`);
 	},
 };
 
@@ -183,4 +213,14 @@ const ONE_ACT: SitePromise = {
 	},
 };
 
-export const OWNERS_PROMISES = [NEWS, REMINDERS, SEEN, LAST_WORD, NEWEST_EVENTS, ALL_IS_WELL, FEW_POSTS, ONE_ACT];
+export const OWNERS_PROMISES = [
+	NEWS,
+	REMINDERS,
+	SEEN,
+	LAST_WORD,
+	NEWEST_EVENTS,
+	ALL_IS_WELL,
+	FEW_POSTS,
+	ONE_ACT,
+	NO_FALSE_COMFORT,
+];

@@ -7,27 +7,25 @@ import type { ServerFault } from "./timetable";
 /** As at ntfy.sh. No run lasts longer than a day. */
 export const POSTS_A_DAY = 250;
 
-/** @returns what a problem is about: "room03", "NO_ANSWER 2" or "JOB_FAILS 1". A long name may be shortened */
+/** @returns what a problem is about: "room3", "NO_ANSWER 2" or "JOB_FAILS 1 pump". A long name may be shortened */
 export function subjectOf({ board, code, name = "" }: Pick<Post, "board" | "code" | "name">): string {
-	return code === "ALARM" ? name.split(" ")[0] : `${code} ${board}`;
+	if (code === "ALARM") return name.split(" ")[0];
+	return code?.startsWith("JOB_") ? `${code} ${board} ${name}` : `${code} ${board}`;
 }
 
 export interface Message extends Post {
 	readonly subject: string;
 	readonly atMs: number;
 	readonly sender: number;
+	/** True if the sender runs the last release. */
+	readonly isOfOld: boolean;
 }
 
 export class Phone {
 	/** The posts about problems that the server has taken. */
 	readonly messages: Message[] = [];
-	/** How many of them it has answered. */
-	answered = 0;
-	/** The tries that it has left without an answer. */
-	unanswered = 0;
-	/** The answered posts as the manual counts them: one that the store cannot record counts for each board. */
+	/** How many of them it has answered while the site had a majority. */
 	counted = 0;
-	isRecorded = true;
 	/** The last sign of life. */
 	alive = { atMs: 0, sender: 0 };
 	/** While true, the server does what the plan says with half of the posts. */
@@ -58,17 +56,13 @@ export class Phone {
 		return this.answers || [...this.faults][0] === "delivers without answering";
 	}
 
-	/** True if the owner has heard of this problem on any board. */
-	knows(subject: string): boolean {
-		return [...this.words.keys()].some((known) => known.split(" ")[0] === subject.split(" ")[0]);
-	}
-
 	says(subject: string): boolean {
 		return Boolean(this.words.get(subject)?.size);
 	}
 
-	loseLedger(): void {
-		for (const subject of this.words.keys()) this.forgotten.add(subject);
+	/** A new cluster knows only of the posts before that time. */
+	loseLedger(keptMs: number): void {
+		for (const { atMs, subject } of this.messages) if (atMs >= keptMs) this.forgotten.add(subject);
 	}
 
 	/** A full store records no post, so a board that leaves takes its own with it. */
@@ -85,24 +79,22 @@ export class Phone {
 		const isAnswered = habit !== "times out" && habit !== "delivers without answering";
 		if (habit === "refuses") return 503;
 		if (!isAlive && this.messages.length >= POSTS_A_DAY) return 429;
-		if (!isAlive && !isAnswered) this.unanswered++;
 		if (habit === "times out") return 504;
 		if (isAlive) this.alive = message;
-		else this.#read(message, isAnswered);
+		else this.#read(message);
+		this.onMessage(message);
 		return isAnswered ? 200 : NO_STATUS;
 	}
 
-	#read(post: Message, isAnswered: boolean): void {
+	#read(post: Message): void {
 		const boards = this.words.get(post.subject) ?? new Set();
 		this.words.set(post.subject, boards);
 		this.messages.push(post);
-		this.answered += Number(isAnswered);
-		if (isAnswered) this.counted += this.isRecorded ? 1 : this.#plan.boards;
+		if (post.state === "begun") this.forgotten.delete(post.subject);
 		// Below level 6, the owner must keep an account for each board.
 		if (this.#plan.causes.includes("alarm that moves")) boards.clear();
 		boards.delete(post.board);
 		if (post.state === "begun") boards.add(post.board);
 		else if (post.message.includes("still stands") && this.#plan.causes.includes("alarm that moves")) boards.add(0);
-		this.onMessage(post);
 	}
 }

@@ -3,6 +3,7 @@ import { HIGHEST_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../core/level";
 import type { Age } from "../old-flash";
 import { LAST_RELEASE } from "../release/released";
 import { Dice } from "./dice";
+import { EPISODES } from "./episodes";
 import { drawNight, type Night } from "./timetable";
 
 /** The situations for which a level below 6 promises nothing. A site without one avoids it, or expects less in it. */
@@ -57,15 +58,23 @@ const ROUTINES = [
 export type ProcedureName = (typeof ROUTINES)[number] | "removal" | "update" | "higher level";
 type Step = FaultName | ProcedureName;
 
+function idsOf(dice: Dice, boards: number): number[] {
+	return dice.shuffle(Array.from({ length: boards }, (_, at) => at + 1));
+}
+
+/** @returns the boards that run the last release */
+function drawOld(dice: Dice, boards: number) {
+	return { commit: LAST_RELEASE.commit, ids: idsOf(dice, boards).slice(dice.between(1, boards - 1)) };
+}
+
 function drawSite(dice: Dice, isLong: boolean) {
 	// Large sites take much longer to simulate.
 	const boards: number = dice.chance(isLong ? 900 : 500) ? 3 : dice.pick(3, 4, 4, 5, 5, 5, 6, 7);
-	const ids = dice.shuffle(Array.from({ length: boards }, (_, at) => at + 1));
-	const old = dice.maybe(150, { commit: LAST_RELEASE.commit, ids: ids.slice(dice.between(1, boards - 1)) });
+	const old = dice.maybe(150, drawOld(dice, boards));
 	return {
 		boards,
 		old,
-		level: dice.maybe(100, dice.between(3, PROBLEMS_LEVEL)) ?? (old ? SITE_LEVEL : HIGHEST_LEVEL),
+		level: dice.maybe(100, dice.between(3, PROBLEMS_LEVEL)) ?? (old ? LAST_RELEASE.level : HIGHEST_LEVEL),
 		spareChannel: dice.maybe(150, dice.pick(1, 6, 11)),
 		freeKeys: dice.maybe(100, dice.below(6)),
 	};
@@ -206,9 +215,9 @@ function drawLarge(dice: Dice, bitsMax: number): number {
 	return Math.min(number, 2 ** 48 - 2 ** 20);
 }
 
-function drawAge(dice: Dice, { old }: Plan, hasOperator: boolean): Age {
-	// Release 0.6.0 fails with large numbers, and a restore refuses those of the last sixteenth.
-	const index = drawLarge(dice, old ? 30 : hasOperator ? 47 : 48);
+function drawAge(dice: Dice, hasOperator: boolean): Age {
+	// A restore refuses the numbers of the last sixteenth.
+	const index = drawLarge(dice, hasOperator ? 47 : 48);
 	return { index, revision: Math.min(index, dice.pick(index, drawLarge(dice, 48))) };
 }
 
@@ -231,18 +240,32 @@ function drawMesh(dice: Dice, boards: number): Plan["mesh"] {
 	return dice.maybe(600, { board: dice.between(1, boards), channel: dice.pick(1, 11) });
 }
 
-/** Draws a small site that tells its owner all that it can, and a bad night for it. */
+/** One seed in so many draws a bad night, which gives the nights half of the simulated time. */
+export const NIGHT_EVERY = 12;
+
+/**
+ * Draws a small site that tells its owner all that it can, and a bad night for it. The episodes take turns, so ten nights
+ * in a row have each of them twice: once by itself, and once amid other troubles.
+ */
 export function drawNightPlan(seed: number, levelMax = HIGHEST_LEVEL): Plan {
 	const dice = new Dice(seed, "night");
+	const turn = Math.floor(seed / NIGHT_EVERY);
+	const episode = EPISODES[turn % EPISODES.length];
 	const boards = dice.chance(850) ? 3 : 5;
-	const level = Math.min(levelMax, dice.maybe(250, SITE_LEVEL) ?? HIGHEST_LEVEL);
+	const old = dice.maybe(150, drawOld(dice, boards));
+	const level = Math.min(levelMax, dice.maybe(200, SITE_LEVEL) ?? (old ? LAST_RELEASE.level : HIGHEST_LEVEL));
 	const causes = level < SITE_LEVEL ? [] : [...CAUSES];
-	const alarms = { ...drawAlarms(dice, causes), rooms: dice.between(1, 4), hasLongNames: false };
+	const alarms = {
+		...drawAlarms(dice, causes),
+		...{ rooms: dice.pick(...(episode.rooms ?? [1, 2, 3, 4])), hasLongNames: false },
+		...(episode.needsSiteAlarms && level >= SITE_LEVEL && { areOfHolder: false, site: { warmUpMs: 90_000 as const } }),
+	};
 	const copies = [1, ...Array(alarms.rooms).fill(alarms.site || alarms.areOfHolder ? 1 : boards)];
+	const ids = idsOf(dice, boards);
 	const spareChannel = dice.maybe(300, dice.pick(1, 6, 11));
 	return {
 		...drawPlan(seed, causes),
-		...{ alarms, boards, causes, level, spareChannel, old: undefined, server: "works", faults: [] },
+		...{ alarms, boards, causes, level, old, spareChannel, server: "works", faults: [] },
 		...{ hasAlerts: true, hasButton: true, hasContact: true, hasKey: true, hasPage: true },
 		...{ dividesBySetting: false, hasHeaters: false, hasNewRouter: false, hasReadings: false, isRestless: false },
 		queue: undefined,
@@ -250,12 +273,9 @@ export function drawNightPlan(seed: number, levelMax = HIGHEST_LEVEL): Plan {
 		chargers: dice.maybe(250, drawChargers(dice, boards, causes)),
 		remindMinutes: level < SITE_LEVEL ? undefined : dice.pick(2, 5, 5, 15),
 		mesh: spareChannel && drawMesh(dice, boards),
-		night: drawNight(dice, boards, copies),
+		night: drawNight(dice, ids, copies, episode.draw(dice, { ...alarms, ids }), turn % 2 === 1),
 	};
 }
-
-/** One seed in so many draws a bad night, which gives the nights half of the simulated time. */
-export const NIGHT_EVERY = 24;
 
 /** Draws a site of the sweep. Apart from the nights, a third of them are old, and about as many have an operator. */
 export function drawLife(seed: number): Plan {
@@ -266,7 +286,7 @@ export function drawLife(seed: number): Plan {
 	if (plan.alarms?.site?.warmUpMs && plan.alarms.rooms > 0) plan.faults.unshift("blackout in an alarm");
 	// Seven members leave no room for a witness or a successor.
 	const hasOperator = dice.chance(400) && plan.boards < 7 && !plan.faults.includes("recurring");
-	const age = dice.maybe(333, drawAge(dice, plan, hasOperator));
+	const age = dice.maybe(333, drawAge(dice, hasOperator));
 	if (plan.spareChannel && !hasOperator && !plan.hasNewRouter) plan.mesh = drawMesh(dice, plan.boards);
 	return { ...(hasOperator ? withOperator(dice, plan) : plan), age };
 }

@@ -29,7 +29,7 @@ async function remove(operator: Operator, board: Board): Promise<void> {
 	const { network } = operator.stage.boards;
 	network.members = network.members.filter((other) => other !== board);
 	await operator.balsa(["member", "remove", board.id], NO_MEMBER);
-	operator.world.phone.loseSender(board.id);
+	operator.world.loseBoard(board.id);
 }
 
 /** docs/esp32.md#add-or-replace-one-board */
@@ -135,12 +135,17 @@ const witness: Procedure = async (operator) => {
 };
 
 /** Switches off what is left of the old cluster, and lets `make` begin a new one with these boards. */
-async function newCluster(operator: Operator, boards: readonly Board[], make: () => Promise<string>): Promise<void> {
+async function newCluster(
+	operator: Operator,
+	boards: readonly Board[],
+	make: () => Promise<string>,
+	copiedMs = operator.world.nowMs,
+): Promise<void> {
 	const { computer, isUnlucky, stage, world } = operator;
 	const { network } = stage.boards;
 	stage.record("the cluster is lost");
 	for (const board of network.boards) board.cutPower();
-	world.loseData();
+	world.loseData(copiedMs);
 	// The end of a fault would give the old boards their power back.
 	operator.isUnlucky = false;
 	await onDesk(operator, stage.boards.all, async () => {
@@ -162,20 +167,26 @@ const restore: Procedure = async (operator) => {
 	const { dice, stage } = operator;
 	const { all, network } = stage.boards;
 	const backup = operator.path("cluster.balsa");
+	const copiedMs = operator.world.nowMs;
 	await operator.balsa(["backup", backup]);
 	await stage.pass(dice.below(40_000));
 	const areNew = dice.chance(500);
-	await newCluster(operator, all, async () => {
-		if (areNew) {
-			for (const board of all) operator.renew(board);
-			await operator.type(all, `wifi "${network.name}" "${network.password}"`);
-			await operator.awaitNetwork(all);
-		}
-		const peers = all.map(({ chip, id }) => `${id}=${network.subnet}.${chip.radio.host}:7000`).join();
-		const said = await operator.balsa(["restore", backup, "--data", operator.path("new"), "--peers", peers]);
-		for (const board of all) await operator.writeJournal(board, `new/${board.id}.flash`);
-		return said;
-	});
+	await newCluster(
+		operator,
+		all,
+		async () => {
+			if (areNew) {
+				for (const board of all) operator.renew(board);
+				await operator.type(all, `wifi "${network.name}" "${network.password}"`);
+				await operator.awaitNetwork(all);
+			}
+			const peers = all.map(({ chip, id }) => `${id}=${network.subnet}.${chip.radio.host}:7000`).join();
+			const said = await operator.balsa(["restore", backup, "--data", operator.path("new"), "--peers", peers]);
+			for (const board of all) await operator.writeJournal(board, `new/${board.id}.flash`);
+			return said;
+		},
+		copiedMs,
+	);
 };
 
 /** docs/recovery.md#with-a-computer */

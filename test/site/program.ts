@@ -5,6 +5,7 @@ import type { Cluster } from "../../core/application/cluster";
 import type * as Recipes from "../../core/application/recipes/all";
 import { FUSE_AMPERES, type Garage } from "./garage";
 import { plantedError } from "./health";
+import { ALARM_TEXT } from "./sensor";
 import { HEATERS_AMPERES, heaterAmperes, OLD_BOARD, PINS, SETTING, UNWIRED, type World } from "./world";
 
 export type Kit = typeof Recipes & {
@@ -64,7 +65,7 @@ const pumpWithAlarms: Feature = (kit, world, id) => {
 	return () => {
 		const judgesRooms = drive().token > 0 || !alarms?.areOfHolder;
 		for (const sensor of sensors) {
-			const text = sensor.isBad ? "look at it" : undefined;
+			const text = sensor.isBad ? ALARM_TEXT : undefined;
 			const { isSiteWide } = sensor;
 			const knows = sensor.board || (judgesRooms && (!sensor.isBad || world.nowMs >= warmMs));
 			if (isSiteWide) kit.alarm(kit.cluster, sensor.name, knows ? text : null, { site: true });

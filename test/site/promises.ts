@@ -56,9 +56,12 @@ const WITHIN_TOTAL: SitePromise = {
 	},
 };
 
-/** @param code of the problem for this kind of work @returns false if the owner must believe that it is being done */
-function isOwnerWarned({ browser, phone, plan }: World, boards: Boards, code: string): boolean {
-	const concernsWork = (subject: string) => subject.startsWith(code) || /^(WRITE|PROGRAM|NO)_/.test(subject);
+/** @param problem matches the subjects that name this work @returns false if the owner must believe that it is being done */
+function isOwnerWarned({ browser, health, phone, plan }: World, boards: Boards, problem: RegExp): boolean {
+	const concernsWork = (subject: string) =>
+		problem.test(subject) ||
+		(!health.isCalm && /^(NO_MAJORITY|PROGRAM_)/.test(subject)) ||
+		(plan.freeKeys !== undefined && /^(NO_SPACE|WRITE_REFUSED)/.test(subject));
 	if (plan.hasAlerts && [...phone.words.keys()].some((subject) => concernsWork(subject) && phone.says(subject)))
 		return true;
 	if (plan.hasPage) return browser.problems?.some(concernsWork) ?? false;
@@ -85,7 +88,7 @@ const WORK_GETS_DONE: SitePromise = {
 			const isGone = !health.hasMajority && !world.browser.problems && judge.lasted("an outage") > MINUTE;
 			if (
 				(health.isCalm || (plan.causes.includes("endless rest") && !isGone)) &&
-				!isOwnerWarned(world, boards, "JOB_FAILS")
+				!isOwnerWarned(world, boards, /^JOB_FA\w+ \d+ pump/)
 			)
 				judge.allow(10 * MINUTE + 3 * pump.restMs, "the owner does not learn that no pump runs");
 		}
@@ -96,7 +99,7 @@ const WORK_GETS_DONE: SitePromise = {
 			judge.allow(sump.afterMs + 2 * sump.restMs + 20 * SECOND, "no sump pump runs");
 		if (!isSteady || !health.isCalm) return;
 		const undone = orders.findIndex(({ isAccepted, isDone }) => isAccepted && !isDone);
-		if (undone >= 0 && !isOwnerWarned(world, boards, "ITEMS_SET_ASIDE"))
+		if (undone >= 0 && !isOwnerWarned(world, boards, /^ITEMS_SET_ASIDE/))
 			judge.allow(orders[undone].doses > 0 && plan.hasAlerts ? PATIENCE_MS : 2 * MINUTE, `dose ${undone} waits`);
 		if (garage?.hasRoomForAll)
 			for (const { id } of health.working)
@@ -120,7 +123,7 @@ const TRUE_WORDS: SitePromise = {
 			const mayBeMissed = isDeath && (isMajorityNew || countsAgain);
 			if (stands && plan.level >= PROBLEMS_LEVEL && judge.lasted(subject) > 45 * SECOND && content && !mayBeMissed)
 				judge.fail(`board ${content} shows that all is well, despite ${subject}`);
-			if (health.hasMajority && browser.problems?.includes(subject) === !stands && isListed(world, stands))
+			if (health.hasMajority && browser.problems?.includes(subject) === !stands && isListed(world, subject, stands))
 				judge.allow(isDeath && countsAgain ? Infinity : 45 * SECOND, `the page is wrong about ${subject}`);
 		}
 	},
@@ -128,7 +131,7 @@ const TRUE_WORDS: SitePromise = {
 
 const PAGE_WORKS: SitePromise = {
 	sentence:
-		"While a majority has power and Wi-Fi, the page answers within 30 s, and a change reaches each board within a minute. Hangs, a full heap and a full store are excepted. A crashed program may need its next try, after five minutes, if its board or that of the page runs the last release.",
+		"While a majority has power and Wi-Fi, the page answers within 30 s, and a change reaches each board within a minute. Hangs, a full heap and a full store are excepted.",
 	check({ browser, displays, health, plan }, _, judge) {
 		if (!browser.isOpen || !health.hasMajority || plan.freeKeys !== undefined) return;
 		const { problems, shown, wish } = browser;
@@ -137,20 +140,15 @@ const PAGE_WORKS: SitePromise = {
 		const isFatal = plan.dividesBySetting && wish === "0";
 		const lacksWish = (id: number) => displays.get(id) !== wish && !(isFatal && !displays.has(id));
 		if (wish === undefined) return;
-		const lacking = health.reachable.filter(({ id }) => lacksWish(id));
-		if (
-			shown !== wish ||
-			lacking.some(({ id, sources }) => !((sources || browser.isUnmarked) && health.crashed.has(id)))
-		)
+		if (shown !== wish || health.reachable.some(({ id }) => lacksWish(id)))
 			judge.allow(MINUTE, `the setting ${wish} does not arrive`);
-		else if (lacking.length > 0) judge.allow(PATIENCE_MS, `the setting ${wish} does not arrive beside an old board`);
 	},
 };
 
 const BOUNDS: SitePromise = {
 	sentence:
-		"When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site, a record, a further control or the total of a further phase one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage. After a restore or a recovery, the count of doses may begin again.",
-	check({ garage, health, idleWrites, keys, losses, nowMs, orders, phone, plan, workMs }, _, judge) {
+		"When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site, a record, a further control or the total of a further phase one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage. After a restore or a recovery, the count of an earlier dose may begin again.",
+	check({ garage, health, idleWrites, keys, nowMs, orders, phone, plan, workMs }, _, judge) {
 		if (idleWrites > 10 * plan.boards + (plan.boards * (nowMs - workMs)) / (10 * SECOND))
 			judge.fail(`the boards have written ${idleWrites} times without a reason`);
 		const jobs = [plan.pump, plan.sump, plan.hasHeaters, garage].filter(Boolean).length;
@@ -167,7 +165,7 @@ const BOUNDS: SitePromise = {
 		if (keys > plan.boards * (jobs + 2) + 3 * undone + singles + (plan.events ? 4 : 0) + 6)
 			judge.fail(`the store has ${keys} keys`);
 		const repeats = plan.queue?.countOutages ? 0 : health.dropouts;
-		for (const [at, { doses, jams }] of orders.entries())
+		for (const [at, { doses, jams, losses }] of orders.entries())
 			if (doses > (1 + losses) * Math.min((plan.queue?.tries ?? 0) + repeats, jams ? Infinity : 1 + health.dropouts))
 				judge.fail(`dose ${at} is given ${doses} times`);
 	},

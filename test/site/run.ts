@@ -1,6 +1,7 @@
 /** Runs one site on the boards of `balsa/testing`, and checks its promises at every step. */
 import { SITE_LEVEL } from "../../core/level";
 import { PROFILE_A } from "../../core/limits";
+import { RESET_POWER_ON } from "../../core/text/resets";
 import { initialConfiguration, parseIdentity } from "../../firmware/board/identity";
 import { parseKey } from "../../firmware/board/key";
 import { Settings } from "../../firmware/board/settings";
@@ -9,7 +10,6 @@ import { Boards, type BoardsOptions, type Programs, programsOf } from "../../hos
 import { seconds } from "../../host/testing/faults/duration";
 import { messageOf, Stage } from "../../host/testing/faults/stage";
 import { type Age, formatOld } from "../old-flash";
-import { checkOut } from "../release/builds";
 import { Dice } from "./dice";
 import { FAULTS } from "./faults";
 import { Broken, Judge } from "./judge";
@@ -27,7 +27,7 @@ import { World } from "./world";
 
 const TIMELINE_LINES = 40;
 /** Longer than any promise allows. */
-const SETTLING_MS_MAX = 1_800_000;
+const SETTLING_MS_MAX = 2_400_000;
 
 export interface RunOptions {
 	readonly log?: ((line: string) => void) | undefined;
@@ -100,7 +100,7 @@ function optionsOf(
 		},
 		expectedErrors: /on purpose/,
 		wire(board: Board) {
-			board.sources = old?.ids.includes(board.id) ? checkOut(old.commit) : sources;
+			board.sources = old?.ids.includes(board.id) ? world.oldSources : sources;
 			board.chip.config["clusterLevel"] = String(level);
 			if (age) makeOld(board, age);
 		},
@@ -116,16 +116,23 @@ function optionsOf(
 	};
 }
 
-/** Lets the world's events and the posts appear in the timeline. */
+/** Tells the world of each boot and each post, and lets its events appear in the timeline. */
 function connect(world: World, stage: Stage): void {
 	world.onEvent = (text) => stage.record(text);
 	stage.boards.hooks.onWarning = () => {};
-	for (const { chip, id } of stage.boards.all)
+	for (const board of stage.boards.all) {
+		const { chip, id } = board;
+		const boot = chip.boot.bind(chip);
+		chip.boot = (reason = RESET_POWER_ON) => {
+			world.health.noteBoot(id, reason);
+			boot(reason);
+		};
 		chip.server.answer = (post, url) => {
-			const outcome = world.takePost(post, url, id);
+			const outcome = world.takePost(post, url, board);
 			stage.record(`  board ${id} posts "${post.message}"${outcome === 200 ? "" : ", and gets no good answer"}`);
 			return outcome;
 		};
+	}
 }
 
 async function install(operator: Operator): Promise<void> {

@@ -1,15 +1,22 @@
 /** The cause of an alarm, its occurrences, and who knows of them. */
-import type { Post } from "../../core/application/alerts/post";
 import { PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
 import type { Health } from "./health";
+import type { Message } from "./phone";
 import type { Plan } from "./plan";
 
+export const ALARM_TEXT = "look at it";
+/** An alarm chatters if it begins more often in a day. */
+export const BEGINS_A_DAY = 10;
 /** An alarm that returns sooner may count as the same occurrence. */
 const GAP_MS = 120_000;
-/** A board knows an alarm that it has raised for so long. */
-const KNOWN_MS = 5000;
-/** By then, a majority knows it too. */
+/** The manual lets a board miss a plain alarm of less than a second. It misses no alarm of the site. */
+const KNOWN_MS = 1500;
+/** A board has noted its post on its flash by then. */
+const NOTED_MS = 2000;
+/** With more alarms, the boards may shorten the texts that they pass on. */
+const ROOMS_WITH_TEXTS = 4;
+/** By then, a majority knows an alarm too. */
 const SHARED_MS = 20_000;
 /** Two ticks of the program. */
 const RECENT_MS = 500;
@@ -30,6 +37,8 @@ interface Begin {
 
 export class Occurrence {
 	readonly begin: Begin;
+	/** True if its alarm chattered when it began. */
+	readonly isChatter: boolean;
 	/** The boards that know it. A restart makes a board forget. */
 	readonly knowers = new Set<number>();
 	isShared = false;
@@ -38,15 +47,18 @@ export class Occurrence {
 	isReminded = false;
 	/** True if a post about it may have been lost. */
 	needsRetry = false;
-	/** True if its event may have had to wait for room, which the manual allows below level 7. */
-	mayHaveWaited = false;
+	/** True if more alarms have been active with it than a board lists. */
+	isCrowded = false;
+	/** True if its event may have had to wait for room below level 7, or was lost in a restore or a recovery. */
+	mayLackEvent = false;
 	/** True once the owner has tapped "Seen", whatever the page has answered. */
 	isTapped = false;
 	/** By board whose alarm the page showed, or 0 for the site: when it confirmed that, unless there has been news since. */
 	readonly seenMs = new Map<number, number>();
 
-	constructor(begin: Begin) {
+	constructor(begin: Begin, isChatter: boolean) {
 		this.begin = begin;
+		this.isChatter = isChatter;
 	}
 }
 
@@ -60,6 +72,8 @@ export class Sensor {
 	readonly begins: Begin[] = [];
 	/** By id of each board whose program raises it now. */
 	readonly raisers = new Map<number, { readonly firstMs: number; lastMs: number }>();
+	/** The boards that have posted it as an alarm of the site since its cause came. */
+	readonly posters = new Set<number>();
 	current: Occurrence | undefined;
 	isBad = false;
 	/** True while a board of a working majority raises it. */
@@ -71,6 +85,8 @@ export class Sensor {
 	/** When the last post came that was no reminder. */
 	newsMs = Infinity;
 	#begin: Begin | undefined;
+	/** Its last post, until the sender has noted that. */
+	#post: Message | undefined;
 	#clearedMs = 0;
 	/** The last times at which a working majority was not raising it, and not clearing it. */
 	#unraisedMs = 0;
@@ -83,16 +99,38 @@ export class Sensor {
 		this.board = board;
 	}
 
+	get chatters(): boolean {
+		return this.begins.length > BEGINS_A_DAY;
+	}
+
+	loseData(): void {
+		this.isShared = false;
+		this.posters.clear();
+		for (const one of this.occurrences) one.mayLackEvent = true;
+	}
+
 	/** A program judges the sensor, and tells `alarm`. */
-	read(id: number, { health, nowMs }: Site): void {
+	read(id: number, { health, nowMs, plan }: Site): void {
 		if (!this.isBad) {
 			if (health.works(id)) this.#clearedMs = nowMs;
 			return;
 		}
 		if (!this.#begin) this.begins.push((this.#begin = { atMs: nowMs, boards: new Set() }));
-		if (!this.current) this.occurrences.push((this.current = new Occurrence(this.#begin)));
+		if (!this.current) this.occurrences.push((this.current = new Occurrence(this.#begin, this.chatters)));
 		this.#begin.boards.add(this.isSiteWide ? 0 : id);
 		this.raisers.set(id, { firstMs: this.raisers.get(id)?.firstMs ?? nowMs, lastMs: nowMs });
+		if (this.#isKept(plan)) this.current.knowers.add(id);
+	}
+
+	/** A site keeps 16 alarms, and further ones are plain. */
+	#isKept({ alarms }: Plan): boolean {
+		return this.isSiteWide && (alarms?.rooms ?? 0) <= 16;
+	}
+
+	#followPost(nowMs: number): void {
+		if (!this.isBad) this.posters.clear();
+		if (this.#post && !this.raisers.has(this.#post.sender)) this.#post = undefined;
+		if (this.#post && nowMs >= this.#post.atMs + NOTED_MS) this.posters.add(this.#post.sender);
 	}
 
 	step({ health, nowMs, plan }: Site, { all }: Boards): void {
@@ -106,6 +144,7 @@ export class Sensor {
 			else if (nowMs > firstMs + KNOWN_MS) current?.knowers.add(id);
 		for (const { knowers } of health.isWhole ? [] : this.occurrences)
 			for (const id of knowers) if (!health.isAwake(all[id - 1], nowMs)) knowers.delete(id);
+		this.#followPost(nowMs);
 		this.isRaised = health.isCalm && health.working.some(({ id }) => raisers.has(id));
 		if (!this.isBad) [this.isShared, this.#begin] = [false, undefined];
 		if (!this.isRaised) this.#unraisedMs = nowMs;
@@ -117,12 +156,15 @@ export class Sensor {
 			for (const { id } of health.working) if (health.workedMs(id) > SHARED_MS) current.knowers.add(id);
 	}
 
-	/** An end tells the owner of an occurrence only if no member raises it any more. */
-	hear({ reminder, state }: Post, { health, nowMs, remindMs }: Site): void {
+	/** An end tells the owner of an occurrence only if no member raises it any more, and only with the alarm's text. */
+	hear(post: Message, { health, nowMs, plan, remindMs }: Site, isAnswered: boolean): void {
+		const { isOfOld, message, reminder, state } = post;
 		const { current } = this;
 		const isOver = !health.members.some(({ id }) => this.raisers.has(id));
-		for (const one of this.occurrences)
+		const mayBeCut = isOfOld || plan.alarms?.hasLongNames || (plan.alarms?.rooms ?? 0) > ROOMS_WITH_TEXTS;
+		for (const one of mayBeCut || message.includes(ALARM_TEXT) ? this.occurrences : [])
 			if (state === "begun" || one !== current || isOver) one.heardMs = Math.min(one.heardMs, nowMs);
+		if (state === "begun" && isAnswered && !isOfOld && this.#isKept(plan)) this.#post = post;
 		if (!reminder) this.newsMs = nowMs;
 		if (!reminder) current?.seenMs.clear();
 		if (current && state === "begun" && (reminder || nowMs > current.heardMs + remindMs)) current.isReminded = true;

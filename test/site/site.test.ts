@@ -71,9 +71,6 @@ describe("the simulator of whole sites", function () {
 
 	it("expects no end of an alarm that only a removed board remembers", () => pass(drawLife(308454311)));
 
-	it("lets a crashed program back off if an old board has taken the owner's change (needs git)", () =>
-		pass(drawLife(208863662)));
-
 	it("takes the late end of a removed board's alarm, with its text, as news of it", () => pass(drawLife(955291091)));
 
 	it("keeps the URL of the alerts if the power fails just after a new key", () => pass(drawLife(955291395)));

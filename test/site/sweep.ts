@@ -8,10 +8,12 @@ type Figure = keyof Outcome["figures"];
 
 const PROGRESS_MS = 30_000;
 
-export function seedsFrom(first: number, count: number, step = 1): number[] {
+export function seedsFrom(first: number, count: number, isTaken = (_: number) => true): number[] {
 	if (![first, count].every((number) => Number.isSafeInteger(number) && number >= 0))
 		throw new RangeError("--seed and --seeds need whole numbers");
-	return Array.from({ length: count }, (_, at) => step * (Math.ceil(first / step) + at));
+	const seeds: number[] = [];
+	for (let seed = first; seeds.length < count; seed++) if (isTaken(seed)) seeds.push(seed);
+	return seeds;
 }
 
 async function inWorker(use: (run: typeof runSite) => Promise<void>): Promise<void> {

@@ -1,6 +1,7 @@
 /** What is really wrong at a site, by the model of its world. */
 import { OPERATIONS_LEVEL, PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
+import { HOUR_MS } from "../../host/testing/faults/duration";
 import type { World } from "./world";
 
 /** @returns by subject, whether a problem stands. What the boards cannot know is left out */
@@ -22,37 +23,38 @@ export function truthOf({ health, plan, sensors }: World, { network }: Boards): 
 	return truth;
 }
 
-/** A board lists only so many alarms, and counts the others. */
-export function listedAlarmsMax({ plan }: World): number {
-	return plan.alarms?.hasLongNames ? 6 : 15;
+/** True if more alarms are active than a board lists. It only counts the others. */
+export function isCrowded({ plan, sensors }: World): boolean {
+	return sensors.filter(({ isBad }) => isBad).length > (plan.alarms?.hasLongNames ? 6 : 15);
 }
 
-/** False if the manual lets the list of problems lag behind the truth. */
-export function isListed(world: World, stands: boolean): boolean {
-	const { sensors } = world;
-	if (stands) return sensors.filter(({ isBad }) => isBad).length <= listedAlarmsMax(world);
-	// A site ends 16 of its alarms at once, and then one in ten minutes.
-	return (
-		sensors.reduce((sum, { begins, isBad, isSiteWide }) => sum + (isSiteWide ? begins.length - +isBad : 0), 0) <= 16
-	);
+/**
+ * False if the manual lets the list of problems lag behind the truth. To spare the flash, alarms of the site end late
+ * once they have ended 16 times. The ends of a chattering alarm count only against itself.
+ */
+export function isListed(world: World, subject: string, stands: boolean): boolean {
+	if (stands) return !isCrowded(world);
+	const ofSite = world.sensors.filter(({ isSiteWide }) => isSiteWide);
+	if (!ofSite.some((sensor) => sensor.subject === subject)) return true;
+	const counted = ofSite.filter((sensor) => sensor.subject === subject || !sensor.chatters);
+	return counted.reduce((sum, { begins, isBad }) => sum + begins.length - +isBad, 0) <= 16;
 }
 
 /** True if nothing at the site needs a person. A failure of the program is listed for an hour. */
 export function isAllWell(world: World, boards: Boards): boolean {
-	const { garage, health, orders, phone, plan, sensors } = world;
+	const { garage, health, nowMs, orders, phone, plan, sensors } = world;
 	const truth = truthOf(world, boards);
 	return (
 		health.isWhole &&
-		!health.hasFailed &&
+		[...health.failedMs.values()].every((atMs) => nowMs > atMs + HOUR_MS) &&
 		!plan.isRestless &&
 		health.worn.size === 0 &&
 		plan.freeKeys === undefined &&
 		(plan.mesh === undefined || plan.level >= OPERATIONS_LEVEL) &&
 		boards.network.hasInternet &&
 		phone.answers &&
-		isListed(world, false) &&
-		sensors.every(({ subject }) => truth.get(subject) === false) &&
-		orders.length === 0 &&
+		sensors.every(({ subject }) => truth.get(subject) === false && isListed(world, subject, false)) &&
+		orders.every(({ isDone, isAccepted, doses }) => (isDone ? doses === 1 : !isAccepted && doses === 0)) &&
 		(garage?.hasRoomForAll ?? true)
 	);
 }

@@ -3,6 +3,7 @@ import type { Post } from "../../core/application/alerts/post";
 import type { State } from "../../core/application/page/protocol";
 import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
+import { checkOut } from "../release/builds";
 import { Browser } from "./browser";
 import { Dice } from "./dice";
 import { FUSE_AMPERES, Garage } from "./garage";
@@ -21,6 +22,8 @@ export const STEP_MS = 100;
 export const OLD_BOARD = 99;
 /** The alarm that this board raises, because its sensors are gone. */
 export const UNWIRED = "unwired";
+/** A post is in each copy of the store by then. */
+const RECORDING_MS = 10_000;
 const ORDERS_MAX = 12;
 
 export function heaterAmperes(seed: number, id: number): number {
@@ -35,6 +38,8 @@ interface Order {
 	isAccepted?: boolean;
 	isDone?: boolean;
 	doses: number;
+	/** How often the cluster has lost data since the order. */
+	losses: number;
 }
 
 function sensorsOf({ alarms }: Plan): Sensor[] {
@@ -92,6 +97,7 @@ export class World {
 	starts = 0;
 	peakAmperes = 0;
 	onEvent: (text: string) => void = () => {};
+	readonly oldSources: string | undefined;
 	readonly #events: Dice;
 	readonly #taps: Dice;
 	#programs = 0;
@@ -99,6 +105,7 @@ export class World {
 
 	constructor(plan: Plan) {
 		this.plan = plan;
+		this.oldSources = plan.old && checkOut(plan.old.commit);
 		this.dice = new Dice(plan.seed, "world");
 		this.#events = new Dice(plan.seed, "events");
 		this.phone = new Phone(plan, this.dice);
@@ -107,12 +114,17 @@ export class World {
 		this.#taps = new Dice(plan.seed, "taps");
 		this.phone.onMessage = (message) => {
 			this.posted.push(message);
-			this.sensors.find(({ subject }) => subject === message.subject)?.hear(message, this);
+			this.sensors.find(({ subject }) => subject === message.subject)?.hear(message, this, this.phone.answers);
 		};
 	}
 
 	get remindMs(): number {
 		return 60_000 * (this.plan.remindMinutes ?? Infinity);
+	}
+
+	/** True if the board runs the last release. */
+	isOld({ sources }: Board): boolean {
+		return sources !== undefined && sources === this.oldSources;
 	}
 
 	tapSeen(problems: State["problems"]): () => void {
@@ -152,22 +164,29 @@ export class World {
 	}
 
 	/** @returns the outcome for the board */
-	takePost(post: Post, url: string, sender: number): number {
+	takePost(post: Post, url: string, sender: Board): number {
 		const isAlive = post.state === "alive";
 		if (post.state === "trial" || (!isAlive && (this.phone.url ?? url) !== url)) return 200;
 		if (!isAlive) this.noteWork();
-		return this.phone.take({ ...post, subject: subjectOf(post), atMs: this.nowMs, sender });
+		const isOfOld = this.isOld(sender);
+		return this.phone.take({ ...post, subject: subjectOf(post), atMs: this.nowMs, sender: sender.id, isOfOld });
 	}
 
-	/** A restore or a recovery loses writes, and the link to the page. */
-	loseData(): void {
+	/** A board leaves the site for good, with what only its flash knows. */
+	loseBoard(id: number): void {
+		this.phone.loseSender(id);
+		for (const { posters } of this.sensors) posters.delete(id);
+	}
+
+	/** A restore or a recovery loses the link to the page, and the writes that its copy of the data lacks. */
+	loseData(copiedMs: number): void {
 		this.losses++;
 		this.browser.close();
-		this.phone.loseLedger();
-		for (const sensor of this.sensors) sensor.isShared = false;
+		this.phone.loseLedger(copiedMs - RECORDING_MS);
+		for (const sensor of this.sensors) sensor.loseData();
 		this.readings.finished.clear();
 		for (const meter of Object.values(this.hours)) meter.loseAll();
-		for (const order of this.orders) order.isAccepted = false;
+		for (const order of this.orders) [order.isAccepted, order.losses] = [false, order.losses + 1];
 		for (const phase of this.garage?.phases ?? []) phase.announce(FUSE_AMPERES);
 	}
 
@@ -187,7 +206,6 @@ export class World {
 		health.update(boards);
 		this.browser.step();
 		phone.misbehaves = this.isLively && this.plan.server !== "works";
-		phone.isRecorded = health.isWhole && this.plan.freeKeys === undefined;
 		if (!health.isCalm || health.working.length + health.dark.length < boards.network.members.length) this.noteWork();
 		this.#measure(boards);
 		if (this.isLively && this.nowMs % 1000 === 0) for (const text of this.#happenings()) this.note(text);
@@ -246,7 +264,7 @@ export class World {
 		if (every(40) && plan.hasPage) yield this.#set(dice.pick(0, 9, dice.below(10)) || Number(this.isOperated));
 		if (every(plan.isRestless ? 3 : 15) && garage) yield garage.change(dice);
 		if (every(20) && plan.queue && orders.length < ORDERS_MAX) {
-			orders.push({ board: dice.between(1, plan.boards), jams: dice.chance(150), doses: 0 });
+			orders.push({ board: dice.between(1, plan.boards), jams: dice.chance(150), doses: 0, losses: 0 });
 			yield `dose ${orders.length - 1} is ordered`;
 		}
 	}
