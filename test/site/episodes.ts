@@ -16,7 +16,7 @@ export function lasting(kind: Spell[0], targets: readonly number[], from: number
 
 export function recurring(dice: Dice, kind: Spell[0], target: number, from: number, times: number): Spell[] {
 	const seconds = kind === "alarm" ? dice.between(5, 25) : dice.between(25, 70);
-	const period = seconds + dice.between(50, kind === "alarm" ? 70 : 110);
+	const period = seconds + dice.between(55, kind === "alarm" ? 75 : 110);
 	return Array.from({ length: times }, (_, at) => lasting(kind, [target], from + at * period, seconds)).flat();
 }
 
@@ -33,7 +33,7 @@ function chatter(dice: Dice, { rooms }: Cast): Spell[] {
 	const doors = Array.from({ length: rooms - 1 }, (_, at) => recurring(dice, "alarm", at + 1, dice.below(60), 22));
 	const [rare, times] = [dice.pick(0, rooms), dice.pick(2, 3, 10)];
 	const floods = Array.from({ length: times }, (_, at) =>
-		lasting("alarm", [rare], 1800 - (times - at) * (times === 10 ? 175 : 300), dice.between(8, 40)),
+		lasting("alarm", [rare], 1800 - (times - at) * (times === 10 ? 175 : 450), dice.between(8, 40)),
 	);
 	return [...doors, ...floods].flat();
 }
@@ -77,8 +77,10 @@ export const EPISODES: readonly {
 	readonly draw: (dice: Dice, cast: Cast) => Spell[];
 	readonly rooms?: readonly number[];
 	readonly needsSiteAlarms?: true;
+	/** A reminder would hide that a begin is missing. */
+	readonly needsNoReminders?: true;
 }[] = [
-	{ draw: chatter, rooms: [2, 2, 2, 4, 4, 11] },
+	{ draw: chatter, rooms: [2, 2, 2, 4, 4, 11], needsNoReminders: true },
 	{ draw: loneSender },
 	{ draw: unstoredAlarm, needsSiteAlarms: true },
 	{ draw: seenAlarm },

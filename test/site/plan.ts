@@ -250,7 +250,7 @@ export const NIGHT_EVERY = 12;
 export function drawNightPlan(seed: number, levelMax = HIGHEST_LEVEL): Plan {
 	const dice = new Dice(seed, "night");
 	const turn = Math.floor(seed / NIGHT_EVERY);
-	const episode = EPISODES[turn % EPISODES.length];
+	const [episode, overlaps] = [EPISODES[turn % EPISODES.length], turn % 2 === 1];
 	const boards = dice.chance(850) ? 3 : 5;
 	const old = dice.maybe(150, drawOld(dice, boards));
 	const level = Math.min(levelMax, dice.maybe(200, SITE_LEVEL) ?? (old ? LAST_RELEASE.level : HIGHEST_LEVEL));
@@ -271,9 +271,9 @@ export function drawNightPlan(seed: number, levelMax = HIGHEST_LEVEL): Plan {
 		queue: undefined,
 		events: { hasClock: dice.chance(800) },
 		chargers: dice.maybe(250, drawChargers(dice, boards, causes)),
-		remindMinutes: level < SITE_LEVEL ? undefined : dice.pick(2, 5, 5, 15),
+		remindMinutes: level < SITE_LEVEL || (episode.needsNoReminders && !overlaps) ? undefined : dice.pick(2, 5, 5, 15),
 		mesh: spareChannel && drawMesh(dice, boards),
-		night: drawNight(dice, ids, copies, episode.draw(dice, { ...alarms, ids }), turn % 2 === 1),
+		night: drawNight(dice, ids, copies, episode.draw(dice, { ...alarms, ids }), overlaps),
 	};
 }
 
