@@ -9,7 +9,7 @@ const GAP_SECONDS = 150;
 
 /** @param level the highest of the earlier release @returns a night whose program uses only what that release has */
 export function drawCommonNight(seed: number, level: number): Plan {
-	const plan = { ...drawNightPlan(NIGHT_EVERY * seed, level), old: undefined };
+	const plan = { ...drawNightPlan(NIGHT_EVERY * seed, level), old: undefined, watchdogMs: undefined };
 	if (level >= SITE_LEVEL) return plan;
 	return { ...plan, chargers: undefined, events: undefined, hasButton: false, hasRecords: false };
 }

@@ -5,6 +5,7 @@ import type { Boards } from "../../host/testing/boards";
 import { HOUR_MS } from "../../host/testing/faults/duration";
 import { cutOff, KINDS, powerCut, ROUTER_OUTAGE, strike, TAKEOVER } from "../../host/testing/faults/kinds";
 import type { Stage } from "../../host/testing/faults/stage";
+import { DEFECTS } from "./defects";
 import type { Dice } from "./dice";
 import type { FaultName } from "./plan";
 import { PINS, STEP_MS, type World } from "./world";
@@ -162,6 +163,28 @@ const wear: SiteFault = async (stage, dice, world) => {
 	}
 };
 
+/** Some boards or all get a defect, which lasts until the site has coped with it, or has had its time for that. */
+const unfitBoards: SiteFault = async (stage, dice, world) => {
+	const { defects, plan } = world;
+	const able = (await victims(stage, dice, world)).filter((board) => !world.isOld(board));
+	const unfit = able.slice(0, dice.pick(1, plan.boards - 1, plan.boards));
+	const common = dice.maybe(500, dice.pick(...DEFECTS));
+	for (const { id } of unfit) {
+		defects.begin(id, common ?? dice.pick(...DEFECTS));
+		world.note(`board ${id}: ${defects.of(id)}`);
+		await stage.pass(dice.pick(0, dice.below(15_000)));
+	}
+	defects.awaitedMs = world.nowMs;
+	await stage.pass(600_000, () => world.nowMs > defects.awaitedMs + 50_000);
+	if (dice.chance(400)) await FAULTS[dice.pick("takeover", "blackout")](stage, dice, world);
+	stage.repair();
+	await stage.pass(dice.below(20_000));
+	world.note("the owner repairs the boards");
+	for (const board of unfit) defects.end(board);
+	defects.awaitedMs = world.nowMs;
+	await stage.pass(300_000, () => world.nowMs > defects.awaitedMs + 5000 && world.health.isWhole);
+};
+
 export const FAULTS: Readonly<Record<FaultName, SiteFault>> = {
 	ordinary: (stage, dice) => dice.pick(...KINDS)(stage, dice),
 	takeover: TAKEOVER,
@@ -169,6 +192,7 @@ export const FAULTS: Readonly<Record<FaultName, SiteFault>> = {
 	"sick minority": sickMinority,
 	"failing holder": failingHolder,
 	"late boot": lateBoot,
+	"unfit boards": unfitBoards,
 	bug,
 	recurring,
 	wear,

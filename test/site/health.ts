@@ -1,5 +1,5 @@
 /** What the faults have done to each board. The promises take their conditions from here. */
-import { RESET_POWER_ON } from "../../core/text/resets";
+import { RESET_POWER_ON, RESETS } from "../../core/text/resets";
 import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
 
@@ -42,11 +42,15 @@ export class Health {
 	readonly crashed = new Set<number>();
 	/** By id: when the program has last thrown or hung, unless the board has been switched on since. */
 	readonly failedMs = new Map<number, number>();
+	/** By id: when the board has got its power back. */
+	readonly poweredMs = new Map<number, number[]>();
 	/** By id: what the program runs into. */
 	readonly traps = new Map<number, (place: Place, timer: Delays) => void>();
 	readonly #boots = new Map<Board, number>();
 	/** By id: since when the board has worked. */
 	readonly #sinceMs: number[] = [];
+	/** By id: when the board was last reachable. */
+	readonly #reachableMs: number[] = [];
 	/** By id: where the board's log has ended when it last ran. */
 	readonly #lastIndexes: number[] = [];
 	#nowMs = 0;
@@ -64,6 +68,7 @@ export class Health {
 
 	noteBoot(id: number, reason: number): void {
 		if (reason === RESET_POWER_ON) this.failedMs.delete(id);
+		if (/power|brown/.test(RESETS[reason])) this.poweredMs.set(id, [...(this.poweredMs.get(id) ?? []), this.#nowMs]);
 	}
 
 	noteStart(id: number): void {
@@ -77,6 +82,11 @@ export class Health {
 	/** @returns for how long the board has worked without a break */
 	workedMs(id: number): number {
 		return this.works(id) ? this.#nowMs - this.#sinceMs[id] : 0;
+	}
+
+	/** True if the board has been reachable within that time. */
+	wasReachable(id: number, withinMs: number): boolean {
+		return this.#nowMs <= this.#reachableMs[id] + withinMs;
 	}
 
 	/** True if only other boards have been sick since that time. */
@@ -110,6 +120,7 @@ export class Health {
 		for (const { chip, id } of members)
 			if (chip.isOn && chip.busyUntilMs > nowMs + 10 * HANG_MS) this.failedMs.set(id, nowMs);
 		this.#nowMs = nowMs;
+		for (const { id } of reachable) this.#reachableMs[id] = nowMs;
 		for (const { id } of working) if (!this.works(id)) this.#sinceMs[id] = nowMs;
 		[this.members, this.reachable, this.working] = [members, reachable, working];
 		for (const board of members) this.#boots.set(board, board.boots);

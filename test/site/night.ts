@@ -36,6 +36,13 @@ function apply([kind, target]: Spell, isOn: boolean, { boards }: Stage, world: W
 			if (isOn) return health.traps.set(target, (place) => place === "timer" && health.crash(target));
 			// The owner restarts the board, whose program might be left out for five more minutes.
 			return health.traps.delete(target) && board.isOn && board.powerOn();
+		case "dead sensor":
+		case "stuck load":
+		case "ended loop":
+		case "hung loop":
+		case "brown-out":
+			if (!world.plan.watchdogMs || world.isOld(board)) return undefined;
+			return isOn ? world.defects.begin(target, kind) : world.defects.end(board);
 		default:
 			return toggle(phone.faults, kind, isOn);
 	}

@@ -98,12 +98,17 @@ const SEEN: SitePromise = {
 	},
 };
 
+/** True if the owner has never heard of this problem of Balsa's own, and the site has posts to spare for it. */
+export function isNewsOwed({ phone }: World, subject: string): boolean {
+	return !phone.words.has(subject) && phone.messages.length < POSTS_A_DAY / 6;
+}
+
 /** @returns how long the phone may be wrong about this subject; undefined if it is not judged */
 function wordPatienceMsOf(world: World, subject: string, stands: boolean): number | undefined {
 	const { health, phone, plan, sensors } = world;
 	const sensor = sensors.find((one) => one.subject === subject);
 	if (!isListed(world, subject, stands)) return undefined;
-	if (stands && (sensor ? !sensor.chatters : !phone.words.has(subject))) return PATIENCE_MS;
+	if (stands && (sensor ? !sensor.chatters : isNewsOwed(world, subject))) return PATIENCE_MS;
 	// Below level 5, no other board ends the alarms of a board that restarts.
 	if (!stands && (phone.forgotten.has(subject) || (health.dropouts > 0 && plan.level < PROBLEMS_LEVEL)))
 		return undefined;

@@ -38,6 +38,7 @@ export type FaultName =
 	| (typeof PASSING_FAULTS)[number]
 	| "ordinary"
 	| "blackout in an alarm"
+	| "unfit boards"
 	| "recurring"
 	| "renumbering"
 	| "death"
@@ -199,6 +200,8 @@ export function drawPlan(seed: number, allowed: readonly Cause[]) {
 		/** If true, an operator adopts the boards of a new cluster, and sets the URL of its alerts. */
 		hasOperator: false,
 		hasButton: false,
+		/** If it is set, the program watches its sensor, its loads and its loop. */
+		watchdogMs: undefined as number | undefined,
 		remindMinutes: causes.includes("dropped post") ? 4 : undefined,
 		/** The board that uses a second access point, and the channel of that. */
 		mesh: undefined as { readonly board: number; readonly channel: number } | undefined,
@@ -234,6 +237,13 @@ function withOperator(dice: Dice, plan: Plan): Plan {
 		? drawChargers(dice, plan.boards, plan.causes, [], ALL_SAFE)
 		: plan.chargers;
 	return { ...plan, chargers, level, faults, hasOperator: true, hasKey: true, hasNewRouter: false };
+}
+
+/** The defects come before the last fault, which may be for good. */
+function withDefects(dice: Dice, plan: Plan): Plan {
+	const faults = [...plan.faults];
+	faults.splice(dice.below(faults.length), 0, "unfit boards");
+	return { ...plan, faults, watchdogMs: dice.pick(2000, 10_000) };
 }
 
 function drawMesh(dice: Dice, boards: number): Plan["mesh"] {
@@ -272,6 +282,7 @@ export function drawNightPlan(seed: number, levelMax = HIGHEST_LEVEL): Plan {
 		events: { hasClock: dice.chance(800) },
 		chargers: dice.maybe(250, drawChargers(dice, boards, causes)),
 		remindMinutes: level < SITE_LEVEL || (episode.needsNoReminders && !overlaps) ? undefined : dice.pick(2, 5, 5, 15),
+		watchdogMs: dice.maybe(500, dice.pick(2000, 10_000)),
 		mesh: spareChannel && drawMesh(dice, boards),
 		night: drawNight(dice, ids, copies, episode.draw(dice, { ...alarms, ids }), overlaps),
 	};
@@ -288,5 +299,6 @@ export function drawLife(seed: number): Plan {
 	const hasOperator = dice.chance(400) && plan.boards < 7 && !plan.faults.includes("recurring");
 	const age = dice.maybe(333, drawAge(dice, hasOperator));
 	if (plan.spareChannel && !hasOperator && !plan.hasNewRouter) plan.mesh = drawMesh(dice, plan.boards);
-	return { ...(hasOperator ? withOperator(dice, plan) : plan), age };
+	const life = { ...(hasOperator ? withOperator(dice, plan) : plan), age };
+	return dice.chance(300) && !plan.isRestless ? withDefects(dice, life) : life;
 }

@@ -246,6 +246,7 @@ const PROCEDURES: Readonly<Record<ProcedureName, Procedure>> = {
 	/** docs/update.md#raising-the-level */
 	async "higher level"(operator) {
 		await operator.balsa(["member", "set", "--level", HIGHEST_LEVEL]);
+		operator.world.level = HIGHEST_LEVEL;
 	},
 };
 

@@ -6,7 +6,7 @@ import type * as Recipes from "../../core/application/recipes/all";
 import { FUSE_AMPERES, type Garage } from "./garage";
 import { plantedError } from "./health";
 import { ALARM_TEXT } from "./sensor";
-import { HEATERS_AMPERES, heaterAmperes, OLD_BOARD, PINS, SETTING, UNWIRED, type World } from "./world";
+import { HEATERS_AMPERES, heaterAmperes, NOTICE_MS, OLD_BOARD, PINS, SETTING, UNWIRED, type World } from "./world";
 
 export type Kit = typeof Recipes & {
 	readonly cluster: Cluster;
@@ -37,18 +37,47 @@ function callbacks({ Timer }: Kit, { health }: World, id: number) {
 	return { onStart: () => health.strike(id, "onStart", Timer), onStop: () => health.strike(id, "onStop", Timer) };
 }
 
+/** @returns what says in each tick whether the sensor is dead; undefined if the program or its firmware watches nothing */
+function watchSensor({ cluster, delay }: Kit, { defects, plan }: World): (() => string | undefined) | undefined {
+	const isBlind = plan.watchdogMs && delay?.(cluster, { onMs: NOTICE_MS, offMs: 5000 });
+	return isBlind ? () => (isBlind(defects.of(cluster.id) === "dead sensor") ? "no reading" : undefined) : undefined;
+}
+
+/** @returns what says in each tick whether the load has failed to start. That fault stays until the owner resets it */
+function watchLoad({ cluster, delay }: Kit, { defects }: World, name: string) {
+	const { id } = cluster;
+	const hasFailed = delay(cluster, { onMs: NOTICE_MS });
+	const latched = name === "pump" ? defects.latched : new Set<number>();
+	latched.delete(id);
+	return (isOn: boolean) => {
+		if (hasFailed(isOn && defects.of(id) === "stuck load")) latched.add(id);
+		if (defects.of(id) !== "stuck load") latched.delete(id);
+		return latched.has(id) ? "it does not start" : undefined;
+	};
+}
+
 /** A job whose output follows the need for water. */
-function pumping({ cluster, outputRecord }: Kit, world: World, name: "pump" | "sump", restMs: number, options: object) {
+function pumping(kit: Kit, world: World, name: "pump" | "sump", restMs: number, options: object) {
+	const { cluster, outputRecord } = kit;
+	const { defects, plan } = world;
+	const sensorFault = watchSensor(kit, world);
+	const loadFault = sensorFault && watchLoad(kit, world, name);
 	const record = world.plan.hasRecords && outputRecord(cluster, `${name}/record`);
-	const rest = { ...(restMs > 0 && { restMs }), ...(record && { record }) };
+	const rest = {
+		...(restMs > 0 && { restMs }),
+		...(record && { record }),
+		...(sensorFault && { watchdogMs: plan.watchdogMs as number }),
+	};
 	let job = cluster.lead(name, options);
 	let output = job.output(PINS[name], rest);
 	return () => {
 		if (record)
 			world.hours[name].shown.set(cluster.id, { state: record.state, hours: record.hours, starts: record.starts });
+		if (!defects.hasLoop(cluster.id)) return job;
+		if (sensorFault && loadFault) job.setFault(sensorFault() ?? loadFault(output.isOn));
 		// After a block, this comes before Balsa has had a turn.
 		if (restMs === 0 && world.plan.isRestless) output.write(0);
-		output.write(world.needsWater);
+		output.write(world.needsWater && defects.of(cluster.id) !== "dead sensor");
 		if (!world.hasWhim(10)) return job;
 		job.close();
 		job = cluster.lead(name, options);
@@ -82,8 +111,10 @@ const sump: Feature = (kit, world) => {
 };
 
 function sharing(kit: Kit, world: World, name: "heater" | "charger", options: Parameters<Kit["share"]>[2]) {
-	let mine: { close(): void } | undefined;
+	let mine: ReturnType<Kit["share"]> | undefined;
+	const sensorFault = watchSensor(kit, world);
 	return () => {
+		if (sensorFault) mine?.setFault(sensorFault());
 		if (mine && !world.hasWhim(25)) return;
 		mine?.close();
 		const asked = (mine = kit.share(kit.cluster, name, options));
@@ -118,6 +149,7 @@ const charger: Feature = (kit, world, id) => {
 	let mine: Recipes.FairShare | undefined;
 	let most = 0;
 	const further = furtherOptions(world, world.garage, id);
+	const sensorFault = watchSensor(kit, world);
 	const ask = () => {
 		const onAmount = (amperes: number) => {
 			if (world.hasWhim(10)) throw plantedError();
@@ -132,6 +164,8 @@ const charger: Feature = (kit, world, id) => {
 		else if (car.wanted === 0 && most > 0) mine?.close();
 		else if (car.wanted !== most) mine?.ask(car.wanted);
 		most = car.wanted;
+		const fault = sensorFault?.();
+		if (sensorFault && most > 0) mine?.setFault(fault);
 		if (car.hasClamp) mine?.confirm(car.clampAmperes);
 	};
 };

@@ -5,14 +5,14 @@
 import { OPERATIONS_LEVEL, PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
 import { TRUE_EVENTS } from "./events";
+import { countUnproven, FITNESS_PROMISES, takeoverMsOf } from "./fitness";
 import { FALLING_MS } from "./garage";
 import type { SitePromise } from "./judge";
 import { OWNERS_PROMISES, PATIENCE_MS } from "./owner";
-import { isListed, truthOf } from "./truth";
+import { isListed, mayBeWarning, truthOf } from "./truth";
 import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, UNWIRED, type World } from "./world";
 
 const [SECOND, MINUTE] = [1000, 60_000];
-const THREE_ELECTIONS = 7200;
 export const NO_PUMP = "no pump runs";
 
 const ONE_OUTPUT: SitePromise = {
@@ -76,26 +76,28 @@ const WORK_GETS_DONE: SitePromise = {
 		const { garage, health, needsWater, nowMs, orders, plan, whimMs } = world;
 		const { pump, sump } = plan;
 		const isSteady = plan.freeKeys === undefined && nowMs > whimMs + STEP_MS;
+		// The promises of fitness.ts take over while a board is unfit.
+		const areFit = countUnproven(world) === 0;
 		const lacks = (pin: number) => needsWater && boards.high(pin).length === 0;
 		const takeovers = judge.latch("sick recorder", plan.hasRecords && health.sick.size > 0, !lacks(PINS.pump)) ? 2 : 1;
 		const isRefused =
 			garage && health.hasFailed && boards.all.some(({ lines }) => lines.at(-1)?.includes("a lease waits for room"));
 		const fullMs = judge.latch("no room for a lease", Boolean(isRefused), !lacks(PINS.pump)) ? FALLING_MS : 0;
 		if (lacks(PINS.pump)) {
-			const takeoverMs = SECOND * Math.max(pump.seconds, 5) + THREE_ELECTIONS;
-			if (isSteady && health.isCalm) judge.allow(fullMs + takeovers * takeoverMs + 1.03 * pump.restMs, NO_PUMP);
+			if (isSteady && areFit && health.isCalm)
+				judge.allow(fullMs + takeovers * takeoverMsOf(world) + 1.03 * pump.restMs, NO_PUMP);
 			// In a long outage no post may get through, but the owner sees that the page is gone.
 			const isGone = !health.hasMajority && !world.browser.problems && judge.lasted("an outage") > MINUTE;
 			if (
 				(health.isCalm || (plan.causes.includes("endless rest") && !isGone)) &&
-				!isOwnerWarned(world, boards, /^JOB_FA\w+ \d+ pump/)
+				!isOwnerWarned(world, boards, /^(JOB_FA\w+ \d+ pump|RESTARTS)/)
 			)
 				judge.allow(10 * MINUTE + 3 * pump.restMs, "the owner does not learn that no pump runs");
 		}
 		const isAwake = boards.network.members.every(
 			(board) => health.isAwake(board, nowMs) && !health.crashed.has(board.id),
 		);
-		if (sump && isSteady && lacks(PINS.sump) && (health.isCalm || (isAwake && boards.network.ssid === "")))
+		if (sump && isSteady && areFit && lacks(PINS.sump) && (health.isCalm || (isAwake && boards.network.ssid === "")))
 			judge.allow(sump.afterMs + 2 * sump.restMs + 20 * SECOND, "no sump pump runs");
 		if (!isSteady || !health.isCalm) return;
 		const undone = orders.findIndex(({ isAccepted, isDone }) => isAccepted && !isDone);
@@ -103,7 +105,7 @@ const WORK_GETS_DONE: SitePromise = {
 			judge.allow(orders[undone].doses > 0 && plan.hasAlerts ? PATIENCE_MS : 2 * MINUTE, `dose ${undone} waits`);
 		if (garage?.hasRoomForAll)
 			for (const { id } of health.working)
-				if (garage.cars[id - 1].isWaiting) judge.allow(3 * MINUTE, `car ${id} waits`);
+				if (garage.cars[id - 1].isWaiting && !world.defects.of(id)) judge.allow(3 * MINUTE, `car ${id} waits`);
 	},
 };
 
@@ -121,7 +123,8 @@ const TRUE_WORDS: SitePromise = {
 		for (const [subject, stands] of truthOf(world, boards)) {
 			const isDeath = stands && subject.startsWith("NO_ANSWER");
 			const mayBeMissed = isDeath && (isMajorityNew || countsAgain);
-			if (stands && plan.level >= PROBLEMS_LEVEL && judge.lasted(subject) > 45 * SECOND && content && !mayBeMissed)
+			const isFault = stands && !mayBeWarning(world, subject);
+			if (isFault && plan.level >= PROBLEMS_LEVEL && judge.lasted(subject) > 45 * SECOND && content && !mayBeMissed)
 				judge.fail(`board ${content} shows that all is well, despite ${subject}`);
 			if (health.hasMajority && browser.problems?.includes(subject) === !stands && isListed(world, subject, stands))
 				judge.allow(isDeath && countsAgain ? Infinity : 45 * SECOND, `the page is wrong about ${subject}`);
@@ -198,4 +201,5 @@ export const PROMISES = [
 	TRUE_HOURS,
 	TRUE_EVENTS,
 	...OWNERS_PROMISES,
+	...FITNESS_PROMISES,
 ];

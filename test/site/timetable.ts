@@ -2,12 +2,13 @@
  * A bad night: an episode, and alarms and troubles that overlap. Its timetable is drawn in advance and does not depend
  * on the boards, so two firmwares can live through the same night.
  */
+import { DEFECTS, type Defect } from "./defects";
 import type { Dice } from "./dice";
 import { lasting, outageNear, recurring } from "./episodes";
 
 const SERVER_FAULTS = ["refuses", "times out", "delivers without answering"] as const;
 export type ServerFault = (typeof SERVER_FAULTS)[number];
-type BoardFault = "no power" | "cut off" | "out of range" | "bug" | "broken clamp";
+type BoardFault = "no power" | "cut off" | "out of range" | "bug" | "broken clamp" | Defect;
 type Kind = "alarm" | "tap" | "no router" | "no internet" | BoardFault | ServerFault;
 
 /** Times are seconds of the night. The target is a board's id, the index of a sensor, or 0. */
@@ -54,7 +55,11 @@ function drawTroubles(dice: Dice, seconds: number, ids: readonly number[], alarm
 	});
 	const outages = alarms.map(([, , , end]) => dice.maybe(300, outageNear(dice, end, dice.shuffle([...ids]))) ?? []);
 	const clamp = lasting("broken clamp", [dice.pick(...ids)], dice.below(seconds), dice.between(60, 900));
-	return [...troubles, ...outages, clamp].flat();
+	const defects = dice
+		.shuffle([...ids])
+		.slice(0, dice.between(1, ids.length))
+		.flatMap((id) => lasting(dice.pick(...DEFECTS), [id], dice.below(seconds >> 1), dice.between(120, 900)));
+	return [...troubles, ...outages, clamp, defects].flat();
 }
 
 /** @param overlaps false if the other alarms and the troubles wait for the end of the episode */

@@ -1,19 +1,45 @@
 /** What is really wrong at a site, by the model of its world. */
-import { OPERATIONS_LEVEL, PROBLEMS_LEVEL } from "../../core/level";
+import { FITNESS_LEVEL, OPERATIONS_LEVEL, PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
 import { HOUR_MS } from "../../host/testing/faults/duration";
 import type { World } from "./world";
 
+/** One or two power cuts are no problem. More of them may be one for an hour. */
+function mayListRestarts({ health, level, nowMs }: World, id: number): boolean {
+	const times = health.poweredMs.get(id) ?? [];
+	return level >= FITNESS_LEVEL && times.length > 2 && nowMs < times[times.length - 1] + 1.02 * HOUR_MS;
+}
+
+/** @returns the part of `truthOf` that is about unfit boards */
+export function* unfitnessOf(world: World): Generator<[subject: string, stands: boolean]> {
+	const { defects, health, level, plan } = world;
+	for (const { id } of health.members) {
+		const fault = `${level < FITNESS_LEVEL ? "JOB_FAILS" : "JOB_FAULT"} ${id} pump`;
+		if (defects.isEvident(id) && health.works(id)) yield [fault, true];
+		if (level < FITNESS_LEVEL) continue;
+		if (plan.watchdogMs && health.isWhole && defects.isProven(id)) yield [fault, false];
+		if (defects.keepsRestarting(id) && health.wasReachable(id, 10_000)) yield [`RESTARTS ${id}`, true];
+		else if (health.isWhole && !mayListRestarts(world, id)) yield [`RESTARTS ${id}`, false];
+	}
+}
+
+/** A board's fault at a job may be a mere warning while another board waits for that job. */
+export function mayBeWarning({ defects, health }: World, subject: string): boolean {
+	return subject.startsWith("JOB_FAULT") && health.members.some(({ id, isOn }) => isOn && !defects.isEvident(id));
+}
+
 /** @returns by subject, whether a problem stands. What the boards cannot know is left out */
-export function truthOf({ health, plan, sensors }: World, { network }: Boards): Map<string, boolean> {
-	const truth = new Map<string, boolean>();
+export function truthOf(world: World, { network }: Boards): Map<string, boolean> {
+	const { defects, health, plan, sensors } = world;
+	const truth = new Map(plan.level < PROBLEMS_LEVEL ? [] : unfitnessOf(world));
 	const hasRoom = plan.freeKeys === undefined;
+	const hasHolder = hasRoom && health.working.some(({ id }) => !plan.watchdogMs || defects.isProven(id));
 	for (const { holder, isBad, isSiteWide, isRaised, isShared, subject } of sensors) {
 		// A removed board may keep the job, and is silent. No member then says that the cause is gone.
 		const isHeard = holder === undefined || network.members.some(({ id }) => id === holder);
 		// Once it is stored, an alarm of the site stands until its cause is gone.
 		if (isRaised || (isShared && isSiteWide && hasRoom && sensors.length <= 16)) truth.set(subject, true);
-		else if (!isBad && isHeard && health.isWhole && (hasRoom || !plan.alarms?.areOfHolder)) truth.set(subject, false);
+		else if (!isBad && isHeard && health.isWhole && (hasHolder || !plan.alarms?.areOfHolder)) truth.set(subject, false);
 	}
 	if (plan.dividesBySetting)
 		for (const { id } of health.reachable) if (health.crashed.has(id)) truth.set(`PROGRAM_LEFT_OUT ${id}`, true);
@@ -42,11 +68,13 @@ export function isListed(world: World, subject: string, stands: boolean): boolea
 
 /** True if nothing at the site needs a person. A failure of the program is listed for an hour. */
 export function isAllWell(world: World, boards: Boards): boolean {
-	const { garage, health, nowMs, orders, phone, plan, sensors } = world;
+	const { defects, garage, health, nowMs, orders, phone, plan, sensors } = world;
 	const truth = truthOf(world, boards);
 	return (
 		health.isWhole &&
 		[...health.failedMs.values()].every((atMs) => nowMs > atMs + HOUR_MS) &&
+		defects.count === 0 &&
+		!health.members.some(({ id }) => mayListRestarts(world, id)) &&
 		!plan.isRestless &&
 		health.worn.size === 0 &&
 		plan.freeKeys === undefined &&

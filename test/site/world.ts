@@ -5,6 +5,7 @@ import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
 import { checkOut } from "../release/builds";
 import { Browser } from "./browser";
+import { Defects } from "./defects";
 import { Dice } from "./dice";
 import { FUSE_AMPERES, Garage } from "./garage";
 import { Health } from "./health";
@@ -18,6 +19,8 @@ export const PINS = Object.freeze({ pump: 4, sump: 5, heater: 6, charger: 7, con
 export const SETTING = "speed";
 export const HEATERS_AMPERES = 32;
 export const STEP_MS = 100;
+/** The program takes so long to be sure of a dead sensor, or of a load that does not start. */
+export const NOTICE_MS = 3000;
 /** The number of the board that keeps its power after its replacement. */
 export const OLD_BOARD = 99;
 /** The alarm that this board raises, because its sensors are gone. */
@@ -53,6 +56,7 @@ export class World {
 	readonly plan: Plan;
 	readonly dice: Dice;
 	readonly health = new Health();
+	readonly defects = new Defects();
 	readonly browser: Browser = new Browser(this);
 	readonly readings = new Readings();
 	readonly hours = { pump: new HourMeter(), sump: new HourMeter() };
@@ -63,6 +67,8 @@ export class World {
 	/** By id: the setting that a board's program shows on its display. */
 	readonly displays = new Map<number, string | undefined>();
 	nowMs = 0;
+	/** The cluster level, which an operator may raise. */
+	level: number;
 	needsWater = true;
 	/** False at the start and at the end of a run, where nothing new happens. */
 	isLively = false;
@@ -105,6 +111,7 @@ export class World {
 
 	constructor(plan: Plan) {
 		this.plan = plan;
+		this.level = plan.level;
 		this.oldSources = plan.old && checkOut(plan.old.commit);
 		this.dice = new Dice(plan.seed, "world");
 		this.#events = new Dice(plan.seed, "events");
@@ -203,6 +210,8 @@ export class World {
 	step(boards: Boards): void {
 		const { health, phone } = this;
 		this.follow(boards);
+		const starting = boards.all.filter((board) => board.pin(PINS.pump) || (this.plan.sump && board.pin(PINS.sump)));
+		for (const { id } of this.defects.step(boards.all, starting, this.nowMs)) this.note(`board ${id} browns out`);
 		health.update(boards);
 		this.browser.step();
 		phone.misbehaves = this.isLively && this.plan.server !== "works";
