@@ -1,6 +1,7 @@
 /** What makes a board that is alive unfit for its jobs. */
 import { RESETS } from "../../core/text/resets";
 import type { Board } from "../../host/testing/board";
+import type { Health } from "./health";
 
 export const DEFECTS = ["dead sensor", "stuck load", "ended loop", "hung loop", "brown-out"] as const;
 export type Defect = (typeof DEFECTS)[number];
@@ -56,7 +57,7 @@ export class Defects {
 		return (this.#brownOuts.get(id) ?? 0) >= BROWN_OUTS;
 	}
 
-	/** True if the board is fit, and has had the time to return to work. */
+	/** True if the board is fit, and its program has since run for long enough to return to work. */
 	isProven(id: number): boolean {
 		return this.#nowMs > (this.#unfitMs.get(id) ?? -Infinity) + RETURN_MS;
 	}
@@ -67,10 +68,14 @@ export class Defects {
 	}
 
 	/** @param starting the boards that drive a motor @returns those whose supply has sagged */
-	step(all: readonly Board[], starting: readonly Board[], nowMs: number): Board[] {
+	step(all: readonly Board[], starting: readonly Board[], health: Health, nowMs: number): Board[] {
 		this.#nowMs = nowMs;
-		for (const { chip, id } of all)
-			if (this.of(id) || (chip.isOn && chip.busyUntilMs > nowMs + HELD_UP_MS)) this.#unfitMs.set(id, nowMs);
+		for (const board of all) {
+			const { chip, id } = board;
+			const isHeldUp = chip.isOn && chip.busyUntilMs > nowMs + HELD_UP_MS;
+			const isInterrupted = !this.isProven(id) && (!health.isAwake(board, nowMs) || health.crashed.has(id));
+			if (this.of(id) || isHeldUp || isInterrupted) this.#unfitMs.set(id, nowMs);
+		}
 		const sagging = starting.filter(({ id }) => this.of(id) === "brown-out");
 		for (const { chip, id } of sagging) {
 			if (!this.keepsRestarting(id)) this.awaitedMs = nowMs;

@@ -1,6 +1,7 @@
 /** What a site promises about boards that are alive, but cannot do their job (defects.ts). */
 import type { Boards } from "../../host/testing/boards";
 import { RETURN_MS } from "./defects";
+import { FALLING_MS } from "./garage";
 import type { SitePromise } from "./judge";
 import { isNewsOwed, PATIENCE_MS } from "./owner";
 import { unfitnessOf } from "./truth";
@@ -26,7 +27,7 @@ function runs({ defects }: World, boards: Boards, pin: number): boolean {
 
 const FIT_BOARD_WORKS: SitePromise = {
 	sentence:
-		"While a majority works and one board is fit, wanted work runs. Each unfit board may cost a takeover, a rest, and the time that the program or the watchdog needs to notice. A repaired board is back within two minutes.",
+		"While a majority works and one board is fit, wanted work runs. Each unfit board may cost a takeover, a rest, and the time that the program or the watchdog needs to notice. A repaired board is back once its program has run for two minutes.",
 	check(world, boards, judge) {
 		const { defects, health, needsWater, nowMs, plan } = world;
 		const unproven = countUnproven(world);
@@ -48,7 +49,7 @@ const FIT_BOARD_WORKS: SitePromise = {
 
 const UNFIT_BOARD_STOPS: SitePromise = {
 	sentence:
-		"An output is off a second after its watchdog has expired or the program has set a fault, and stays off. That needs neither a majority nor another board.",
+		"An output is off a second after its watchdog has expired or the program has set a fault, and stays off. A charger first has 11 s to fall. That needs neither a majority nor another board.",
 	check({ defects, health, nowMs, plan }, { all }, judge) {
 		for (const board of defects.count > 0 ? all : []) {
 			const { id } = board;
@@ -59,7 +60,8 @@ const UNFIT_BOARD_STOPS: SitePromise = {
 			};
 			if (!defects.hasLoop(id)) check(plan.watchdogMs ?? 0, "pump", "sump");
 			else if (defects.latched.has(id)) check(0, "pump");
-			else if (defects.of(id) === "dead sensor" && health.isAwake(board, nowMs)) check(NOTICE_MS, "charger");
+			else if (defects.of(id) === "dead sensor" && health.isAwake(board, nowMs))
+				check(NOTICE_MS + FALLING_MS, "charger");
 		}
 	},
 };

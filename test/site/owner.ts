@@ -54,31 +54,28 @@ const NEWS: SitePromise = {
 };
 
 /**
- * A site that has used much of its day's posts may keep the rest for new alarms. Its other posts may then wait for longer
- * than a run lasts.
- * @returns how long a post may wait that is not the first about an occurrence; undefined if it is not judged
+ * After this many further posts (world.ts), a site may keep the rest of its day's posts for new alarms. Ends, reminders
+ * and chatter may then wait for longer than a run lasts, so they are not judged.
  */
-function patienceMsOf(world: World, isOfAlarm: boolean): number | undefined {
-	const { length } = world.phone.messages;
-	if (!isOfAlarm) return length < POSTS_A_DAY / 10 ? PATIENCE_MS : undefined;
-	if (isOrdinary(world)) return PATIENCE_MS;
-	return length < POSTS_A_DAY / 3 ? 30 * MINUTE : undefined;
-}
+const FURTHER_POSTS = 20;
+/** The same for the first post about each of Balsa's own problems. */
+const FURTHER_POSTS_FOR_NEWS = 36;
+/** For the last word on something that has come back again and again. */
+const REPEATS_PATIENCE_MS = 20 * MINUTE;
 
 const REMINDERS: SitePromise = {
 	sentence:
-		"An alarm that is active and unseen, and does not chatter, is repeated as remindMinutes says. That is at most six minutes late on an ordinary day, and otherwise 30 minutes while the site has used less than a third of its day's posts.",
+		"An alarm that is active and unseen, and does not chatter, is repeated as remindMinutes says, at most six minutes late. That holds for the site's first 20 further posts.",
 	everyMs: SECOND,
 	check(world, boards, judge) {
 		const { nowMs, phone, plan, remindMs, sensors } = world;
-		const patienceMs = patienceMsOf(world, true);
-		if (!phone.answers || !patienceMs || isCrowded(world)) return;
+		if (!phone.answers || world.furtherPosts >= FURTHER_POSTS || isCrowded(world)) return;
 		for (const { chatters, current, newsMs, raisers, subject } of sensors) {
 			if (!current || chatters || current.isReminded || current.isTapped || current.heardMs + remindMs === Infinity)
 				continue;
 			for (const { id } of tellersOf(current, boards).filter((board) => isPunctual(world, board))) {
 				const dueMs = Math.max(newsMs, raisers.get(id)?.firstMs ?? Infinity) + remindMs;
-				if (nowMs > dueMs) judge.allow(patienceMs, `board ${id} does not remind of ${subject}`);
+				if (nowMs > dueMs) judge.allow(PATIENCE_MS, `board ${id} does not remind of ${subject}`);
 				// If the server has dropped the first post, all depends on the reminder. So the run waits for it.
 				else if (plan.server === "drops" && dueMs < Infinity) judge.pendingMs = nowMs;
 			}
@@ -99,8 +96,8 @@ const SEEN: SitePromise = {
 };
 
 /** True if the owner has never heard of this problem of Balsa's own, and the site has posts to spare for it. */
-export function isNewsOwed({ phone }: World, subject: string): boolean {
-	return !phone.words.has(subject) && phone.messages.length < POSTS_A_DAY / 6;
+export function isNewsOwed({ furtherPosts, phone }: World, subject: string): boolean {
+	return !phone.words.has(subject) && furtherPosts < FURTHER_POSTS_FOR_NEWS;
 }
 
 /** @returns how long the phone may be wrong about this subject; undefined if it is not judged */
@@ -112,12 +109,14 @@ function wordPatienceMsOf(world: World, subject: string, stands: boolean): numbe
 	// Below level 5, no other board ends the alarms of a board that restarts.
 	if (!stands && (phone.forgotten.has(subject) || (health.dropouts > 0 && plan.level < PROBLEMS_LEVEL)))
 		return undefined;
-	return patienceMsOf(world, sensor !== undefined);
+	if (world.furtherPosts >= FURTHER_POSTS) return undefined;
+	const begins = phone.messages.filter((one) => one.subject === subject && one.state === "begun" && !one.reminder);
+	return (sensor ? sensor.chatters : begins.length + Number(stands) > 2) ? REPEATS_PATIENCE_MS : PATIENCE_MS;
 }
 
 const LAST_WORD: SitePromise = {
 	sentence:
-		"While the server answers, the last message about a problem becomes true. An end needs all boards. It takes six minutes for the begin of an alarm that does not chatter, for a new problem, and for each post about an alarm on an ordinary day. Other posts about alarms take 30 minutes while the site has used less than a third of its day's posts, and those about other problems six minutes below a tenth.",
+		"While the server answers, the last message about a problem becomes true within six minutes. An end needs all boards. A chattering alarm, or another problem from its third begin on, may take 20 minutes. The begin of an alarm that does not chatter has no further condition. That of a new problem is judged for the site's first 36 further posts, and the rest for 20.",
 	everyMs: SECOND,
 	check(world, boards, judge) {
 		const { health, phone, plan, sensors } = world;

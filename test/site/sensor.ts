@@ -156,17 +156,23 @@ export class Sensor {
 			for (const { id } of health.working) if (health.workedMs(id) > SHARED_MS) current.knowers.add(id);
 	}
 
-	/** An end tells the owner of an occurrence only if no member raises it any more, and only with the alarm's text. */
-	hear(post: Message, { health, nowMs, plan, remindMs }: Site, isAnswered: boolean): void {
+	/**
+	 * An end tells the owner of an occurrence only if no member raises it any more, and only with the alarm's text.
+	 * @returns true for the first post about an occurrence that is no chatter
+	 */
+	hear(post: Message, { health, nowMs, plan, remindMs }: Site, isAnswered: boolean): boolean {
 		const { isOfOld, message, reminder, state } = post;
 		const { current } = this;
 		const isOver = !health.members.some(({ id }) => this.raisers.has(id));
 		const mayBeCut = isOfOld || plan.alarms?.hasLongNames || (plan.alarms?.rooms ?? 0) > ROOMS_WITH_TEXTS;
-		for (const one of mayBeCut || message.includes(ALARM_TEXT) ? this.occurrences : [])
-			if (state === "begun" || one !== current || isOver) one.heardMs = Math.min(one.heardMs, nowMs);
+		const told = (mayBeCut || message.includes(ALARM_TEXT) ? this.occurrences : []).filter(
+			(one) => one.heardMs === Infinity && (state === "begun" || one !== current || isOver),
+		);
+		for (const one of told) one.heardMs = nowMs;
 		if (state === "begun" && isAnswered && !isOfOld && this.#isKept(plan)) this.#post = post;
 		if (!reminder) this.newsMs = nowMs;
 		if (!reminder) current?.seenMs.clear();
 		if (current && state === "begun" && (reminder || nowMs > current.heardMs + remindMs)) current.isReminded = true;
+		return told.some(({ isChatter }) => !isChatter);
 	}
 }

@@ -55,15 +55,16 @@ export function isCrowded({ plan, sensors }: World): boolean {
 }
 
 /**
- * False if the manual lets the list of problems lag behind the truth. To spare the flash, alarms of the site end late
- * once they have ended 16 times. The ends of a chattering alarm count only against itself.
+ * False if the manual lets the list of problems lag behind the truth. To spare the flash, a chattering alarm of the site may
+ * end late. With the last release, each alarm may once all of them have ended 16 times.
  */
 export function isListed(world: World, subject: string, stands: boolean): boolean {
 	if (stands) return !isCrowded(world);
 	const ofSite = world.sensors.filter(({ isSiteWide }) => isSiteWide);
-	if (!ofSite.some((sensor) => sensor.subject === subject)) return true;
-	const counted = ofSite.filter((sensor) => sensor.subject === subject || !sensor.chatters);
-	return counted.reduce((sum, { begins, isBad }) => sum + begins.length - +isBad, 0) <= 16;
+	const sensor = ofSite.find((one) => one.subject === subject);
+	const ends = ofSite.reduce((sum, { begins, isBad }) => sum + begins.length - +isBad, 0);
+	const areAllOld = world.health.working.every((board) => world.isOld(board));
+	return !sensor || ends <= 16 || !(sensor.chatters || areAllOld || ofSite.length > 16);
 }
 
 /** True if nothing at the site needs a person. A failure of the program is listed for an hour. */

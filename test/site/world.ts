@@ -84,6 +84,11 @@ export class World {
 	duskMs = 0;
 	/** The messages that the phone has got in this step. */
 	readonly posted: Message[] = [];
+	/**
+	 * The posts other than the first about an occurrence of an alarm that does not chatter. Without a majority or with a
+	 * full store, each board may send its own copy, so a post then counts for each board.
+	 */
+	furtherPosts = 0;
 	/** The begins of alarms in the list of events, each with the time since which the list has had it. */
 	listedAlarms: readonly { readonly subject: string; readonly sinceMs: number }[] = [];
 	/** True while active problems take about half of the list of events. */
@@ -121,7 +126,11 @@ export class World {
 		this.#taps = new Dice(plan.seed, "taps");
 		this.phone.onMessage = (message) => {
 			this.posted.push(message);
-			this.sensors.find(({ subject }) => subject === message.subject)?.hear(message, this, this.phone.answers);
+			const sensor = this.sensors.find(({ subject }) => subject === message.subject);
+			const isNews = sensor?.hear(message, this, this.phone.answers);
+			if (isNews || message.state === "alive" || !this.phone.answers) return;
+			const isShared = this.health.reachable.some(({ id }) => id === message.sender) && plan.freeKeys === undefined;
+			this.furtherPosts += isShared ? 1 : plan.boards;
 		};
 	}
 
@@ -211,7 +220,8 @@ export class World {
 		const { health, phone } = this;
 		this.follow(boards);
 		const starting = boards.all.filter((board) => board.pin(PINS.pump) || (this.plan.sump && board.pin(PINS.sump)));
-		for (const { id } of this.defects.step(boards.all, starting, this.nowMs)) this.note(`board ${id} browns out`);
+		for (const { id } of this.defects.step(boards.all, starting, health, this.nowMs))
+			this.note(`board ${id} browns out`);
 		health.update(boards);
 		this.browser.step();
 		phone.misbehaves = this.isLively && this.plan.server !== "works";
