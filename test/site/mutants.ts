@@ -6,10 +6,17 @@ import { ROOT } from "../../host/paths";
 import { applyEdits } from "../../scripts/verify/mutants/edit";
 import type { Edit } from "../../scripts/verify/mutants/mutant";
 import { readSources } from "../../scripts/verify/mutants/sources";
+import type { Defect } from "./defects";
+import { lasting } from "./episodes";
 import type { Plan } from "./plan";
 import type { Night, Spell } from "./timetable";
 
 const SMOKE: Spell = ["alarm", 0, 0, 999];
+const WATCHED = { watchdogMs: 2000 };
+
+function defective(defect: Defect, ...ids: number[]): Spell[] {
+	return lasting(defect, ids, 0, 999);
+}
 
 export const MUTANTS: readonly { readonly name: string; readonly seed: number; readonly edit: Edit }[] = [
 	{
@@ -132,7 +139,85 @@ export const NIGHT_MUTANTS: readonly {
 		night: {},
 		site: { night: undefined, faults: ["takeover", "takeover"] },
 	},
+	{
+		name: "a board with a fault keeps its job",
+		promise: 18,
+		edit: { in: "Fitness.look", find: "nowMs < this.returnsMs", replace: "false" },
+		night: { seconds: 120, spells: defective("stuck load", 1, 2) },
+		site: WATCHED,
+	},
+	{
+		name: "a repaired board stays away",
+		promise: 18,
+		edit: { in: "Fitness.bar", find: "nowMs + this.backoffMs", replace: "nowMs + 900_000" },
+		night: { spells: defective("dead sensor", 1, 2, 3) },
+		site: WATCHED,
+	},
+	{
+		name: "a watchdog takes a minute",
+		promise: 19,
+		edit: { in: "Outputs.open", find: "output.watchdogMs = watchdogMs", replace: "output.watchdogMs = 60_000" },
+		night: { spells: defective("ended loop", 1, 2, 3) },
+		site: WATCHED,
+	},
+	{
+		name: "a standby hides an unfit board",
+		promise: 20,
+		edit: { in: "Fitness.problem", find: "!this.isBarred", replace: "!this.isBarred || this.place.hasStandby" },
+		night: { seconds: 400, spells: defective("hung loop", 1) },
+		site: WATCHED,
+	},
+	{
+		name: "the fault of the last fit board is a mere warning",
+		promise: 4,
+		edit: { in: "Fitness.problem", find: "place.hasStandby", replace: "true" },
+		night: { seconds: 90, spells: defective("dead sensor", 1, 2, 3) },
+		site: WATCHED,
+	},
+	{
+		name: "brown-outs are not counted",
+		promise: 20,
+		edit: { in: "countRestart", find: "Number(before) || 0", replace: "0" },
+		night: { seconds: 700, spells: defective("brown-out", 1, 2, 3) },
+		site: WATCHED,
+	},
 ];
+
+/** Mistakes that any 120 seeds in a row must find, each with the turn of the night that shows it (plan.ts). */
+export const EPISODE_MUTANTS = [
+	{
+		name: "all alarms share one limit",
+		promise: 9,
+		turn: 0,
+		edit: { in: "isRare", find: "count <= MANY", replace: "false" },
+	},
+	{
+		name: "a board without a majority posts nothing",
+		promise: 9,
+		turn: 6,
+		edit: {
+			in: "Sender.beginNext",
+			find: "this.problemsUrl.isUnreadable",
+			replace: "this.problemsUrl.isUnreadable || this.lacksMajority",
+		},
+	},
+	{
+		name: "a restart forgets an alarm that no majority has stored",
+		promise: 17,
+		turn: 2,
+		edit: { in: "SiteAlarms.hold", find: "alarm === undefined", replace: "true" },
+	},
+	{
+		name: '"Seen" never ends',
+		promise: 9,
+		turn: 8,
+		edit: {
+			in: "Entry.close",
+			find: "this.state = UNCERTAIN",
+			replace: "this.state = this.state === SEEN ? SEEN : UNCERTAIN",
+		},
+	},
+] as const;
 
 /** @param use gets the root of a copy of the firmware's sources that has the mistake */
 export async function withMutant(edit: Edit, use: (sources: string) => Promise<void>): Promise<void> {
@@ -140,7 +225,8 @@ export async function withMutant(edit: Edit, use: (sources: string) => Promise<v
 	try {
 		for (const path of ["core", "firmware", "platform", "package.json", "tsconfig.json"])
 			cpSync(join(ROOT, path), join(root, path), { recursive: true });
-		for (const [path, text] of applyEdits([edit], readSources("core"))) writeFileSync(join(root, path), text);
+		for (const [path, text] of applyEdits([edit], readSources("core", "firmware")))
+			writeFileSync(join(root, path), text);
 		await use(root);
 	} finally {
 		rmSync(root, { recursive: true });

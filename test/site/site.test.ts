@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash";
 import { trySeeds } from "../cases";
 import { AIMS, scriptedNight } from "./aims";
-import { MUTANTS, NIGHT_MUTANTS, OPERATED_MUTANTS, withMutant } from "./mutants";
-import { drawLife, drawPlan, type Plan } from "./plan";
+import { EPISODE_MUTANTS, MUTANTS, NIGHT_MUTANTS, OPERATED_MUTANTS, withMutant } from "./mutants";
+import { drawLife, drawPlan, NIGHT_EVERY, type Plan } from "./plan";
 import { type RunOptions, runSite } from "./run";
 import type { Spell } from "./timetable";
 
@@ -46,6 +46,13 @@ describe("the simulator of whole sites", function () {
 		it(`notices in a night that ${name}`, () =>
 			withMutant(edit, async (sources) => {
 				const { failure } = await runSite(scriptedNight(night, site), { sources, endsAt: promise });
+				assert.ok(failure?.promises.includes(promise), failure?.report);
+			}));
+
+	for (const { edit, name, promise, turn } of EPISODE_MUTANTS)
+		it(`notices in a night of the sweep that ${name}`, () =>
+			withMutant(edit, async (sources) => {
+				const { failure } = await runSite(drawLife(NIGHT_EVERY * (10 + turn)), { sources, endsAt: promise });
 				assert.ok(failure?.promises.includes(promise), failure?.report);
 			}));
 
