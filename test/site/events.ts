@@ -49,13 +49,14 @@ class History {
 	#serial = 0;
 	#losses = 0;
 
-	constructor(boards: Boards) {
+	constructor(boards: Boards, world: World) {
 		this.#ids = boards.all.map(({ id }) => id);
 		for (const { chip, id } of boards.all) {
 			const boot = chip.boot.bind(chip);
 			const noteBoot = (reason: number) => {
 				this.#of(`restart ${id} ${RESETS[reason]}`).push({ firstMs: boards.nowMs, lastMs: boards.nowMs });
 				this.unlisted.add(id);
+				this.#recall(id, world);
 			};
 			chip.boot = (reason = RESET_POWER_ON) => {
 				noteBoot(reason);
@@ -63,6 +64,15 @@ class History {
 			};
 			noteBoot(RESET_POWER_ON);
 		}
+	}
+
+	/** A board cannot know what became of an alarm of the site that it could not store. So that stands again at its boot. */
+	#recall(id: number, { nowMs, plan, sensors }: World): void {
+		const downMs = this.#of(`${id} has power`).at(-1)?.lastMs ?? 0;
+		const wasApart = this.#held(`NO_ANSWER ${id} may stand`, downMs - NOTICE_MS, downMs - SLACK_MS);
+		for (const { isSiteWide, subject } of wasApart || plan.freeKeys !== undefined ? sensors : [])
+			if (isSiteWide && this.#held(`${id} lists ${subject}`, downMs - SLACK_MS, downMs))
+				this.note(`${subject} may stand`, nowMs);
 	}
 
 	#of(fact: string): Span[] {
@@ -175,14 +185,18 @@ function* factsOf({ browser, health, plan, replaced, sensors }: World, { all, ne
 	for (const board of all) {
 		const { id } = board;
 		if (!health.reachable.includes(board)) yield `NO_ANSWER ${id} may stand`;
+		if (board.isOn) yield `${id} has power`;
 		if (board.isOn || !network.members.includes(board)) yield `NO_ANSWER ${id} may end`;
 		if (!health.works(id) || plan.alarms?.areOfHolder || sensors.length > 16) yield `${id} may forget`;
 		for (const job of board.jobs.keys()) yield `${id} holds ${job}`;
 	}
 	// In a live replacement, the old board is the member at first.
-	for (const { runtime } of [...all, ...network.boards.filter(({ id }) => id === OLD_BOARD && !replaced)]) {
+	for (const { id, runtime } of [...all, ...network.boards.filter(({ id }) => id === OLD_BOARD && !replaced)]) {
 		const list = runtime && (Reporter.find(runtime)?.reader as ProblemList | undefined);
-		for (const { board, code, name } of list?.problems ?? []) yield `${board} ${code} ${name}`;
+		for (const problem of list?.problems ?? []) {
+			yield `${problem.board} ${problem.code} ${problem.name}`;
+			if (problem.board === 0) yield `${id} lists ${subjectOf(problem)}`;
+		}
 	}
 }
 
@@ -194,7 +208,7 @@ export const TRUE_EVENTS: SitePromise = {
 	check(world, boards, judge) {
 		const { health, nowMs, plan } = world;
 		if (!plan.events) return;
-		const history = histories.get(judge) ?? new History(boards);
+		const history = histories.get(judge) ?? new History(boards, world);
 		histories.set(judge, history);
 		for (const fact of factsOf(world, boards)) history.note(fact, nowMs);
 		for (const event of history.news(boards, world)) {
