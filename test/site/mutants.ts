@@ -100,6 +100,8 @@ export const NIGHT_MUTANTS: readonly {
 		promise: 4,
 		edit: { in: "SiteAlarms.advance", find: "toStore = alarm", replace: "toStore = undefined" },
 		night: { spells: [["alarm", 1, 0, 999], ...[1, 2, 3].map((id) => ["no power", id, 30, 35] as const)] },
+		// A board that posts an alarm also keeps it in its settings.
+		site: { hasAlerts: false },
 	},
 	{
 		name: "the pause between retries grows too fast",
@@ -148,7 +150,7 @@ export const NIGHT_MUTANTS: readonly {
 	},
 	{
 		name: "a repaired board stays away",
-		promise: 18,
+		promise: 3,
 		edit: { in: "Fitness.bar", find: "nowMs + this.backoffMs", replace: "nowMs + 900_000" },
 		night: { spells: defective("dead sensor", 1, 2, 3) },
 		site: WATCHED,
@@ -198,7 +200,7 @@ export const EPISODE_MUTANTS = [
 		edit: {
 			in: "Sender.beginNext",
 			find: "this.problemsUrl.isUnreadable",
-			replace: "this.problemsUrl.isUnreadable || this.lacksMajority",
+			replace: "this.problemsUrl.isUnreadable || this.ledger.lacksMajority",
 		},
 	},
 	{

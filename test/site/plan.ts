@@ -262,7 +262,7 @@ export function drawNightPlan(seed: number, levelMax = HIGHEST_LEVEL): Plan {
 	const turn = Math.floor(seed / NIGHT_EVERY);
 	const [episode, overlaps] = [EPISODES[turn % EPISODES.length], turn % 2 === 1];
 	const boards = dice.chance(850) ? 3 : 5;
-	const old = dice.maybe(150, drawOld(dice, boards));
+	const old = dice.maybe(overlaps ? 300 : 0, drawOld(dice, boards));
 	const level = Math.min(levelMax, dice.maybe(200, SITE_LEVEL) ?? (old ? LAST_RELEASE.level : HIGHEST_LEVEL));
 	const causes = level < SITE_LEVEL ? [] : [...CAUSES];
 	const alarms = {
