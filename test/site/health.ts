@@ -6,6 +6,9 @@ import type { Boards } from "../../host/testing/boards";
 /** Erasing flash blocks a board for less. */
 const HANG_MS = 450;
 
+/** A board without a majority leaves the router for less, to look for the others. */
+const SEARCH_MS = 15_000;
+
 type Place = "timer" | "onStart" | "onStop";
 type Delays = { delay(milliseconds: number): void };
 
@@ -51,6 +54,8 @@ export class Health {
 	readonly #sinceMs: number[] = [];
 	/** By id: when the board was last reachable. */
 	readonly #reachableMs: number[] = [];
+	/** By id: when the board was last online, unless a fault has taken its internet since. */
+	readonly #onlineMs: number[] = [];
 	/** By id: where the board's log has ended when it last ran. */
 	readonly #lastIndexes: number[] = [];
 	#nowMs = 0;
@@ -89,6 +94,11 @@ export class Health {
 		return this.#nowMs <= this.#reachableMs[id] + withinMs;
 	}
 
+	/** True if the board can reach the server. It is no excuse that it has left the router by itself for a moment. */
+	hasInternet(id: number): boolean {
+		return this.#nowMs < this.#onlineMs[id] + SEARCH_MS;
+	}
+
 	/** True if only other boards have been sick since that time. */
 	isSpared(id: number, sinceMs: number): boolean {
 		return sinceMs >= this.sickSinceMs && !this.sick.has(id);
@@ -107,7 +117,17 @@ export class Health {
 		return lastIndexOf(members) > lastIndexOf(reachable);
 	}
 
-	update({ network: { members }, nowMs }: Boards): void {
+	#followInternet({ network, nowMs }: Boards): void {
+		for (const { chip, id } of network.members)
+			if (!chip.isOn || !network.hasInternet || network.ssid === "" || network.outOfRange.has(chip.mac))
+				this.#onlineMs[id] = -Infinity;
+			else if (chip.isOnline) this.#onlineMs[id] = nowMs;
+	}
+
+	update(boards: Boards): void {
+		const { nowMs } = boards;
+		const { members } = boards.network;
+		this.#followInternet(boards);
 		const reachable = members.filter((board) => this.isAwake(board, nowMs) && !board.isCutOff);
 		const working = reachable.filter(({ id }) => !this.crashed.has(id));
 		const dropouts = this.working.filter((board) => !working.includes(board)).length;

@@ -1,7 +1,6 @@
 /** What a site promises its owner. The bounds are the owner's, and do not follow from how the boards limit their posts. */
 import { OPERATIONS_LEVEL, PROBLEMS_LEVEL } from "../../core/level";
 import type { Board } from "../../host/testing/board";
-import type { Boards } from "../../host/testing/boards";
 import type { SitePromise } from "./judge";
 import { POSTS_A_DAY } from "./phone";
 import { BEGINS_A_DAY, type Occurrence, type Sensor } from "./sensor";
@@ -27,18 +26,18 @@ function isPunctual(world: World, board: Board): boolean {
 }
 
 /** @returns the members that know an occurrence and have the internet */
-function tellersOf({ knowers }: Occurrence, { network }: Boards): Board[] {
-	return network.members.filter(({ chip, id }) => knowers.has(id) && chip.isOnline);
+function tellersOf({ knowers }: Occurrence, { health }: World): Board[] {
+	return health.members.filter(({ id }) => knowers.has(id) && health.hasInternet(id));
 }
 
 const NEWS: SitePromise = {
 	sentence:
 		"An alarm chatters once it has begun more than ten times in a day. Until then, the owner hears of each occurrence within six minutes and with its text, once a board that still knows it can reach the server. Other alarms and problems do not change that, unless more are active than a board lists. If that board does not raise it any more, it needs a majority. After a lost post, the server must answer, because only one post is retried at a time.",
 	everyMs: SECOND,
-	check(world, boards, judge) {
+	check(world, _, judge) {
 		const { health, phone, plan, sensors } = world;
 		for (const { current, isBad } of sensors) {
-			if (current && (!phone.delivers || tellersOf(current, boards).length < current.knowers.size))
+			if (current && (!phone.delivers || tellersOf(current, world).length < current.knowers.size))
 				current.needsRetry = true;
 			if (current && isBad && isCrowded(world)) current.isCrowded = true;
 		}
@@ -46,7 +45,7 @@ const NEWS: SitePromise = {
 		for (const { current, occurrences, raisers, subject } of sensors)
 			for (const [at, one] of occurrences.entries()) {
 				if (one.heardMs < Infinity || one.isChatter || one.isCrowded || (one.needsRetry && !phone.answers)) continue;
-				for (const { id } of tellersOf(one, boards).filter((board) => isPunctual(world, board)))
+				for (const { id } of tellersOf(one, world).filter((board) => isPunctual(world, board)))
 					if ((one === current && raisers.has(id)) || (phone.answers && health.isCalm && health.works(id)))
 						judge.allow(PATIENCE_MS, `board ${id} is silent about occurrence ${at + 1} of ${subject}`);
 			}
@@ -67,13 +66,13 @@ const REMINDERS: SitePromise = {
 	sentence:
 		"An alarm that is active and unseen, and does not chatter, is repeated as remindMinutes says, at most six minutes late. That holds for the site's first 20 further posts.",
 	everyMs: SECOND,
-	check(world, boards, judge) {
+	check(world, _, judge) {
 		const { nowMs, phone, plan, remindMs, sensors } = world;
 		if (!phone.answers || world.furtherPosts >= FURTHER_POSTS || isCrowded(world)) return;
 		for (const { chatters, current, newsMs, raisers, subject } of sensors) {
 			if (!current || chatters || current.isReminded || current.isTapped || current.heardMs + remindMs === Infinity)
 				continue;
-			for (const { id } of tellersOf(current, boards).filter((board) => isPunctual(world, board))) {
+			for (const { id } of tellersOf(current, world).filter((board) => isPunctual(world, board))) {
 				const dueMs = Math.max(newsMs, raisers.get(id)?.firstMs ?? Infinity) + remindMs;
 				if (nowMs > dueMs) judge.allow(PATIENCE_MS, `board ${id} does not remind of ${subject}`);
 				// If the server has dropped the first post, all depends on the reminder. So the run waits for it.
@@ -128,7 +127,7 @@ const LAST_WORD: SitePromise = {
 		if (!health.reachable.some((board) => !world.isOld(board)))
 			for (const subject of truth.keys()) if (!sensors.some((one) => one.subject === subject)) truth.delete(subject);
 		for (const { current, raisers, subject } of sensors)
-			if (current && tellersOf(current, boards).some((board) => raisers.has(board.id) && isPunctual(world, board)))
+			if (current && tellersOf(current, world).some((board) => raisers.has(board.id) && isPunctual(world, board)))
 				truth.set(subject, true);
 		for (const [subject, stands] of truth) {
 			const patienceMs = phone.says(subject) === stands ? undefined : wordPatienceMsOf(world, subject, stands);
