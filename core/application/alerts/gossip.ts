@@ -87,7 +87,8 @@ export class Gossip extends RelayRequest {
 	 */
 	read(nowMs: number): boolean {
 		const line = this.unread.pop();
-		if (line) this.ledger.hear(line.slice(1, -1), line[0] === ENDED ? UNSENT : (line[0] as State), nowMs);
+		const state = line?.[0] === ENDED ? UNSENT : (line?.[0] as State);
+		if (line) this.ledger.adopt(this.ledger.entryOf(line.slice(1, -1)), state, false, nowMs);
 		return line !== undefined;
 	}
 

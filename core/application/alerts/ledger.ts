@@ -93,12 +93,8 @@ export class Ledger {
 		}
 	}
 
-	/** Applies another board's report of which alerts it has sent about a problem (gossip.ts). */
-	hear(id: string, state: State, nowMs: number): void {
-		this.adopt(this.entryOf(id), state, false, nowMs);
-	}
-
-	private adopt(entry: Entry, state: State, isOld: boolean, nowMs: number): void {
+	/** Applies what another board has stored or told (gossip.ts). */
+	adopt(entry: Entry, state: State, isOld: boolean, nowMs: number): void {
 		const isPost = !isOld && state !== entry.state && state !== UNCERTAIN && state !== SEEN;
 		if (isPost) {
 			this.spend(entry, state === UNSENT ? "end" : state === SENT ? "begin" : "reminder", 1, nowMs);
@@ -165,14 +161,12 @@ export class Ledger {
 	}
 
 	private count(entry: Entry, kind: Kind, nowMs: number): void {
-		if (kind !== "begin" || entry.isCounted) {
-			entry.count ??= this.pace.count(entry.id, 0, nowMs);
-			return;
-		}
+		const isNew = kind === "begin" && !entry.isCounted;
+		if (isNew || entry.count === undefined) entry.count = this.pace.count(entry.id, isNew ? 1 : 0, nowMs);
+		if (!isNew) return;
 		const isTold = (one: Entry) => one.status === "active" && isSent(one.state) && isPromised(one, kind);
 		if (this.namesakesOf(entry).some(isTold)) entry.isCopy = true;
 		else delete entry.isCopy;
-		entry.count = this.pace.count(entry.id, 1, nowMs);
 		entry.isCounted = true;
 	}
 

@@ -81,13 +81,12 @@ export class Pace {
 
 	tick(nowMs: number): void {
 		if (this.isIdle || nowMs < this.dayMs + DAY_MS) return;
-		const { counts } = this;
-		for (const { 0: key, 1: count } of Object.entries(counts))
-			if (count > MANY) counts[+key] = count - MANY;
-			else delete counts[+key];
+		for (const { 0: key, 1: count } of Object.entries(this.counts))
+			if (count > MANY) this.counts[+key] = count - MANY;
+			else delete this.counts[+key];
 		this.used = [this.used[1], 0];
 		this.dayMs = nowMs;
-		this.isIdle = Object.keys(counts).length + this.used[0] === 0 && nowMs >= this.bucket.paidMs;
+		this.isIdle = Object.keys(this.counts).length + this.used[0] === 0 && nowMs >= this.bucket.paidMs;
 	}
 
 	/** @returns the earliest time at which the limit allows this post */

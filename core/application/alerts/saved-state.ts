@@ -3,9 +3,8 @@
  * last posted, and the posts and alarms of the site that the store has not recorded. A board may not know the date, so
  * times are measured in its total uptime over all boots.
  */
-import { THE_SITE } from "../../wire/problems";
 import type { Host } from "../host";
-import type { SiteAlarms } from "../problems/site-alarms";
+import type { SavedAlarms } from "../problems/saved-alarms";
 import { type Entry, UNSENT } from "./entry";
 import type { Ledger } from "./ledger";
 import type { SavedPace } from "./pace";
@@ -26,29 +25,26 @@ type Saved = { 1: [id: string, sentMs: number][]; 5?: SavedPace; 6?: string[][];
 export class SavedAlertState {
 	/** The board's total uptime over all earlier boots. */
 	readonly bootMs: number;
+	readonly alarms: SavedAlarms;
 	private readonly settings: Host["memos"];
 	private readonly ledger: Ledger;
-	private readonly site: SiteAlarms;
 	private clockMs: number;
 	/** The saved times of the last posts, until the board has read from the store what was posted. */
 	private times: Saved[1] = [];
-	/** The names and texts of the saved alarms of the site. */
-	private alarms: string[][] = [];
 
-	constructor({ memos: settings }: Host, ledger: Ledger, site: SiteAlarms) {
+	constructor({ memos: settings }: Host, ledger: Ledger, alarms: SavedAlarms) {
 		this.settings = settings;
 		this.ledger = ledger;
-		this.site = site;
+		this.alarms = alarms;
 		this.bootMs = this.clockMs = Number(settings?.read(CLOCK)) || 0;
 		try {
-			const { 1: entries, 5: pace, 6: alarms = [], 7: unanswered }: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
+			const { 1: entries, 5: pace, 6: held = [], 7: unanswered }: Saved = JSON.parse(settings?.read(MEMO) || EMPTY);
 			if (pace && this.bootMs > 0) ledger.pace.saved = pace;
 			// Count a post that the restart has interrupted. Otherwise one that causes a brownout would repeat without limit.
 			if (unanswered) ledger.spend(ledger.entryOf(unanswered), "begin", 1, this.bootMs);
 			for (const { 0: id, 1: sentMs } of entries) if (sentMs === 0) ledger.entryOf(id).close();
-			for (const { 0: name, 1: text } of alarms) site.hold(name, text);
 			this.times = entries.filter(({ 1: sentMs }) => sentMs > 0);
-			this.alarms = alarms;
+			alarms.restore(held);
 		} catch {
 			// Ignore a saved state that cannot be parsed. At worst, the board sends a few extra posts.
 		}
@@ -65,7 +61,7 @@ export class SavedAlertState {
 			entry.sentMs = sentMs;
 			if (!isStale || entry.recorded !== UNSENT) continue;
 			entry.close();
-			if (entry.isAlarm && entry.problem.board === THE_SITE) this.site.hold(entry.problem.name, "");
+			this.alarms.hold(entry.problem);
 		}
 	}
 
@@ -77,8 +73,7 @@ export class SavedAlertState {
 		const sent = entries.filter((one) => one.recorded !== UNSENT).slice(0, ENTRIES_MAX);
 		const times = this.times.length > 0 ? this.times : sent.map(({ id, sentMs }) => [id, sentMs]);
 		const lines = [...open.map(({ id }) => [id, 0]), ...times].slice(0, ENTRIES_MAX);
-		this.alarms = this.site.unstored(this.alarms);
-		const text = JSON.stringify([[0, 0, [], 1], lines, 0, 0, 0, pace.saved, this.alarms, unanswered]);
+		const text = JSON.stringify([[0, 0, [], 1], lines, 0, 0, 0, pace.saved, this.alarms.update(), unanswered]);
 		if (text === (this.settings?.read(MEMO) || EMPTY)) return;
 		this.saveClock(nowMs);
 		this.settings?.write(MEMO, text);
@@ -89,7 +84,7 @@ export class SavedAlertState {
 		const { entries, pace } = this.ledger;
 		const pauseMs = entries.length > 0 ? CLOCK_MS : pace.isIdle ? Infinity : 10 * CLOCK_MS;
 		if (nowMs >= this.clockMs + pauseMs) this.saveClock(nowMs);
-		if (nowMs === this.clockMs || !this.site.holdsAll(this.alarms)) this.save(nowMs);
+		if (nowMs === this.clockMs || this.alarms.hasEnded) this.save(nowMs);
 	}
 
 	private saveClock(nowMs: number): void {

@@ -4,15 +4,16 @@
  * is recorded in the store (shards.ts).
  */
 import { bytesOf } from "../../client/recipes/names";
-import { OPERATIONS_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
+import { FITNESS_LEVEL, OPERATIONS_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../level";
 import { DONE } from "../../reasons";
-import { type Finding, type Problem, THE_SITE } from "../../wire/problems";
+import type { Finding, Problem } from "../../wire/problems";
 import { doubled } from "../background-request";
 import { Cluster } from "../cluster";
-import { clusterKeysOf, levelOf, memberIdsOf } from "../member/roster";
+import { clusterKeysOf, isWitness, levelOf, memberIdsOf } from "../member/roster";
 import { SavedKeys } from "../member/saved-keys";
 import { ProblemList, type Reminders } from "../problems/list";
 import { bootDelayMsOf, OWN_ALARM } from "../problems/reporting";
+import { SavedAlarms } from "../problems/saved-alarms";
 import { Writer } from "../problems/writer";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
 import { NO_STATE, type View } from "../view";
@@ -21,11 +22,11 @@ import { END_MS, type Entry, isSent, type Kind, SEEN, type Status, UNSENT } from
 import { Gossip } from "./gossip";
 import { Ledger } from "./ledger";
 import { blamesServer, isDelivered, NO_STATUS, NO_URL, outcomeText, type Post, type Poster, UNDER_WAY } from "./post";
-import { TRIAL, URLS } from "./records";
+import { SENDERS, TRIAL, URLS } from "./records";
 import { SavedAlertState } from "./saved-state";
-import { Senders, textIn } from "./senders";
 import { Shards } from "./shards";
 import { Url } from "./urls";
+import { WatchedKey } from "./watched-key";
 import { type AlertOptions, checkAlertOptions, Wording } from "./wording";
 
 /**
@@ -68,7 +69,6 @@ class Sender implements Activity, Reminders {
 	private readonly remindMs: number;
 	private readonly writer: Writer;
 	private readonly ledger = new Ledger();
-	private readonly senders = new Senders();
 	private readonly shards = new Shards(this.ledger);
 	/**
 	 * Tells other boards which notifications were sent, so that they send no duplicates when the store cannot record
@@ -83,9 +83,9 @@ class Sender implements Activity, Reminders {
 	private readonly saved: SavedKeys;
 	private readonly problemsUrl = new Url("problems");
 	private readonly aliveUrl = new Url("alive");
-	private readonly trialKey = bytesOf(TRIAL);
-	/** The store revision, as last read, of the key through which `balsa alerts` asks for a test message. */
-	private trialRevision = 0;
+	private readonly sendersKey = new WatchedKey(SENDERS);
+	private senderIds: number[] = [];
+	private readonly trialKey = new WatchedKey(TRIAL);
 	private trial: Trial | undefined = undefined;
 	/** The list of active problems that was last checked for notifications to send; null forces another check. */
 	private seen: readonly Problem[] | undefined | null = null;
@@ -118,7 +118,7 @@ class Sender implements Activity, Reminders {
 		this.saved = new SavedKeys(runtime.host, bytesOf(URLS));
 		this.list = ProblemList.follow(runtime);
 		this.list.reminders = this;
-		this.savedState = new SavedAlertState(runtime.host, this.ledger, this.list.siteAlarms);
+		this.savedState = new SavedAlertState(runtime.host, this.ledger, new SavedAlarms(this.list.siteAlarms));
 	}
 
 	get outlivesProgram(): boolean {
@@ -135,9 +135,8 @@ class Sender implements Activity, Reminders {
 	}
 
 	get areOn(): boolean {
-		return (
-			!this.isOver && this.ledger.remindMs < Infinity && this.ledger.entries.some(({ next }) => next === "reminder")
-		);
+		const { entries, remindMs } = this.ledger;
+		return !this.isOver && remindMs < Infinity && entries.some(({ next }) => next === "reminder");
 	}
 
 	get areShared(): boolean {
@@ -208,7 +207,7 @@ class Sender implements Activity, Reminders {
 	 */
 	private step(nowMs: number): boolean {
 		const { ledger, savedState, runtime, shards, writer } = this;
-		const view = runtime.view(this.trialKey);
+		const view = runtime.view(this.trialKey.key);
 		const hasCopy = view.revision !== NO_STATE;
 		this.followLevel();
 		if (this.poll(nowMs) || (hasCopy && shards.read(view, runtime.host, nowMs)) || this.gossip?.read(nowMs)) {
@@ -233,10 +232,10 @@ class Sender implements Activity, Reminders {
 		if (mayPost) this.lacksKey = this.problemsUrl.isUnreadable || this.aliveUrl.isUnreadable;
 		if (hasCopy) this.followTrial(view, nowMs);
 		if (hasCopy) this.followGossip();
-		if (hasCopy && this.senders.follow(view, runtime.host, writer)) this.seen = null;
 		if (!this.onOutcome && nowMs >= this.untilMs && mayPost && this.beginNext(nowMs)) return true;
-		writer.offer(this.trialKey, this.trialRevision, this.trial?.answer);
+		writer.offer(this.trialKey.key, this.trialKey.revision, this.trial?.answer);
 		if (hasCopy) shards.write(writer, runtime.host.limits.valueBytes, nowMs);
+		if (hasCopy) this.followSenders(view);
 		return false;
 	}
 
@@ -270,13 +269,21 @@ class Sender implements Activity, Reminders {
 	}
 
 	private followTrial(view: View, nowMs: number): void {
-		const revision = view.find(this.trialKey)?.modRevision ?? 0;
-		if (revision === this.trialRevision) return;
-		const asked = textIn(view, this.trialKey);
+		const asked = this.trialKey.look(view);
+		if (asked === undefined) return;
 		const url = asked === "problems" ? this.problemsUrl : asked === "alive" ? this.aliveUrl : undefined;
 		url?.unsettle();
 		this.trial = url && { url, sinceMs: nowMs };
-		this.trialRevision = revision;
+	}
+
+	/** Reads which members post, and adds this board. Below level 8 there is no list, because it would lack older boards. */
+	private followSenders(view: View): void {
+		const { runtime, sendersKey, writer } = this;
+		const ids = sendersKey.look(view)?.split(" ").map(Number).filter(Boolean);
+		if (ids) [this.senderIds, this.seen] = [ids, null];
+		// A write that a full store keeps refusing would hold up the others.
+		if (this.level < FITNESS_LEVEL || this.senderIds.includes(runtime.host.id) || writer.refusal !== DONE) return;
+		writer.offer(sendersKey.key, sendersKey.revision, bytesOf(this.senderIds.concat(runtime.host.id).join(" ")));
 	}
 
 	private followList(nowMs: number): void {
@@ -305,7 +312,11 @@ class Sender implements Activity, Reminders {
 		this.ledger.lacksMajority = lacksMajority;
 		const unable = boardsWith(({ code }) => code === "NO_ANSWER" || code === "NO_WIFI");
 		const keyless = boardsWith(({ text }) => text === UNREADABLE);
-		const before = lacksMajority ? [] : this.senders.before(host).filter((id) => !unable.includes(id));
+		// The list of senders counts only if the store has had room for this board in it.
+		const senders = memberIdsOf(host).filter((id) => this.senderIds.includes(id) || !this.senderIds.includes(host.id));
+		const before = senders.filter(
+			(id) => id < host.id && !lacksMajority && !unable.includes(id) && !isWitness(host, id),
+		);
 		this.waitMs = before.reduce((sum, id) => sum + (keyless.includes(id) ? SHORT_TURN_MS : TURN_MS), 0);
 		const failing = boardsWith((one) => one.name === OWN_ALARM && !one.isLastKnown && blamesServer(one.text));
 		this.ledger.backoff.takeTurns(failing, host.id, nowMs);
@@ -318,18 +329,17 @@ class Sender implements Activity, Reminders {
 	private statusOf(entry: Entry): Status {
 		const { isAlarm, problem } = entry;
 		if (this.list.statusOf(problem) !== "unknown") return "cleared";
-		const isOwn = problem.board === this.runtime.host.id;
 		if ((isAlarm && entry.next === "begin") || entry.isMissed) return "active";
-		return isAlarm && isOwn && this.ledger.lacksMajority ? "absent" : "unknown";
+		return isAlarm && problem.board === this.runtime.host.id && this.ledger.lacksMajority ? "absent" : "unknown";
 	}
 
 	/** @returns when this board sends a problem's notification, unless a board with a lower id has sent it by then */
-	turnMs({ isAlarm, isHearsay, problem, status, statusMs }: Entry, dueMs: number): number {
+	turnMs({ isHearsay, problem, status, statusMs }: Entry, dueMs: number): number {
 		const isOwn = problem.board === this.runtime.host.id;
 		// For some problems, the notification is held back for some seconds after the affected board has booted. Another
 		// board's boot time is unknown, so count those seconds from when its problem appeared.
 		const bootMs = isOwn ? this.savedState.bootMs : statusMs;
-		const isDoubtful = isAlarm && problem.board === THE_SITE && this.list.siteAlarms.isDoubtful(problem.name);
+		const isDoubtful = this.savedState.alarms.isDoubtful(problem, this.runtime.nowMs);
 		const readyMs = Math.max(dueMs, bootMs + (isDoubtful ? END_MS : bootDelayMsOf(problem.code)));
 		// Below this feature level, boards do not share their problems, so no other board could send this notification, and
 		// there is no need to wait for one.
@@ -356,12 +366,9 @@ class Sender implements Activity, Reminders {
 		else if (entry?.next === "end" && isSent(entry.recorded)) entry.close();
 		else if (entry?.next) this.postProblem(entry, entry.next);
 		// Each board posts its own heartbeat, because agreeing on one sender would need a store write per heartbeat.
-		else if (nowMs >= this.aliveMs && this.list.isWell && this.isCalm(nowMs)) this.postAlive();
+		else if (nowMs >= this.aliveMs && this.list.isWell && (this.level < PROBLEMS_LEVEL || ledger.isCalm(nowMs)))
+			this.postAlive();
 		return this.onOutcome !== undefined;
-	}
-
-	private isCalm(nowMs: number): boolean {
-		return this.level < PROBLEMS_LEVEL || this.ledger.isCalm(nowMs);
 	}
 
 	private followLevel(): void {

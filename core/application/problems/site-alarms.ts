@@ -23,7 +23,7 @@ import { hashOf, isSummary } from "./summary";
 import { Writer } from "./writer";
 
 const PREFIX = "balsa/alerts/site/";
-const ALARMS_MAX = 16;
+export const ALARMS_MAX = 16;
 /** How long an alarm must stay cleared to end. In this time, a board can raise it again after a restart or an election. */
 const END_MS = 15_000;
 /** A board stores one alarm a second, so this is enough for all of them. */
@@ -92,11 +92,6 @@ function isCutFrom(text: string, longer: string): boolean {
 	return text.endsWith(MARK) && text.length <= longer.length && longer.startsWith(text.slice(0, -1));
 }
 
-/** Only the first alarms keep their texts, because a board's setting has at most 4,000 bytes. */
-function savedOf(alarm: SiteAlarm, at: number): string[] {
-	return [alarm.name, at < 6 ? relayed(alarm).text : ""];
-}
-
 export class SiteAlarms {
 	private readonly runtime: Runtime;
 	private readonly prefix = bytesOf(PREFIX);
@@ -104,7 +99,7 @@ export class SiteAlarms {
 	 * The known alarms. They are in an array, because a `Map` would add its code to the firmware of each program with an
 	 * alarm.
 	 */
-	private alarms: SiteAlarm[] = [];
+	alarms: SiteAlarm[] = [];
 	/** The names of the alarms that another board reports as active. */
 	private standing: readonly string[] = [];
 	private readonly ends = new TokenBucket(END_PAUSE_MS);
@@ -131,7 +126,7 @@ export class SiteAlarms {
 	}
 
 	/** True if the cluster's feature level is too low for site-wide alarms, so each acts as a plain per-board alarm. */
-	private get arePlain(): boolean {
+	get arePlain(): boolean {
 		return (levelOf(this.runtime.host) || SITE_LEVEL) < SITE_LEVEL;
 	}
 
@@ -159,40 +154,6 @@ export class SiteAlarms {
 		// gone. So in that time, ignore a call that clears an alarm which this board has not raised.
 		else if (isReady || alarm.word !== undefined) alarm.word = "SITE_CLEARED";
 		return true;
-	}
-
-	/** Lets an alarm from before a restart stand until a board clears it, although the store lacks its key. */
-	hold(name: string, text: string): void {
-		const alarm = this.alarmOf(name, 2 * ALARMS_MAX);
-		if (alarm === undefined) return;
-		alarm.text ||= text;
-		alarm.isUnstored = alarm.revision === 0;
-	}
-
-	/**
-	 * @param known an earlier result, whose texts stay, so that a text with a changing number wears no flash
-	 * @returns the name and the text of each alarm that a restart would lose
-	 */
-	unstored(known: readonly string[][]): string[][] {
-		return this.alarms
-			.filter(({ isUnstored }) => isUnstored && !this.arePlain)
-			.slice(0, ALARMS_MAX)
-			.map((alarm, at) => known.find(({ 0: name }) => name === alarm.name) ?? savedOf(alarm, at));
-	}
-
-	/** @returns true if all these results of `unstored` still hold */
-	holdsAll(known: readonly string[][]): boolean {
-		for (let at = 0; at < known.length; at++) if (!this.find(known[at][0])?.isUnstored) return false;
-		return true;
-	}
-
-	/**
-	 * @returns true if the alarm's post should wait a little, for its text, or because no board has raised it since the
-	 * boot, so that it may be cleared at once
-	 */
-	isDoubtful(name: string): boolean {
-		const alarm = this.find(name);
-		return alarm !== undefined && (alarm.raisedMs === Infinity || alarm.awaitsText(this.runtime.nowMs));
 	}
 
 	/**
@@ -323,13 +284,13 @@ export class SiteAlarms {
 		}
 	}
 
-	private alarmOf(name: string, countMax = ALARMS_MAX): SiteAlarm | undefined {
+	alarmOf(name: string, countMax = ALARMS_MAX): SiteAlarm | undefined {
 		const { alarms } = this;
 		if (!this.find(name) && alarms.length < countMax) alarms.push(new SiteAlarm(name));
 		return this.find(name);
 	}
 
-	private find(name: string): SiteAlarm | undefined {
+	find(name: string): SiteAlarm | undefined {
 		for (let at = 0; at < this.alarms.length; at++) if (this.alarms[at].name === name) return this.alarms[at];
 		return undefined;
 	}

@@ -1,7 +1,7 @@
 /** `sendAlerts` on simulated boards. BALSA_ALERT_SEEDS=100 gives the test with random faults more seeds. */
 import assert from "node:assert/strict";
 import { NO_STATUS } from "../../../core/application/alerts/post";
-import { POSTED, sealUrl, TRIAL, URLS } from "../../../core/application/alerts/records";
+import { POSTED, SENDERS, sealUrl, TRIAL, URLS } from "../../../core/application/alerts/records";
 import { clusterKeysOf } from "../../../core/application/member/roster";
 import type { sendAlerts } from "../../../host/exports/alerts";
 import type { Board } from "../../../host/testing/board";
@@ -90,6 +90,21 @@ describe("sendAlerts", () => {
 			taken.flatMap(({ from, name }) => (name ? `${from} ${name}` : [])),
 			["2 pit", "1 smoke"],
 		);
+	});
+
+	it("posts an end although the store has no room for the list of senders", async () => {
+		const { alarm, boards, fill, posted } = await start({ ...AT_LEVEL_8, boards: 1 });
+		alarm(1, "pit", "full");
+		await posted("pit: full (board 1)");
+		await boards.advance(3000);
+		boards.all[0].inside(({ activities }) => activities.find((one) => "sendersKey" in one)?.close());
+		await boards.wait(boards.all[0].cluster.delete(SENDERS));
+		await fill();
+		boards.all[0].powerOn();
+		await boards.advance(2 * MINUTE_MS);
+		assert.equal(boards.all[0].cluster.get(SENDERS), undefined);
+		alarm(1, "pit");
+		await posted("Over: pit (board 1)", 2 * MINUTE_MS);
 	});
 
 	for (const members of [1, 3])
