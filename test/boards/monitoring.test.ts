@@ -16,8 +16,15 @@ import { Writers } from "../../scripts/harness/boards/writers";
 import { ALERTS, startPrometheus } from "./prometheus";
 
 const LIMIT_MS = 120_000;
-/** Five equal boards cannot change these metrics in some minutes. test/host/gateway/rare-metrics.test.ts does. */
-const ELSEWHERE = ["flash_life_seconds", "messages_not_believed_total", "quiet", "refusal_reason", "single_copy"];
+/** Five equal boards cannot change these metrics in some minutes. The tests in test/host/gateway do. */
+const ELSEWHERE = [
+	"flash_life_seconds",
+	"is_learner",
+	"messages_not_believed_total",
+	"quiet",
+	"refusal_reason",
+	"single_copy",
+];
 const MEMORY = storeMemoryOf("M");
 const HEAP_BYTES = MEMORY.slots * SLOT_BYTES + MEMORY.chunkBytes;
 

@@ -157,7 +157,7 @@ export class Line {
 	 * Reads the holder and all waiters. The pages may be of different revisions. That is safe, because a new waiter never
 	 * gets ahead of an existing one, and because the watch of a key begins at the revision of its page.
 	 * @param read makes a call
-	 * @returns them in the order of their tokens; an empty array if a read fails, because a part of the queue could show the wrong holder
+	 * @returns them in the order of their tokens; none if a read fails, because a part could show the wrong holder
 	 */
 	async waiters(read: (verb: Verb) => Promise<CallAnswer>): Promise<Place[]> {
 		const { name, to } = this;

@@ -7,16 +7,20 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		name: "a program takes a lock when only one other stands before it",
 		oracle: "S5",
 		why: "that one has the lock",
-		edits: [{ in: "Line.acquireWith", find: "ahead.length === 0", replace: "ahead.length <= 1" }],
+		edits: [
+			{
+				in: "Line.acquireWith",
+				find: "await this.waiters(repeat)",
+				replace: "(await this.waiters(repeat)).filter((_, at, all) => all.length !== 2 || at === 1)",
+			},
+		],
 	},
 	{
 		id: "150b",
 		name: "a program that shares a lock does not wait for one that has it alone",
 		oracle: "S5",
 		why: "readers see what a writer has half done",
-		edits: [
-			{ in: "Line.acquireWith", find: "kind === EXCLUDING || !isSharing(waiter.key)", replace: "kind === EXCLUDING" },
-		],
+		edits: [{ in: "Line.acquireWith", find: "isSharing(last.key)", replace: "true" }],
 	},
 	{
 		id: "150c",
@@ -26,8 +30,8 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Line.acquireWith",
-				find: "!waiters.some((waiter) => waiter.token === token)",
-				replace: "false",
+				find: "if (!last) return undefined;",
+				replace: "",
 			},
 		],
 	},
@@ -56,7 +60,13 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		name: "an election names the last candidate as the leader",
 		oracle: "S5",
 		why: "the first waiter leads",
-		edits: [{ in: "Election.leader", find: "waiter.token < first.token", replace: "waiter.token > first.token" }],
+		edits: [
+			{
+				in: "Election.leader",
+				find: "(await this.line.waiters((verb) => ask(this.driver, verb)))[0]",
+				replace: "(await this.line.waiters((verb) => ask(this.driver, verb))).pop()",
+			},
+		],
 	},
 	{
 		id: "150g",
