@@ -12,6 +12,9 @@ import { wireLines } from "./wire/wire";
 
 const NEW_RELEASE = process.env["BALSA_RELEASE"];
 
+/** The lists also have members that were marked `@internal` when they were added. These have changed since. */
+const INTERNAL = /^type balsa\/testing (Board#devices|Boards#hooks\.onDevice\(\)) /;
+
 function isOfModules(line: string): boolean {
 	return /^(export|manifest|type) /.test(line);
 }
@@ -43,8 +46,10 @@ describe("the lists of the releases", () => {
 
 	it("today's modules have the exports and types of each", () => {
 		const lists = RELEASES.map(({ commit }) => listOf(commit, "surface").filter(isOfModules));
-		for (const [at, today] of moduleLinesFor(lists).entries())
-			assertNone(losses(lists[at], today), RELEASES[at].version);
+		for (const [at, today] of moduleLinesFor(lists).entries()) {
+			const lost = losses(lists[at], today).filter((line) => !INTERNAL.test(line));
+			assertNone(lost, RELEASES[at].version);
+		}
 	});
 
 	it("today's programs have the commands, outputs and routes of each", async () => {
