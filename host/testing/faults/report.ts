@@ -18,7 +18,8 @@ export interface FaultReport extends Costs {
 	readonly recipeWrites?: number;
 	/**
 	 * With the option `thorough`: the long power cuts, the places with a failed write, and the settings of entities. With
-	 * `"all"`, also the devices that have failed, the hangs, and the members that were the last one alive.
+	 * `"all"`, also the devices that have failed, the hangs, the members that were the last one alive, the outputs at
+	 * which a board has browned out, and the inputs that have bounced or gone to the ends of their range.
 	 */
 	readonly thorough?: {
 		readonly deaths: number;
@@ -27,6 +28,8 @@ export interface FaultReport extends Costs {
 		readonly devices?: number;
 		readonly hangs?: number;
 		readonly survivors?: number;
+		readonly brownOuts?: number;
+		readonly inputs?: number;
 	};
 	/** The pins of the outputs that have never changed. */
 	readonly idleOutputs: readonly number[];
@@ -102,12 +105,16 @@ function counted(count: number, noun: string): string {
 }
 
 function thoroughText(tried: Required<FaultReport>["thorough"]): string {
-	const { deaths, devices, hangs = 0, settings, survivors = 0, writes } = tried;
-	const ofAll =
-		devices === undefined
-			? ""
-			: `, ${counted(devices, "failing device")}, ${counted(hangs, "hang")}, ${counted(survivors, "lone survivor")}`;
-	return `further runs: ${counted(deaths, "long power cut")}, failed writes at ${counted(writes, "place")}, ${counted(settings, "setting")}${ofAll}`;
+	const { brownOuts = 0, deaths, devices, hangs = 0, inputs = 0, settings, survivors = 0, writes } = tried;
+	const ofAll = [
+		counted(devices ?? 0, "failing device"),
+		counted(hangs, "hang"),
+		counted(survivors, "lone survivor"),
+		`brown-outs at ${counted(brownOuts, "output")}`,
+		counted(inputs, "disturbed input"),
+	];
+	const text = `further runs: ${counted(deaths, "long power cut")}, failed writes at ${counted(writes, "place")}, ${counted(settings, "setting")}`;
+	return [text, ...(devices === undefined ? [] : ofAll)].join(", ");
 }
 
 export function reportText(report: FaultReport): string {

@@ -1,11 +1,11 @@
 /** One run of `tryFaults`: its plan, and the search for the fewest faults that a failure needs. */
 import { Random } from "../../../sim/random";
-import { Boards, type BoardsOptions, isRealistic, type Programs } from "../boards";
+import { Boards, type BoardsOptions, isRealistic, type Programs, STRICT_ADVICE } from "../boards";
 import { type Costs, checkWorkload, measureCosts } from "./calm";
-import { HOUR_MS } from "./duration";
+import { duration, HOUR_MS } from "./duration";
 import { type Fault, KINDS, LOST_ANSWER, ROUTER_OUTAGE, TAKEOVER } from "./kinds";
 import { followTimers, pending } from "./slow";
-import { Interruption, Stage, type StageOptions } from "./stage";
+import { Interruption, messageOf, Stage, type StageOptions } from "./stage";
 import { hurries, laterTour, type Tours, tour, type Wait } from "./tour";
 
 const FAULTS = 6;
@@ -25,7 +25,9 @@ export interface RunOptions extends BoardsOptions, StageOptions {
 	 * the program writes, and look for crashes and hangs with the limits and choices of each entity.
 	 *
 	 * `"all"` adds everything else that this release can try, so a later release may fail more programs with it. Today it
-	 * lets each simulated device fail, lets a board hang with its outputs on, and leaves each member as the last one alive.
+	 * keeps a board or a majority dead for as long as the `model` needs, and lets boards hang and brown out, devices fail,
+	 * digital inputs bounce and analog inputs go to either end. A broken `rule` then fails the test even if it also breaks
+	 * without faults.
 	 */
 	readonly thorough?: boolean | "all";
 }
@@ -145,12 +147,41 @@ export async function run(options: RunOptions, programs: Programs, plan: Plan, s
 }
 
 /**
+ * Whether a run's failure counts even if it needs no fault. With `"all"` a broken rule and a crash do. A missed goal or
+ * a warning may still only mean that the run has outlasted its test.
+ */
+export function isInexcusable({ failure, options, stage }: Outcome): boolean {
+	if (failure === undefined || options.thorough !== "all") return false;
+	return failure.error !== stage.miss && !messageOf(failure.error).includes(STRICT_ADVICE);
+}
+
+/** @returns the same text for failures that differ only in their figures */
+export function kindOfFailure({ failure }: Outcome): string {
+	return String(failure?.error).split("\n")[0].replace(/\d+/g, "");
+}
+
+/** @returns the note for a run that has failed although it had none of these faults */
+export function needlessNote(faults: string, { stage }: Outcome): string {
+	return `the run also fails without ${faults}, after ${duration(stage.boards.nowMs)}. If the test is meant only for an earlier time, lower extraMs, or let the rule look at boards.nowMs. If it needs the workload, give extraMs, so that the workload goes on`;
+}
+
+/** @returns a note if a failure also comes in an equally long run that has no faults at all */
+export async function notesIfNeedless(failed: Outcome, programs: Programs): Promise<string[]> {
+	if (!isInexcusable(failed)) return [];
+	const { boards, isExtra } = failed.stage;
+	const wait: Step = { fault: (again) => again.pass(boards.nowMs), seed: 0, isExtra };
+	const calm = await run({ ...failed.options, log() {} }, programs, () => [wait]);
+	return kindOfFailure(calm) === kindOfFailure(failed) ? [needlessNote("faults", calm)] : [];
+}
+
+/**
  * Whether a failure may only mean that the run has outlasted its test. A rule may count on the workload, which has
  * stopped, or on the time of day. It then also fails if the extra time has no faults.
  */
 export async function mayHaveOutlasted(failed: Outcome, programs: Programs): Promise<boolean> {
 	const { options, stage } = failed;
 	const { read, shared } = stage.boards.usage.clock;
+	if (isInexcusable(failed)) return false;
 	if (!stage.isExtra || options.extraMs !== undefined || !(options.workload || read || shared)) return false;
 	return failsWithoutFaults(failed, programs);
 }
@@ -161,7 +192,7 @@ export async function mayHaveOutlasted(failed: Outcome, programs: Programs): Pro
  */
 export async function mayBlameTour(failed: Outcome, programs: Programs): Promise<boolean> {
 	const { options, stage } = failed;
-	if (!stage.hasToured) return false;
+	if (!stage.hasToured || isInexcusable(failed)) return false;
 	if (stage.missed.size > 0 && options.workload && options.extraMs === undefined) return true;
 	return failsWithoutFaults(failed, programs);
 }
@@ -183,14 +214,13 @@ async function failsWithoutFaults({ options, stage, steps }: Outcome, programs: 
  */
 export async function shrunk(failed: Outcome, programs: Programs): Promise<Outcome> {
 	const { faults = FAULTS, seed = 1 } = failed.options;
-	const kindOf = ({ failure }: Outcome) => String(failure?.error).split("\n")[0].replace(/\d+/g, "");
 	let smallest = failed;
 	let spentMs = 0;
 	const attempt = async (steps: readonly Step[]) => {
 		if (spentMs > SHRINKING_MS || steps.length >= smallest.steps.length) return;
 		const other = await run({ ...failed.options, log() {} }, programs, () => steps);
 		spentMs += other.stage.effortMs;
-		if (other.failure && kindOf(other) === kindOf(failed)) smallest = other;
+		if (other.failure && kindOfFailure(other) === kindOfFailure(failed)) smallest = other;
 	};
 	if (faults > SHRUNK_FAULTS_MAX) return failed;
 	if (failed.stage.isExtra) await attempt(failed.steps.filter(({ isExtra }) => isExtra));

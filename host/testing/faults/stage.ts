@@ -81,6 +81,8 @@ export class Stage {
 	touredMs = 0;
 	/** The conditions that were missed in the extra time. */
 	readonly missed = new Set<string>();
+	/** The error with which a missed `goal` or `atEnd` has ended the run. */
+	miss: unknown;
 	/** By name: the places at which the program has written, in a thorough test. */
 	readonly places = new Map<string, Place>();
 	/** By `Place.name`: the longest time without faults that a board has taken to write there. */
@@ -318,7 +320,10 @@ export class Stage {
 			if (this.#awaitsClients) return;
 			if (this.#part === "sequel" && error instanceof NoCluster)
 				return usage.note(`${name} is not checked while ${error.message.split(",")[0]}. Let it ask a board that is on`);
-			if (!this.isExtra || this.#part === "sequel") throw error;
+			if (!this.isExtra || this.#part === "sequel") {
+				this.miss = error;
+				throw error;
+			}
 			this.missed.add(name);
 			usage.warn(`in the extra time of seed ${this.#options.seed}: ${messageOf(error)}`);
 		}

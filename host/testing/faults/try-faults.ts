@@ -7,7 +7,18 @@ import type { Costs } from "./calm";
 import { DAY_MS, duration } from "./duration";
 import { longestFaultMs } from "./kinds";
 import { type FaultReport, reportText, Totals } from "./report";
-import { type Extras, mayBlameTour, mayHaveOutlasted, type Outcome, planOf, type RunOptions, run, shrunk } from "./run";
+import {
+	type Extras,
+	isInexcusable,
+	mayBlameTour,
+	mayHaveOutlasted,
+	notesIfNeedless,
+	type Outcome,
+	planOf,
+	type RunOptions,
+	run,
+	shrunk,
+} from "./run";
 import { EXTRA_MS, messageOf } from "./stage";
 import { Thorough } from "./thorough/thorough";
 
@@ -82,7 +93,8 @@ async function trySeed(options: RunOptions, programs: Programs, extras: Extras):
 	if (plain.failure && !options.strict && (await mayHaveOutlasted(plain, programs)))
 		return doubted(plain, "in its extra time");
 	if (plain.failure) return plain;
-	if (start.ticks === undefined) return options.strict ? late : doubted(late, `if it starts at ${start.date}`);
+	if (start.ticks === undefined)
+		return options.strict || isInexcusable(late) ? late : doubted(late, `if it starts at ${start.date}`);
 	// A program that also fails far from the wrap only relies on ticks that begin at 0, as they do on a chip.
 	return (await from({ ticks: start.ticks - DAY_MS, log() {} })).failure ? plain : late;
 }
@@ -181,7 +193,8 @@ export async function tryQuietly(options: FaultOptions, shrinks = true): Promise
 		});
 		if (outcome.failure) {
 			const smallest = shrinks ? await shrunk(outcome, programs) : outcome;
-			throw new RuleBroken(seed, storyOf(smallest, options), smallest.failure?.error);
+			const notes = [...smallest.notes, ...(await notesIfNeedless(outcome, programs))];
+			throw new RuleBroken(seed, storyOf({ ...smallest, notes }, options), smallest.failure?.error);
 		}
 		const { boards, effortMs, goalMs, states, touredMs } = outcome.stage;
 		spentMs += effortMs - touredMs;

@@ -90,10 +90,18 @@ const DEVICES: readonly Case[] = [
 	],
 	[
 		"counts on its second DS18B20",
-		`${FAN} const bus = new OneWire({ pin: 2 });
-		Timer.repeat(() => { const ids = bus.search(); if (BUG ? ids[0] : ids[1]) bus.select(ids[1]); }, 5000);`,
+		`${FAN} Timer.repeat(() => {
+			const bus = new OneWire({ pin: 2 }), ids = bus.search(); if (BUG ? ids[0] : ids[1]) bus.select(ids[1]); bus.close();
+		}, 5000);`,
 		/invalid id.*DS18B20 number 1 at pin 2/s,
 		{ wire: (board) => board.attachOneWire(2, [{ celsius: 1 }, { celsius: 2 }]) },
+	],
+	[
+		"keeps its 1-Wire bus after a short",
+		`${FAN} let bus = new OneWire({ pin: 2 });
+		Timer.repeat(() => { if (bus.search().length === 0 && !BUG) { bus.close(); bus = new OneWire({ pin: 2 }); } }, 5000);`,
+		/stopped asking its device.*has a short on its line/s,
+		{ wire: (board) => board.attachOneWire(2, [{ celsius: 1 }]) },
 	],
 ];
 

@@ -3,7 +3,7 @@ import { isExpected } from "../../boards";
 import { type Outcome, type RunOptions, run } from "../run";
 import type { Stage } from "../stage";
 import { FailingDevice, type Target } from "./failing-device";
-import { cycleMsOf, quiet, reasonOf, type Trials, unjudged } from "./trial";
+import { cycleMsOf, firstFailure, inexcusableOf, quiet, reasonOf, type Trials, unjudged } from "./trial";
 
 /** For a device that the first run has not used. */
 const GAP_MS = 60_000;
@@ -38,18 +38,18 @@ async function tryDevice(trials: Trials, options: RunOptions, target: Target): P
 		return tryDevice(trials, options, { ...target, goal: undefined });
 	}
 	if (!control.failure) return outcome;
+	const failed = inexcusableOf(`a fault of ${target.device}`, outcome, control);
+	if (failed) return failed;
 	note(`a fault of ${target.device} is not tested, because the run also fails without it: ${reasonOf(control)}`);
 	return undefined;
 }
 
 /** @returns the first run that fails the test */
-export async function tryDevices(trials: Trials, { options, stage: first }: Outcome): Promise<Outcome | undefined> {
+export function tryDevices(trials: Trials, { options, stage: first }: Outcome): Promise<Outcome | undefined> {
 	const all = new Set(first.boards.network.boards.flatMap(({ deviceNames }) => [...deviceNames]));
 	const common = { cycleMs: Math.min(cycleMsOf(first), CYCLE_MS_MAX), goal: options.goal, mustPoll: true };
 	trials.tried.devices = all.size;
-	for (const device of all) {
-		const failed = await tryDevice(trials, unjudged(options), { ...common, device, gapMs: gapMsOf(first, device) });
-		if (failed) return failed;
-	}
-	return undefined;
+	return firstFailure([...all], (device) =>
+		tryDevice(trials, unjudged(options), { ...common, device, gapMs: gapMsOf(first, device) }),
+	);
 }

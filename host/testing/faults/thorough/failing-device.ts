@@ -1,7 +1,7 @@
 /** One run in which a device fails in each way. After each fault, the program must come back to its work. */
 import type { Board } from "../../board";
 import { ask, type Rule } from "../../boards";
-import { isSerial, LATE_MS, type Mishap } from "../../loose-wiring";
+import { isSerial, LATE_MS, type OnDevice } from "../../loose-wiring";
 import { currentPlace } from "../../usage/places";
 import { duration, HOUR_MS } from "../duration";
 import type { Sequel } from "../run";
@@ -9,15 +9,19 @@ import { RECOVERY_MS, type Stage } from "../stage";
 import { PATIENCE } from "../tour";
 import { GAPS, STUCK_MS, watch } from "./trial";
 
+type Failure = NonNullable<ReturnType<OnDevice>>;
+
 /** A program may trust its last reading for minutes, and only then take another path. */
 const LONG_MS = 360_000;
 const PLACES_MAX = 8;
 const FRAMES_MAX = 30;
-const WORDS: Readonly<Record<Mishap, string>> = {
+const ON_SERIAL = ["lost", "late", "split", "truncated"] as const;
+const WORDS: Readonly<Record<Failure, string>> = {
 	lost: "fails to answer once",
 	late: `answers ${duration(LATE_MS)} late`,
 	split: "answers in pieces",
 	truncated: "stops in the middle of an answer",
+	shorted: "has a short on its line once",
 };
 
 export interface Target {
@@ -40,7 +44,7 @@ export class FailingDevice implements Sequel {
 	/** The boards that have asked the device lately. */
 	readonly #askers = new Set<Board>();
 	#usualAskers = 0;
-	#mishapAt: (board: Board) => Mishap | undefined = () => undefined;
+	#mishapAt: (board: Board) => Failure | undefined = () => undefined;
 
 	constructor(target: Target) {
 		this.#target = target;
@@ -84,7 +88,8 @@ export class FailingDevice implements Sequel {
 			all()
 				.sort((first, second) => rank(second) - rank(first))
 				.slice(0, 1);
-		const mishaps = isSerial(device) ? (Object.keys(WORDS) as Mishap[]) : (["lost"] as const);
+		const onBus: Failure[] = device.startsWith("DS18B20") ? ["lost", "shorted"] : ["lost"];
+		const mishaps = isSerial(device) ? ON_SERIAL : onBus;
 		const shortMs = stage.goalMs + RECOVERY_MS + PATIENCE * gapMs;
 		// A goal may hold by chance for a while, as with a fan that is stuck on while it is hot.
 		const cycle = () => this.#awaitWork(stage, cycleMs);
@@ -113,7 +118,7 @@ export class FailingDevice implements Sequel {
 	}
 
 	/** On a bus, each line of the program fails once. A lasting fault would reach only the first call of a reading. */
-	async #failOnce(stage: Stage, boards: readonly Board[], mishap: Mishap): Promise<void> {
+	async #failOnce(stage: Stage, boards: readonly Board[], mishap: Failure): Promise<void> {
 		const { device, gapMs } = this.#target;
 		const struck = new Set<string>();
 		this.#mishapAt = (board) => {

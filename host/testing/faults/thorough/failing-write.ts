@@ -90,7 +90,7 @@ export class FailingWrite implements Sequel {
 		// The board's clock may be slow.
 		const endMs = boards.nowMs + 1.05 * Math.min(timeoutMs, HOUR_MS) + 100;
 		stage.interrupt();
-		stage.record(`board ${board.id}: ${writeAt(place)} fails, because its ${loss} is lost`);
+		stage.record(`board ${board.id}: ${writeAt(place)} ${loss ? `fails, because its ${loss} is lost` : "is slow"}`);
 		if (loss && board.runtime) loseCalls(board.runtime, loss, () => boards.nowMs < endMs);
 		this.#endsMs.set(board, endMs);
 		this.#firstMs = Math.min(this.#firstMs, boards.nowMs);

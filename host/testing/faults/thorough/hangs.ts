@@ -2,8 +2,9 @@
 import { RESETS } from "../../../../core/text/resets";
 import type { Outcome, RunOptions } from "../run";
 import type { Stage } from "../stage";
+import { tryRule } from "./rule-trial";
 import type { Stint, Survey } from "./survey";
-import { type Trials, tryRule, WATCHDOG_MS } from "./trial";
+import { firstFailure, type Trials, WATCHDOG_MS } from "./trial";
 
 const ADVICE =
 	"a plain pin or a PWM output keeps its level while its program hangs, and an output of a job goes off within the lease (docs/application.md#outputs-of-a-job). If that does no harm, let the rule leave out a board while its isHanging is true";
@@ -19,15 +20,13 @@ async function hang(stage: Stage, { id, work }: Stint, atMs: number): Promise<vo
 }
 
 /** @returns the first run that fails the test */
-export async function tryHangs(trials: Trials, options: RunOptions, { stints }: Survey): Promise<Outcome | undefined> {
+export function tryHangs(trials: Trials, options: RunOptions, { stints }: Survey): Promise<Outcome | undefined> {
 	// A hang at the start overlaps with the next holder's work, and one at the end makes the work last longest.
 	const moments = stints.flatMap((stint) =>
 		[...new Set(stint.hasEnded ? [stint.firstMs, stint.lastMs] : [stint.firstMs])].map((atMs) => ({ stint, atMs })),
 	);
 	trials.tried.hangs = moments.length;
-	for (const { atMs, stint } of moments) {
-		const failed = await tryRule(trials, options, "a hang", ADVICE, (stage) => hang(stage, stint, atMs));
-		if (failed) return failed;
-	}
-	return undefined;
+	return firstFailure(moments, ({ atMs, stint }) =>
+		tryRule(trials, options, { fault: "a hang", advice: ADVICE, play: (stage) => hang(stage, stint, atMs) }),
+	);
 }

@@ -1,11 +1,15 @@
 /**
- * Watches a run without faults, to learn when the outputs are on. Runs are deterministic, so further runs can then strike
- * at an exact moment, such as the end of a dose that comes only once.
+ * Watches a run without faults, to learn when the outputs are on and what the inputs do. Runs are deterministic, so
+ * further runs can then strike at an exact moment, such as the end of a dose that comes only once.
  */
-import type { Board } from "../../board";
-import { type Outcome, run } from "../run";
+import { Board } from "../../board";
+import type { Outcome } from "../run";
 import type { Stage } from "../stage";
-import { CYCLE_MS_MIN, cycleMsOf, quiet, type Trials, unjudged } from "./trial";
+import { runTrial } from "./rule-trial";
+import { cycleMsOf, quiet, type Trials } from "./trial";
+
+/** Boards that take turns have each had one by then. */
+const SURVEY_MS_MIN = 300_000;
 
 /** A time in which one board does one piece of work. */
 export interface Stint {
@@ -18,7 +22,28 @@ export interface Stint {
 	hasEnded: boolean;
 }
 
+/** The first time at which a member's output is on. */
+export interface Start {
+	readonly id: number;
+	readonly pin: number;
+	readonly atMs: number;
+}
+
+/** An analog input, with the boards that have read it, and their readings as shares of its range. */
+export interface Analog {
+	readonly pin: number;
+	readonly ids: Set<number>;
+	readonly least: number;
+	readonly most: number;
+}
+
 export interface Survey {
+	/** The run itself, in which the rule is judged. */
+	readonly outcome: Outcome;
+	readonly starts: readonly Start[];
+	readonly analogs: readonly Analog[];
+	/** The digital inputs that the test has changed. */
+	readonly digitals: ReadonlySet<number>;
 	/** For each piece of work, its longest stint. A holder's comes first, and then one whose end is known. */
 	readonly stints: readonly Stint[];
 	/** The first time at which the most work goes on. */
@@ -38,12 +63,35 @@ function byRank(one: Stint, other: Stint): number {
 	return +one.isHolder - +other.isHolder || +one.hasEnded - +other.hasEnded || lengthOf(one) - lengthOf(other);
 }
 
-export async function survey({ programs }: Trials, { options, stage: first }: Outcome): Promise<Survey> {
+function watchInputs(board: Board, analogs: Map<number, Analog>, digitals: Set<number>): void {
+	const wiring = Board.wiringOf(board);
+	const [measure, setPin] = [wiring.measure.bind(wiring), wiring.setPin.bind(wiring)];
+	wiring.measure = (pin, fullScaleVolts) => {
+		const share = measure(pin, fullScaleVolts);
+		const { ids = new Set<number>(), least = 1, most = 0 } = analogs.get(pin) ?? {};
+		analogs.set(pin, { pin, ids: ids.add(board.id), least: Math.min(least, share), most: Math.max(most, share) });
+		return share;
+	};
+	wiring.setPin = (pin, level) => {
+		if (wiring.level(pin, Boolean(level)) !== Number(Boolean(level))) digitals.add(pin);
+		setPin(pin, level);
+	};
+}
+
+function noteStarts({ boards, states }: Stage, starts: Start[]): void {
+	for (const board of boards.all)
+		for (const pin of states.activePins(board))
+			if (!starts.some((one) => one.id === board.id && one.pin === pin))
+				starts.push({ id: board.id, pin, atMs: boards.nowMs });
+}
+
+export async function survey(trials: Trials, { options, stage: first }: Outcome): Promise<Survey> {
 	const all: Stint[] = [];
 	const awaited = new Set(
 		[...first.boards.usage.outputs].flatMap(([pin, one]) => (one.hasChanged ? `pin ${pin} is 1` : [])),
 	);
 	const busiest = { count: 0, atMs: 0 };
+	const [starts, analogs, digitals] = [[] as Start[], new Map<number, Analog>(), new Set<number>()];
 	let current: Stint[] = [];
 	function look(stage: Stage): boolean {
 		const { nowMs } = stage.boards;
@@ -62,9 +110,14 @@ export async function survey({ programs }: Trials, { options, stage: first }: Ou
 		}
 		const count = stage.boards.all.flatMap((board) => stage.states.activePins(board)).length;
 		if (count > busiest.count) Object.assign(busiest, { count, atMs: nowMs });
-		return awaited.size === 0 && nowMs > CYCLE_MS_MIN;
+		noteStarts(stage, starts);
+		return awaited.size === 0 && nowMs > SURVEY_MS_MIN;
 	}
-	const play = (stage: Stage) => stage.pass(cycleMsOf(first), () => look(stage));
-	await run(quiet(unjudged(options)), programs, () => [], { play });
-	return { stints: [...new Map(all.sort(byRank).map((one) => [one.work, one])).values()], busiestMs: busiest.atMs };
+	function play(stage: Stage): Promise<void> {
+		for (const board of stage.boards.network.boards) watchInputs(board, analogs, digitals);
+		return stage.pass(Math.max(cycleMsOf(first), SURVEY_MS_MIN), () => look(stage));
+	}
+	const outcome = await runTrial(trials, quiet(options), { play });
+	const stints = [...new Map(all.sort(byRank).map((one) => [one.work, one])).values()];
+	return { outcome, stints, busiestMs: busiest.atMs, starts, analogs: [...analogs.values()], digitals };
 }

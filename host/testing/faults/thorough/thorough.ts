@@ -1,12 +1,15 @@
 /** The further runs of the option `thorough`. */
 import type { Outcome } from "../run";
+import { tryLongDeaths, trySurvivors } from "./absences";
+import { tryBrownOuts } from "./brown-outs";
 import { tryDeaths } from "./deaths";
 import { tryDevices } from "./devices";
+import { tryDoubleFaults } from "./double-faults";
 import { tryHangs } from "./hangs";
+import { tryInputs } from "./inputs";
 import { trySettings } from "./settings";
 import { survey } from "./survey";
-import { trySurvivors } from "./survivors";
-import type { Trials } from "./trial";
+import { failedWithout, type Trials } from "./trial";
 import { Writes } from "./writes";
 
 export class Thorough {
@@ -37,10 +40,15 @@ export class Thorough {
 	async #tryRest(passed: Outcome): Promise<Outcome | undefined> {
 		const trials = this.#trials;
 		const found = await survey(trials, passed);
+		if (found.outcome.failure) return failedWithout("faults", found.outcome);
 		return (
 			(await tryDevices(trials, passed)) ??
 			(await tryHangs(trials, passed.options, found)) ??
-			trySurvivors(trials, passed, found)
+			(await tryLongDeaths(trials, passed, found)) ??
+			(await trySurvivors(trials, passed, found)) ??
+			(await tryBrownOuts(trials, passed, found)) ??
+			(await tryDoubleFaults(trials, passed, found)) ??
+			tryInputs(trials, passed, found)
 		);
 	}
 

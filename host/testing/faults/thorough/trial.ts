@@ -1,15 +1,13 @@
 /** What the further runs of a thorough test share. */
-import { NoCluster } from "../../board";
-import type { Programs, Rule } from "../../boards";
-import type { Fault } from "../kinds";
-import { type Outcome, type RunOptions, run } from "../run";
+import type { Programs } from "../../boards";
+import { isInexcusable, needlessNote, type Outcome, type RunOptions } from "../run";
 import { messageOf, type Stage } from "../stage";
 import { PATIENCE } from "../tour";
 
 /** Each timer that is not slow fires within this time. */
 export const ROUND_MS = 11_000;
 export const WATCHDOG_MS = 10_000;
-export const CYCLE_MS_MIN = 60_000;
+const CYCLE_MS_MIN = 60_000;
 /** The program may miss so many of its usual writes or readings before the run ends. */
 export const GAPS = 3.3;
 /** A program may back off, so it counts as stuck only after this time. */
@@ -25,9 +23,23 @@ export interface Trials {
 		devices?: number;
 		hangs?: number;
 		survivors?: number;
+		brownOuts?: number;
+		inputs?: number;
 	};
 	note(text: string): void;
 	warn(text: string): void;
+}
+
+/** Tries one item after the other. @returns the first run that fails the test */
+export async function firstFailure<Item>(
+	items: readonly Item[],
+	attempt: (item: Item, done: number) => Promise<Outcome | undefined>,
+): Promise<Outcome | undefined> {
+	for (const [done, item] of items.entries()) {
+		const failed = await attempt(item, done);
+		if (failed) return failed;
+	}
+	return undefined;
 }
 
 export function quiet(options: RunOptions): RunOptions {
@@ -74,50 +86,41 @@ export function reasonOf({ failure }: Outcome): string {
 	return messageOf(failure?.error).split("\n")[0];
 }
 
+/** @returns the failed run, with a note that it had none of these faults */
+export function failedWithout(faults: string, failed: Outcome): Outcome {
+	return { ...failed, notes: [...failed.notes, needlessNote(faults, failed)] };
+}
+
+/**
+ * Decides about two failed runs, one with a fault and one without it.
+ * @returns the run that fails the test, if one does
+ */
+export function inexcusableOf(fault: string, outcome: Outcome, control: Outcome): Outcome | undefined {
+	if (isInexcusable(control)) return failedWithout(control.steps.length > 0 ? fault : "faults", control);
+	return isInexcusable(outcome) ? outcome : undefined;
+}
+
 /**
  * Passes on what a run has found. A test may be written for the first minutes only, so a failure counts only if it needs
- * the fault.
+ * the fault, or is inexcusable.
  * @param control repeats the run without that fault
- * @returns the outcome if it fails the test
+ * @param isHastened true if timers have fired early, which may crash a correct program
+ * @returns the run that fails the test, if one does
  */
-export async function judged(trials: Trials, fault: string, outcome: Outcome, control: () => Promise<Outcome>) {
-	if (outcome.failure && !(await control()).failure) return outcome;
-	if (outcome.failure)
+export async function judged(
+	trials: Trials,
+	fault: string,
+	outcome: Outcome,
+	control: () => Promise<Outcome>,
+	isHastened = false,
+): Promise<Outcome | undefined> {
+	if (outcome.failure) {
+		const calm = await control();
+		if (!calm.failure) return outcome;
+		const failed = isHastened ? undefined : inexcusableOf(fault, outcome, calm);
+		if (failed) return failed;
 		trials.note(`${fault} is not tested, because the run also fails without it: ${reasonOf(outcome)}`);
-	else for (const text of outcome.warnings) trials.warn(text);
+	} else for (const text of outcome.warnings) trials.warn(text);
 	for (const text of outcome.notes) trials.note(text);
 	return undefined;
-}
-
-/** @returns options with which only the rule and a crash fail a run. The rule may count on a board that is now off */
-function ruleOnly(options: RunOptions): RunOptions {
-	const rule: Rule = (boards) => {
-		try {
-			return options.rule?.(boards);
-		} catch (error) {
-			if (error instanceof NoCluster) return true;
-			throw error;
-		}
-	};
-	// A failure quotes the rule.
-	return { ...unjudged(options), rule: Object.assign(rule, { toString: () => String(options.rule) }) };
-}
-
-/**
- * Runs one fault under which no program can reach its goal.
- * @param advice ends the message of a failure
- * @returns the run if it fails the test
- */
-export async function tryRule(
-	trials: Trials,
-	options: RunOptions,
-	fault: string,
-	advice: string,
-	play: Fault,
-): Promise<Outcome | undefined> {
-	const outcome = await run(ruleOnly(options), trials.programs, () => [], { play });
-	const wait = (stage: Stage) => stage.pass(outcome.stage.boards.nowMs - stage.boards.nowMs);
-	const control = () => run(quiet(ruleOnly(options)), trials.programs, () => [], { play: wait });
-	const failed = await judged(trials, fault, { ...outcome, warnings: [], notes: [] }, control);
-	return failed && { ...failed, notes: [...outcome.notes, advice] };
 }

@@ -1,0 +1,69 @@
+/** A run with one fault under which the test's rule must hold. Warnings and `atEnd` do not count in it. */
+import { NoCluster } from "../../board";
+import type { Boards, Rule } from "../../boards";
+import { isInexcusable, type Outcome, type RunOptions, run } from "../run";
+import type { Stage } from "../stage";
+import { judged, quiet, type Trials, unjudged } from "./trial";
+
+export interface RuleTrial {
+	/** For messages, such as "a hang". */
+	readonly fault: string;
+	/** Ends the message of a failure. */
+	readonly advice: string;
+	play(stage: Stage): Promise<void>;
+	/** True if nothing is judged after `play`. No program can refill a tank as soon as a long fault has ended. */
+	readonly isLong?: boolean;
+	/** The test's goal, if a program can reach it under this fault. */
+	readonly goal?: Rule | undefined;
+}
+
+/** The condition may count on a board that is now off. */
+function lenient(condition: Rule, isOver: () => boolean): Rule {
+	const check = (boards: Boards) => {
+		try {
+			return isOver() || condition(boards);
+		} catch (error) {
+			if (error instanceof NoCluster) return true;
+			throw error;
+		}
+	};
+	// A failure quotes the condition.
+	return Object.assign(check, { toString: () => String(condition) });
+}
+
+export async function runTrial(
+	{ programs }: Trials,
+	options: RunOptions,
+	{ goal, isLong = false, play }: Pick<RuleTrial, "goal" | "isLong" | "play">,
+): Promise<Outcome> {
+	let isOver = false;
+	const conditions = {
+		...(options.rule && { rule: lenient(options.rule, () => isOver) }),
+		...(goal && { goal: lenient(goal, () => isOver) }),
+	};
+	const outcome = await run({ ...unjudged(options), ...conditions }, programs, () => [], {
+		async play(stage) {
+			await play(stage);
+			isOver = isLong;
+		},
+	});
+	return { ...outcome, warnings: [] };
+}
+
+/** @returns the run that fails the test, if one does */
+export async function verdictOn(trials: Trials, options: RunOptions, trial: RuleTrial, outcome: Outcome) {
+	const play = (stage: Stage) => stage.pass(outcome.stage.boards.nowMs - stage.boards.nowMs);
+	const control = () => runTrial(trials, quiet(options), { ...trial, play });
+	const found = { ...outcome, notes: [] };
+	const failed = await judged(trials, trial.fault, found, control);
+	return failed === found ? { ...outcome, notes: [...outcome.notes, trial.advice] } : failed;
+}
+
+/** @returns the run that fails the test, if one does */
+export async function tryRule(trials: Trials, options: RunOptions, trial: RuleTrial): Promise<Outcome | undefined> {
+	const outcome = await runTrial(trials, options, trial);
+	if (!outcome.failure || isInexcusable(outcome)) return verdictOn(trials, options, trial, outcome);
+	// The goal may be written for the first minutes. Then it must not keep the rule from being judged.
+	const failed = await verdictOn({ ...trials, note() {} }, options, trial, outcome);
+	return failed ?? (trial.goal && tryRule(trials, options, { ...trial, goal: undefined }));
+}
