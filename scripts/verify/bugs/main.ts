@@ -3,6 +3,7 @@
 import { npmCommand } from "../../../host/terminal/npm-command";
 import { integer } from "../../../host/terminal/parse";
 import { RuleBroken, tryQuietly } from "../../../host/testing/faults/try-faults";
+import { printPlants } from "./plants/table";
 import { optionsOf, SITE_NAMES, TESTS } from "./table";
 
 /** As many as `tryFaults` runs by default. */
@@ -19,14 +20,17 @@ function attempt(name: string, hasBug: boolean, seed: number): Promise<RuleBroke
 	);
 }
 
-const { only, runs } = npmCommand(
+const { only, plants, runs } = npmCommand(
 	"bugs",
 	"Lets tryFaults look for the mistakes of small programs, and try their corrections.",
 )
 	.option("--runs <count>", "runs with each mistake, from different first seeds", integer(1, 1000), 20)
 	.option("--only <text>", "only the programs whose name has this text", "")
+	.option("--plants", 'instead, try the mistakes of three whole plants with thorough: "all"')
 	.parse()
-	.opts<{ only: string; runs: number }>();
+	.opts<{ only: string; plants?: true; runs: number }>();
+
+if (plants) process.exit((await printPlants(only)) ? 0 : 1);
 
 console.log("| the program | found in runs | seeds needed, on average | corrected |\n|---|---|---|---|");
 for (const name of Object.keys(TESTS).filter((each) => each.includes(only))) {
