@@ -14,8 +14,8 @@ function pit({ pump, floatUp, floatDown } = {}) {
 		const { notes } = boards;
 		const pumps = boards.high(PUMP).filter(({ id }) => id !== pump).length;
 		notes.level = Math.max(0, (notes.level ?? 50) + ((1 - 4 * pumps) * stepMs) / 1000);
-		// The rule excuses only the water that has come in while no working pump had power, until it is pumped out.
-		const canPump = boards.all.some(({ id, isOn }) => isOn && id <= 2 && id !== pump);
+		// The rule excuses only the water that has come in while no working pump and float had power, until it is pumped out.
+		const canPump = boards.all.some(({ id, isOn }) => isOn && id <= 2 && id !== pump && id !== floatDown);
 		notes.excused = Math.min(notes.level, (notes.excused ?? 0) + (canPump ? 0 : stepMs / 1000));
 		notes.isWet = notes.level > (notes.isWet ? FLOAT_FALLS : FLOAT_RISES);
 		for (const board of boards.all)
