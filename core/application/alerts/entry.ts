@@ -68,8 +68,8 @@ export class Entry {
 	declare isHearsay?: true;
 	/** How often the problem had occurred lately, when its present occurrence began (pace.ts). */
 	declare count?: number;
-	/** True from the begin of an occurrence until the problem has been gone for END_MS. */
-	declare isCounted?: true;
+	/** True once the counted occurrence is over, so that the next begin is a new one. */
+	declare isPast?: true;
 	/** True if a post about the same alarm on another board has already told the owner of this occurrence. */
 	declare isCopy?: true;
 	/** True if the owner tapped "Seen" on the web page before the problem's first notification was delivered. */
@@ -170,6 +170,7 @@ export class Entry {
 		this.state = this.isSeenEarly && isSent(state) ? SEEN : state;
 		delete this.failed;
 		delete this.isMissed;
+		delete this.isCopy;
 		delete this.isSentAlone;
 	}
 }

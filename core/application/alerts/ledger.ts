@@ -145,7 +145,7 @@ export class Ledger {
 			// Another board's post of a new occurrence may be known here before the problem is listed again.
 			const sinceMs = Math.max(entry.statusMs, entry.sentMs ?? 0);
 			if ((entry.status !== "cleared" && entry.status !== "absent") || nowMs < sinceMs + goneMs) continue;
-			delete entry.isCounted;
+			if (entry.count !== undefined) entry.isPast = true;
 			if (entry.state === SEEN || (entry.isAlarm && isSent(entry.state))) entry.close();
 		}
 	}
@@ -155,19 +155,21 @@ export class Ledger {
 	 * @returns false if there was none
 	 */
 	countNext(nowMs: number): boolean {
-		const entry = this.entries.find(isUncounted);
-		if (entry?.next) this.count(entry, entry.next, nowMs);
-		return entry !== undefined;
+		const { entries } = this;
+		for (let at = 0; at < entries.length; at++) if (this.count(entries[at], entries[at].next, nowMs)) return true;
+		return false;
 	}
 
-	private count(entry: Entry, kind: Kind, nowMs: number): void {
-		const isNew = kind === "begin" && !entry.isCounted;
-		if (isNew || entry.count === undefined) entry.count = this.pace.count(entry.id, isNew ? 1 : 0, nowMs);
-		if (!isNew) return;
-		const isTold = (one: Entry) => one.status === "active" && isSent(one.state) && isPromised(one, kind);
+	private count(entry: Entry, kind: Kind | undefined, nowMs: number): boolean {
+		if (!kind || (entry.count !== undefined && !(kind === "begin" && entry.isPast))) return false;
+		entry.count = this.pace.count(entry.id, kind === "begin" ? 1 : 0, nowMs);
+		if (kind === "end") entry.isPast = true;
+		if (kind !== "begin") return true;
+		delete entry.isPast;
+		const isTold = (one: Entry) => one.status === "active" && isSent(one.state) && isPromised(one, "begin");
 		if (this.namesakesOf(entry).some(isTold)) entry.isCopy = true;
 		else delete entry.isCopy;
-		entry.isCounted = true;
+		return true;
 	}
 
 	/**
@@ -271,10 +273,6 @@ export class Ledger {
 	spend(entry: Entry, kind: Kind, tokens: number, nowMs: number): void {
 		this.count(entry, kind, nowMs);
 		this.pace.spend(entry, kind, tokens, nowMs);
-		if (isPromised(entry, kind)) for (const one of this.namesakesOf(entry)) one.isCopy = true;
+		if (isPromised(entry, kind)) for (const one of this.namesakesOf(entry)) if (!isSent(one.state)) one.isCopy = true;
 	}
-}
-
-function isUncounted({ count, isCounted, next }: Entry): boolean {
-	return next === "begin" ? !isCounted : next !== undefined && count === undefined;
 }

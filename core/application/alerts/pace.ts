@@ -21,9 +21,10 @@ const MANY = 11;
 /** A state that has held for so long is probably the last word on its problem, and after LASTING_MS almost certainly. */
 const STEADY_MS = 600_000;
 const LASTING_MS = 7_200_000;
-const COUNTS_MAX = 64;
+/** Room for the counts of 64 problems. Further ones count as rare. */
+const COUNTS_LENGTH_MAX = 64 * 8;
 
-export type SavedPace = [paidMs: number, dayMs: number, used: number[], counts: Record<number, number>];
+export type SavedPace = [paidMs: number, dayMs: number, used: number[], counts: string];
 
 function isRare({ count = 0, isAlarm }: Entry): boolean {
 	return isAlarm && count <= MANY;
@@ -54,8 +55,8 @@ export class Pace {
 	private dayMs = 0;
 	/** The posts that the allowance has paid yesterday and today. */
 	private used = [0, 0];
-	/** By the checksum of a problem's id. */
-	private counts: Record<number, number> = {};
+	/** As in " 3k9zq:b": the checksum of each problem's id and its count, in base 36. An object would take much more RAM. */
+	private counts = "";
 	/** True while time changes nothing. */
 	isIdle = true;
 
@@ -71,22 +72,22 @@ export class Pace {
 	/** @returns how often the problem has occurred lately, after adding `more` */
 	count(id: string, more: number, nowMs: number): number {
 		const bytes = countedBytes(id, Infinity);
-		const key = crc32c(0, bytes, 0, bytes.length) >>> 8;
-		const count = Math.min((this.counts[key] ?? 0) + more, 2 * MANY);
+		const key = ` ${(crc32c(0, bytes, 0, bytes.length) >>> 8).toString(36)}:`;
+		const { 0: before, 1: after = "0" } = this.counts.split(key);
+		const count = Math.min(Number.parseInt(after[0], 36) + more, 2 * MANY);
 		if (this.isIdle) this.dayMs = nowMs;
 		this.isIdle = false;
-		if (count > more || Object.keys(this.counts).length < COUNTS_MAX) this.counts[key] = count;
+		if (before.length < COUNTS_LENGTH_MAX) this.counts = before + key + count.toString(36) + after.slice(1);
 		return count;
 	}
 
 	tick(nowMs: number): void {
 		if (this.isIdle || nowMs < this.dayMs + DAY_MS) return;
-		for (const { 0: key, 1: count } of Object.entries(this.counts))
-			if (count > MANY) this.counts[+key] = count - MANY;
-			else delete this.counts[+key];
+		const less = this.counts.replace(/\w\b(?!:)/g, (one) => Math.max(0, Number.parseInt(one, 36) - MANY).toString(36));
+		this.counts = less.replace(/ \w+:0/g, "");
 		this.used = [this.used[1], 0];
 		this.dayMs = nowMs;
-		this.isIdle = Object.keys(this.counts).length + this.used[0] === 0 && nowMs >= this.bucket.paidMs;
+		this.isIdle = this.counts.length + this.used[0] === 0 && nowMs >= this.bucket.paidMs;
 	}
 
 	/** @returns the earliest time at which the limit allows this post */
