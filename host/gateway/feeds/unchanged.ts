@@ -3,9 +3,12 @@
  * changes, and continues at another gateway from a revision that may be days old. It has missed nothing if the key still
  * exists with an earlier revision.
  */
+import { setTimeout as sleep } from "node:timers/promises";
+import { isPassing } from "../../../core/application/errors";
+import { RETRY_MS_MIN } from "../../../core/client/timing";
 import { DONE } from "../../../core/reasons";
 import { RECOVERY_STEP } from "../../../core/replica/recover";
-import type { BalsaClient } from "../../../platform/node/client/client";
+import type { Answer, BalsaClient, MembersAnswer } from "../../../platform/node/client/client";
 
 /** The key was not changed from `modRevision` up to `revision`. */
 interface Stretch {
@@ -13,12 +16,21 @@ interface Stretch {
 	readonly revision: number;
 }
 
+/** Outlasts a time without a leader, because a client takes the end of its watch as final. */
+async function patiently<Found extends Answer>(ask: () => Promise<Found>): Promise<Found> {
+	for (;;) {
+		const answer = await ask();
+		if (answer.reason === DONE || !isPassing(answer.reason)) return answer;
+		await sleep(RETRY_MS_MIN);
+	}
+}
+
 /** Serves the watches that have found the same history too short. They share their reads. */
 export class UnchangedKeys {
 	readonly #client: BalsaClient;
 	readonly #oldest: number;
 	readonly #stretches = new Map<string, Stretch | undefined>();
-	#origin: number | undefined;
+	#members: MembersAnswer | undefined;
 
 	/** @param oldest the first revision of the members' history */
 	constructor(client: BalsaClient, oldest: number) {
@@ -44,7 +56,7 @@ export class UnchangedKeys {
 	async #read(key: Buffer, revision: number): Promise<Stretch | undefined> {
 		const name = `${revision} ${key.toString("hex")}`;
 		if (!this.#stretches.has(name)) {
-			const { modRevision, reason, revision: latest } = await this.#client.getAt(key, revision);
+			const { modRevision, reason, revision: latest } = await patiently(() => this.#client.getAt(key, revision));
 			this.#stretches.set(name, reason === DONE ? { modRevision, revision: revision || latest } : undefined);
 		}
 		return this.#stretches.get(name);
@@ -56,7 +68,7 @@ export class UnchangedKeys {
 	 */
 	async #mayBeRestored(first: number, present: number): Promise<boolean> {
 		if (present < RECOVERY_STEP) return false;
-		this.#origin ??= (await this.#client.members()).membership?.configuration.index ?? Number.POSITIVE_INFINITY;
-		return first <= this.#origin;
+		this.#members ??= await patiently(() => this.#client.members());
+		return first <= (this.#members.membership?.configuration.index ?? Number.POSITIVE_INFINITY);
 	}
 }
