@@ -92,6 +92,14 @@ const ADDED: readonly Group[] = [
 			["0.4.0", "says nobody for a job that lost its holder while the bridge was off"],
 		],
 	},
+	{
+		why: 'With `thorough: "all"`, a dead board now stays away for longer than a flood takes. If the other float is stuck, no program can see the water.',
+		tests: [["0.7.0", "keeps the cellar dry under random faults, with"]],
+	},
+	{
+		why: 'With `thorough: "all"`, a 1-Wire line is now also shorted. The bus then stays dead as on a chip, and the program makes no new one.',
+		tests: [["0.7.0", "counts on its second DS18B20"]],
+	},
 ];
 
 const INTERNAL: readonly Group[] = [

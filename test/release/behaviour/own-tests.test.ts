@@ -31,9 +31,10 @@ const MOCHA = ["node_modules/mocha/bin/mocha.js", "--no-config", "--timeout=1200
 
 /** @returns what Node.js needs to run the file without these tests */
 function wordsFor(file: string, titles: readonly string[]): string[] {
-	// An example has a test for the runner of Node.js.
-	if (file.startsWith("examples/")) return [file];
 	const pattern = titles.map((title) => title.replace(/[^\w ]/g, "\\$&")).join("|");
+	// An example has a test for the runner of Node.js, which would run all tests if its root matched.
+	if (file.startsWith("examples/"))
+		return pattern === "" ? [file] : [`--test-name-pattern=^(?!<root>|.*(${pattern}))`, file];
 	return [...MOCHA, ...(pattern === "" ? [] : ["--invert", "--grep", pattern]), file];
 }
 
