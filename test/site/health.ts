@@ -45,8 +45,8 @@ export class Health {
 	readonly crashed = new Set<number>();
 	/** By id: when the program has last thrown or hung, unless the board has been switched on since. */
 	readonly failedMs = new Map<number, number>();
-	/** By id: when the board has got its power back. */
-	readonly poweredMs = new Map<number, number[]>();
+	/** By id: how often the board has got its power back, and when it has last restarted for any reason. */
+	readonly restarts = new Map<number, { readonly powerCuts: number; readonly lastMs: number }>();
 	/** By id: what the program runs into. */
 	readonly traps = new Map<number, (place: Place, timer: Delays) => void>();
 	readonly #boots = new Map<Board, number>();
@@ -73,7 +73,8 @@ export class Health {
 
 	noteBoot(id: number, reason: number): void {
 		if (reason === RESET_POWER_ON) this.failedMs.delete(id);
-		if (/power|brown/.test(RESETS[reason])) this.poweredMs.set(id, [...(this.poweredMs.get(id) ?? []), this.#nowMs]);
+		const powerCuts = (this.restarts.get(id)?.powerCuts ?? 0) + Number(/power|brown/.test(RESETS[reason]));
+		this.restarts.set(id, { powerCuts, lastMs: this.#nowMs });
 	}
 
 	noteStart(id: number): void {

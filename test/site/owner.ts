@@ -30,9 +30,20 @@ function tellersOf({ knowers }: Occurrence, { health }: World): Board[] {
 	return health.members.filter(({ id }) => knowers.has(id) && health.hasInternet(id));
 }
 
+/**
+ * False once a day's posts cannot hold the first begins of all alarms: beside more than ten chattering ones, or beside
+ * fewer if each board sends its own copy. That is so with a full store below level 7.
+ */
+function hasPostsForNews({ plan, sensors }: World): boolean {
+	const copies = plan.freeKeys !== undefined && plan.level < OPERATIONS_LEVEL ? plan.boards : 1;
+	return (
+		copies * sensors.reduce((sum, { begins }) => sum + Math.min(begins.length, BEGINS_A_DAY), 0) <= 11 * BEGINS_A_DAY
+	);
+}
+
 const NEWS: SitePromise = {
 	sentence:
-		"An alarm chatters once it has begun more than ten times in a day. Until then, the owner hears of each occurrence within six minutes and with its text, once a board that still knows it can reach the server. Other alarms and problems do not change that, unless more are active than a board lists. If that board does not raise it any more, it needs a majority. After a lost post, the server must answer, because only one post is retried at a time.",
+		"An alarm chatters once it has begun more than ten times in a day. Until then, the owner hears of each occurrence within six minutes and with its text, once a board that still knows it can reach the server. Ten chattering alarms and Balsa's own problems do not change that, unless more alarms are active than a board lists. If that board does not raise it any more, it needs a majority. After a lost post, the server must answer, because only one post is retried at a time.",
 	everyMs: SECOND,
 	check(world, _, judge) {
 		const { health, phone, plan, sensors } = world;
@@ -41,7 +52,7 @@ const NEWS: SitePromise = {
 				current.needsRetry = true;
 			if (current && isBad && isCrowded(world)) current.isCrowded = true;
 		}
-		if (!plan.hasAlerts || !phone.delivers) return;
+		if (!plan.hasAlerts || !phone.delivers || !hasPostsForNews(world)) return;
 		for (const { current, occurrences, raisers, subject } of sensors)
 			for (const [at, one] of occurrences.entries()) {
 				if (one.heardMs < Infinity || one.isChatter || one.isCrowded || (one.needsRetry && !phone.answers)) continue;
@@ -59,8 +70,14 @@ const NEWS: SitePromise = {
 const FURTHER_POSTS = 20;
 /** The same for the first post about each of Balsa's own problems. */
 const FURTHER_POSTS_FOR_NEWS = 36;
-/** For the last word on something that has come back again and again. */
-const REPEATS_PATIENCE_MS = 20 * MINUTE;
+/** Beyond these, Balsa's own problems may wait as chatter does. */
+const FURTHER_POSTS_FOR_OWN = 8;
+const CHATTER_PATIENCE_MS = 20 * MINUTE;
+
+/** True if a further post fits below this number, even if it counts for each board. */
+function fits({ furtherPosts, plan }: World, posts: number): boolean {
+	return furtherPosts + plan.boards <= posts;
+}
 
 const REMINDERS: SitePromise = {
 	sentence:
@@ -68,7 +85,7 @@ const REMINDERS: SitePromise = {
 	everyMs: SECOND,
 	check(world, _, judge) {
 		const { nowMs, phone, plan, remindMs, sensors } = world;
-		if (!phone.answers || world.furtherPosts >= FURTHER_POSTS || isCrowded(world)) return;
+		if (!phone.answers || !fits(world, FURTHER_POSTS) || isCrowded(world)) return;
 		for (const { chatters, current, newsMs, raisers, subject } of sensors) {
 			if (!current || chatters || current.isReminded || current.isTapped || current.heardMs + remindMs === Infinity)
 				continue;
@@ -95,8 +112,8 @@ const SEEN: SitePromise = {
 };
 
 /** True if the owner has never heard of this problem of Balsa's own, and the site has posts to spare for it. */
-export function isNewsOwed({ furtherPosts, phone }: World, subject: string): boolean {
-	return !phone.words.has(subject) && furtherPosts < FURTHER_POSTS_FOR_NEWS;
+export function isNewsOwed(world: World, subject: string): boolean {
+	return !world.phone.words.has(subject) && fits(world, FURTHER_POSTS_FOR_NEWS);
 }
 
 /** @returns how long the phone may be wrong about this subject; undefined if it is not judged */
@@ -104,18 +121,17 @@ function wordPatienceMsOf(world: World, subject: string, stands: boolean): numbe
 	const { health, phone, plan, sensors } = world;
 	const sensor = sensors.find((one) => one.subject === subject);
 	if (!isListed(world, subject, stands)) return undefined;
-	if (stands && (sensor ? !sensor.chatters : isNewsOwed(world, subject))) return PATIENCE_MS;
+	if (stands && (sensor ? !sensor.chatters && hasPostsForNews(world) : isNewsOwed(world, subject))) return PATIENCE_MS;
 	// Below level 5, no other board ends the alarms of a board that restarts.
 	if (!stands && (phone.forgotten.has(subject) || (health.dropouts > 0 && plan.level < PROBLEMS_LEVEL)))
 		return undefined;
-	if (world.furtherPosts >= FURTHER_POSTS) return undefined;
-	const begins = phone.messages.filter((one) => one.subject === subject && one.state === "begun" && !one.reminder);
-	return (sensor ? sensor.chatters : begins.length + Number(stands) > 2) ? REPEATS_PATIENCE_MS : PATIENCE_MS;
+	if (!fits(world, FURTHER_POSTS) || !hasPostsForNews(world)) return undefined;
+	return (sensor ? sensor.chatters : !fits(world, FURTHER_POSTS_FOR_OWN)) ? CHATTER_PATIENCE_MS : PATIENCE_MS;
 }
 
 const LAST_WORD: SitePromise = {
 	sentence:
-		"While the server answers, the last message about a problem becomes true within six minutes. An end needs all boards. A chattering alarm, or another problem from its third begin on, may take 20 minutes. The begin of an alarm that does not chatter has no further condition. That of a new problem is judged for the site's first 36 further posts, and the rest for 20.",
+		"While the server answers, the last message about a problem becomes true within six minutes. An end needs all boards. A chattering alarm may take 20 minutes, and so may Balsa's own problems after eight further posts. The begin of an alarm that does not chatter has no further condition. That of a new problem is judged for the site's first 36 further posts, and the rest for 20.",
 	everyMs: SECOND,
 	check(world, boards, judge) {
 		const { health, phone, plan, sensors } = world;

@@ -47,7 +47,6 @@ export class Phone {
 		this.#dice = dice;
 	}
 
-	/** A site that has used up the day's posts is not excused. */
 	get answers(): boolean {
 		return !this.misbehaves && this.faults.size === 0;
 	}
@@ -78,7 +77,6 @@ export class Phone {
 		const isAlive = message.state === "alive";
 		const isAnswered = habit !== "times out" && habit !== "delivers without answering";
 		if (habit === "refuses") return 503;
-		if (!isAlive && this.messages.length >= POSTS_A_DAY) return 429;
 		if (habit === "times out") return 504;
 		if (isAlive) this.alive = message;
 		else this.#read(message);

@@ -6,8 +6,8 @@ import type { World } from "./world";
 
 /** One or two power cuts are no problem. More of them may be one for an hour. */
 function mayListRestarts({ health, level, nowMs }: World, id: number): boolean {
-	const times = health.poweredMs.get(id) ?? [];
-	return level >= FITNESS_LEVEL && times.length > 2 && nowMs < times[times.length - 1] + 1.02 * HOUR_MS;
+	const { lastMs = 0, powerCuts = 0 } = health.restarts.get(id) ?? {};
+	return level >= FITNESS_LEVEL && powerCuts > 2 && nowMs < lastMs + 1.02 * HOUR_MS;
 }
 
 /** @returns the part of `truthOf` that is about unfit boards */
