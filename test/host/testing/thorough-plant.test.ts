@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import type { Board, Boards, FaultOptions } from "../../../host/exports/testing";
 import { tryQuietly } from "../../../host/testing/faults/try-faults";
+import { MISTAKES } from "../../../scripts/verify/bugs/plants/mistakes";
+import { plantOptions } from "../../../scripts/verify/bugs/plants/tests";
 import { projects } from "./project";
 
 type Options = Partial<FaultOptions>;
@@ -185,6 +187,12 @@ describe('tryFaults with thorough: "all", on a plant,', () => {
 		it("passes if extraMs ends the runs before it", () =>
 			tried(DEFROST, { ...unlimited, date: "2026-01-01T01:30Z", extraMs: 5 * MINUTE }));
 	});
+
+	it("finds one of the mistakes that `npm run check -- bugs --plants` tries", () =>
+		assert.rejects(
+			tryQuietly({ ...plantOptions("water-tower", MISTAKES["water-tower"][3]), seeds: 1, extraMs: 0 }, false),
+			/the tank is empty.*stays away/s,
+		));
 
 	it("fails a crash that needs no fault", () =>
 		assert.rejects(
