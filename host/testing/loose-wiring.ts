@@ -8,7 +8,7 @@ import {
 } from "../../platform/simulated/wiring";
 
 /** What becomes of a device's answer. On I2C, it can only be lost. */
-export type Mishap = "lost" | "late" | "split" | "truncated";
+type Mishap = "lost" | "late" | "split" | "truncated";
 
 /**
  * Is called for each exchange with a device.
