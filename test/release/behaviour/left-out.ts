@@ -100,6 +100,10 @@ const ADDED: readonly Group[] = [
 		why: 'With `thorough: "all"`, a 1-Wire line is now also shorted. The bus then stays dead as on a chip, and the program makes no new one.',
 		tests: [["0.7.0", "counts on its second DS18B20"]],
 	},
+	{
+		why: 'With `thorough: "all"`, digital inputs now bounce, and the pulse counter of that manual counted each bounce.',
+		tests: [["0.7.0", "serve the examples of docs/sensors.md that need no SDK"]],
+	},
 ];
 
 const INTERNAL: readonly Group[] = [
