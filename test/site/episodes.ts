@@ -3,7 +3,7 @@ import type { Dice } from "./dice";
 import type { Spell } from "./timetable";
 
 /** The smoke detector is sensor 0, and the rooms follow. */
-export interface Cast {
+interface Cast {
 	/** Of the boards, shuffled. */
 	readonly ids: readonly number[];
 	readonly rooms: number;
