@@ -56,14 +56,9 @@ export class Ledger {
 	}
 
 	/**
-	 * Lists the entries' ids for a quick search with `indexOf`. A permanent list or a `Map` would take RAM for each
-	 * problem.
+	 * @param ids the entries' ids, listed for a quick search. A permanent list would take RAM for each problem
+	 * @returns the index of the entry with this id, which is added if it is missing
 	 */
-	private ids(): string[] {
-		return this.entries.map((entry) => entry.id);
-	}
-
-	/** @returns the index of the entry with this id, which is added if it is missing */
 	private indexOf(id: string, ids: string[]): number {
 		const at = ids.indexOf(id);
 		if (at >= 0) return at;
@@ -77,7 +72,7 @@ export class Ledger {
 	 * against the rate limit again
 	 */
 	read(shard: number, lines: ReadonlyMap<string, State>, isFirst: boolean, nowMs: number): void {
-		const ids = this.ids();
+		const ids = this.entries.map(({ id }) => id);
 		for (const id of lines.keys()) this.indexOf(id, ids);
 		for (const entry of this.entries) {
 			const state = lines.get(entry.id) ?? UNSENT;
@@ -114,7 +109,7 @@ export class Ledger {
 	 */
 	see(list: readonly Problem[], statusOf: (entry: Entry) => Status, nowMs: number): boolean {
 		const { entries } = this;
-		const ids = this.ids();
+		const ids = this.entries.map(({ id }) => id);
 		const listed = new Uint8Array(entries.length + ADDED_MAX);
 		for (const problem of list) {
 			const start = `${problem.board} ${problem.code} `;
@@ -126,16 +121,20 @@ export class Ledger {
 			listed[at] = 1;
 		}
 		for (let at = 0; at < entries.length; at++) entries[at].see(listed[at] ? "active" : statusOf(entries[at]), nowMs);
-		this.forgetLeftovers();
+		this.forgetLeftovers(entries);
 		if (!this.current && !this.entries.some((one) => one.failed)) this.retryAll();
 		return true;
 	}
 
-	private forgetLeftovers(): void {
+	private forgetLeftovers(entries: Entry[]): void {
 		const isLeftover = (one: Entry) => one.status !== "active" && one.recorded === UNSENT && one !== this.current;
-		if (!this.entries.some(isLeftover)) return;
-		let excess = this.entries.length - ENTRIES_MAX;
-		this.entries = this.entries.filter((one) => !isLeftover(one) || (excess-- <= 0 && one.state !== UNSENT));
+		if (!entries.some(isLeftover)) return;
+		let excess = entries.length - ENTRIES_MAX;
+		// One copy of an alarm that is over but untold must stay, because nothing else would tell of it.
+		const untold: string[] = [];
+		const isKept = ({ isCopy, isMissed, problem: { name } }: Entry) =>
+			isMissed && !isCopy && !untold.includes(name) && untold.push(name) <= ADDED_MAX;
+		this.entries = entries.filter((one) => !isLeftover(one) || isKept(one) || (excess-- <= 0 && one.state !== UNSENT));
 	}
 
 	/** Marks the problems that have been gone for `goneMs` as ended, so that one that returns gets a new post. */

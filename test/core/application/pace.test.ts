@@ -75,6 +75,16 @@ describe("the pace of posts", () => {
 			assert.ok(most > 150 && most < 250, `${most}`);
 		});
 
+	it("keeps one copy of a short alarm that has waited among fifty others", () => {
+		const ledger = new Ledger();
+		const others = returning("ALARM", 50, 1, 1)(0);
+		for (const list of [[...others, PIT, { ...PIT, board: 3 }], others]) while (!ledger.see(list, () => "cleared", 1));
+		assert.deepEqual(
+			ledger.entries.flatMap(({ id, next }) => (next === "end" ? id : [])),
+			["2 ALARM pit"],
+		);
+	});
+
 	it("forgets that an alarm has chattered after two days", () => {
 		const posts = postsOf(2 * DAY + 120, (minute) => (minute % 2 === 0 && minute % (2 * DAY + 100) < 60 ? [PIT] : []));
 		assert.equal(posts.filter(({ kind, minute }) => minute > DAY && kind === "begin").length, 10);
