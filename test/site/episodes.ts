@@ -1,6 +1,6 @@
 /** What a bad night begins with: a run of events that chance alone would seldom bring together. */
 import type { Dice } from "./dice";
-import type { Spell } from "./timetable";
+import { lasting, outageNear, recurring, type Spell } from "./spells";
 
 /** The smoke detector is sensor 0, and the rooms follow. */
 interface Cast {
@@ -8,24 +8,6 @@ interface Cast {
 	readonly ids: readonly number[];
 	readonly rooms: number;
 	readonly smokeBoard: number;
-}
-
-export function lasting(kind: Spell[0], targets: readonly number[], from: number, seconds: number): Spell[] {
-	return targets.map((target) => [kind, target, from, from + seconds]);
-}
-
-export function recurring(dice: Dice, kind: Spell[0], target: number, from: number, times: number): Spell[] {
-	const seconds = kind === "alarm" ? dice.between(5, 25) : dice.between(25, 70);
-	const period = seconds + dice.between(55, kind === "alarm" ? 75 : 110);
-	return Array.from({ length: times }, (_, at) => lasting(kind, [target], from + at * period, seconds)).flat();
-}
-
-/** It strikes while the boards make sure of an alarm's end, record it or post it. */
-export function outageNear(dice: Dice, end: number, ids: readonly number[]): Spell[] {
-	const [from, seconds] = [Math.max(0, end + dice.between(0, 70) - 10), dice.pick(dice.between(3, 40), 200)];
-	const kind = dice.pick("no power", "cut off", "no router", "no internet", "refuses", "times out");
-	const isOfBoards = kind === "no power" || kind === "cut off";
-	return lasting(kind, isOfBoards ? ids.slice(0, dice.pick(1, 1, 2, ids.length)) : [0], from, seconds);
 }
 
 /** All rooms but the last chatter. That one, or the smoke, comes up to ten times meanwhile. */

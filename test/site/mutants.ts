@@ -7,9 +7,9 @@ import { applyEdits } from "../../scripts/verify/mutants/edit";
 import type { Edit } from "../../scripts/verify/mutants/mutant";
 import { readSources } from "../../scripts/verify/mutants/sources";
 import type { Defect } from "./defects";
-import { lasting } from "./episodes";
 import type { Plan } from "./plan";
-import type { Night, Spell } from "./timetable";
+import { lasting, type Spell } from "./spells";
+import type { Night } from "./timetable";
 
 const SMOKE: Spell = ["alarm", 0, 0, 999];
 const WATCHED = { watchdogMs: 2000 };

@@ -1,6 +1,7 @@
 /** Lets a site live through the timetable of a bad night. */
 import type { Stage } from "../../host/testing/faults/stage";
-import type { Night, Spell } from "./timetable";
+import type { Spell } from "./spells";
+import type { Night } from "./timetable";
 import type { World } from "./world";
 
 function toggle<Item>(set: Set<Item>, item: Item, isIn: boolean): Set<Item> {

@@ -2,7 +2,7 @@
 import { NO_STATUS, type Post } from "../../core/application/alerts/post";
 import type { Dice } from "./dice";
 import type { Plan } from "./plan";
-import type { ServerFault } from "./timetable";
+import type { ServerFault } from "./spells";
 
 /** As at ntfy.sh. No run lasts longer than a day. */
 export const POSTS_A_DAY = 250;

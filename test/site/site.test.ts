@@ -6,7 +6,7 @@ import { AIMS, scriptedNight } from "./aims";
 import { EPISODE_MUTANTS, MUTANTS, NIGHT_MUTANTS, OPERATED_MUTANTS, withMutant } from "./mutants";
 import { drawLife, drawPlan, NIGHT_EVERY, type Plan } from "./plan";
 import { type RunOptions, runSite } from "./run";
-import type { Spell } from "./timetable";
+import type { Spell } from "./spells";
 
 async function pass(plan: Plan, options?: RunOptions) {
 	const { failure, figures } = await runSite(plan, options);

@@ -2,17 +2,10 @@
  * A bad night: an episode, and alarms and troubles that overlap. Its timetable is drawn in advance and does not depend
  * on the boards, so two firmwares can live through the same night.
  */
-import { DEFECTS, type Defect } from "./defects";
+import { DEFECTS } from "./defects";
 import type { Dice } from "./dice";
-import { lasting, outageNear, recurring } from "./episodes";
+import { lasting, outageNear, recurring, SERVER_FAULTS, type Spell } from "./spells";
 
-const SERVER_FAULTS = ["refuses", "times out", "delivers without answering"] as const;
-export type ServerFault = (typeof SERVER_FAULTS)[number];
-type BoardFault = "no power" | "cut off" | "out of range" | "bug" | "broken clamp" | Defect;
-type Kind = "alarm" | "tap" | "no router" | "no internet" | BoardFault | ServerFault;
-
-/** Times are seconds of the night. The target is a board's id, the index of a sensor, or 0. */
-export type Spell = readonly [kind: Kind, target: number, from: number, to: number];
 export type Night = ReturnType<typeof drawNight>;
 
 /** @param ids of the boards, shuffled */
