@@ -207,7 +207,7 @@ export const EPISODE_MUTANTS = [
 		name: "a restart forgets an alarm that no majority has stored",
 		promise: 17,
 		turn: 2,
-		edit: { in: "SiteAlarms.hold", find: "alarm === undefined", replace: "true" },
+		edit: { in: "SavedAlarms.hold", find: "alarm === undefined", replace: "true" },
 	},
 	{
 		name: '"Seen" never ends',
