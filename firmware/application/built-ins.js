@@ -1,5 +1,5 @@
 /**
- * Mends built-ins of XS while the image is linked, before they are frozen (docs/javascript.md). The SDK's linker keeps each
+ * Mends built-ins of XS while the image is linked, before they are frozen (docs/debugging.md). The SDK's linker keeps each
  * built-in that some module names. These names are only texts, so a program that does not use them does not pay for them.
  */
 const [DATE, NOTATION, STRINGIFY] = ["Date", "JSON", "stringify"];

@@ -11,7 +11,7 @@ import type { TextStore } from "../board/settings";
 import { type Platform, Supervisor } from "./supervisor";
 
 const DEAD_STRIP =
-	"dead strip: the build left out a built-in function that no module names. Write view.getInt16, not view[name] (docs/javascript.md)";
+	"dead strip: the build left out a built-in function that no module names. Write view.getInt16, not view[name] (docs/debugging.md)";
 
 /** Modules are frozen into flash, so these are globals. */
 interface Globals extends AbortHook {

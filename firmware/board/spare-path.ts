@@ -1,5 +1,5 @@
 /**
- * UDP, with ESP-NOW as a spare path that needs no router (docs/radio.md). If a datagram is for a member from which UDP has
+ * UDP, with ESP-NOW as a spare path that needs no router (docs/network.md). If a datagram is for a member from which UDP has
  * brought nothing lately, the same sealed bytes go by ESP-NOW too. The seal drops a second copy.
  *
  * The Wi-Fi driver repeats each datagram to a dead router for about 26 ms, and UDP and ESP-NOW share its 16 send buffers.

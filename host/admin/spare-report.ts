@@ -13,7 +13,7 @@ export interface SpareReport {
 /** By the id of each member that has sent its metrics; null if it has no spare path. */
 export type SpareReports = ReadonlyMap<number, SpareReport | null>;
 
-const MANUAL = "(docs/radio.md)";
+const MANUAL = "(docs/network.md)";
 
 export function spareReportOf(samples: readonly (readonly number[])[]): SpareReport | null {
 	const channel = samples.find(([metric]) => metric === METRIC_SPARE_CHANNEL)?.[2];

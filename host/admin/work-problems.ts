@@ -23,43 +23,43 @@ function wordsOf(members: readonly number[], subject: string, detail: string, is
 		ALARM: { name: "ALARM", text: `${subject}: ${detail} (${raised} on ${who})` },
 		JOB_FAILS: {
 			name: "JOB_FAILS",
-			text: `the job ${subject} keeps failing to start on ${who}: ${detail}. ${detail === ENDLESS_REST ? "Check the network, and give its output a record (docs/record.md)" : "Check what its onStart needs, or correct the program (docs/debugging.md)"}`,
+			text: `the job ${subject} keeps failing to start on ${who}: ${detail}. ${detail === ENDLESS_REST ? "Check the network, and give its output a record (docs/recipes.md)" : "Check what its onStart needs, or correct the program (docs/debugging.md)"}`,
 		},
 		JOB_FAULT: {
 			name: "JOB_FAULT",
-			text: `${who} cannot do the job ${subject}: ${detail}. Repair that, and reset the fault if the program latches it (docs/debugging.md)`,
+			text: `${who} cannot do the job ${subject}: ${detail}. Repair that, and reset the fault if the program latches it (docs/alerts.md)`,
 		},
 		RESTARTS: {
 			name: "RESTARTS",
-			text: `${who} keeps restarting without a crash: ${detail}, above all while its outputs switch on (docs/debugging.md)`,
+			text: `${who} keeps restarting without a crash: ${detail}, above all while its outputs switch on (docs/alerts.md)`,
 		},
 		JOB_WITHOUT_MAJORITY: {
 			name: "JOB_WITHOUT_MAJORITY",
-			text: `the job ${subject} runs without a majority on ${who}, so any other board that asks for it may run it too. Bring back the network, or the members that are down (docs/debugging.md)`,
+			text: `the job ${subject} runs without a majority on ${who}, so any other board that asks for it may run it too. Bring back the network, or the members that are down (docs/alerts.md)`,
 		},
 		ITEMS_SET_ASIDE: {
 			name: "ITEMS_SET_ASIDE",
-			text: `the queue ${subject} has ${detail} set aside after the last try. Remove the cause, and then call retry() of the queue, or delete the keys that begin with ${subject}/aside/ (docs/debugging.md)`,
+			text: `the queue ${subject} has ${detail} set aside after the last try. Remove the cause, and then call retry() of the queue, or delete the keys that begin with ${subject}/aside/ (docs/alerts.md)`,
 		},
 		WRITE_REFUSED: {
 			name: "WRITE_REFUSED",
-			text: `${who} cannot write for ${subject}, and keeps trying: ${detail}. Make room in the store, or correct the key or its value (docs/debugging.md)`,
+			text: `${who} cannot write for ${subject}, and keeps trying: ${detail}. Make room in the store, or correct the key or its value (docs/alerts.md)`,
 		},
 		SHARE_TOTAL: {
 			name: "SHARE_TOTAL",
-			text: `the budget ${subject} cannot follow its total on ${who}: ${detail} (docs/debugging.md)`,
+			text: `the budget ${subject} cannot follow its total on ${who}: ${detail} (docs/alerts.md)`,
 		},
 		LOAD_EXCEEDS: {
 			name: "LOAD_EXCEEDS",
-			text: `the load of ${who} draws more than its amount of the budget ${subject}: ${detail}. Check the load and its meter (docs/debugging.md)`,
+			text: `the load of ${who} draws more than its amount of the budget ${subject}: ${detail}. Check the load and its meter (docs/alerts.md)`,
 		},
 		STALE_TOTAL: {
 			name: "STALE_TOTAL",
-			text: `the total of the budget ${subject} is too old or missing on ${who}: ${detail}. Check the meter that writes it (docs/debugging.md)`,
+			text: `the total of the budget ${subject} is too old or missing on ${who}: ${detail}. Check the meter that writes it (docs/alerts.md)`,
 		},
 		STALE_LOAD: {
 			name: "STALE_LOAD",
-			text: `the load of ${who} on the budget ${subject} is not measured: ${detail}. Check its meter (docs/debugging.md)`,
+			text: `the load of ${who} on the budget ${subject} is not measured: ${detail}. Check its meter (docs/alerts.md)`,
 		},
 		UNKNOWN: {
 			name: "UNKNOWN",

@@ -188,7 +188,7 @@ export function addNetCommands(balsa: Command, output: Output): void {
 		.command("router")
 		.addArgument(new Argument("<power>", "the router's power").choices(["off", "on"]))
 		.description(
-			"Switch the boards' Wi-Fi router off or on. Without it, only the spare path connects them (docs/radio.md).",
+			"Switch the boards' Wi-Fi router off or on. Without it, only the spare path connects them (docs/network.md).",
 		)
 		.option("--ssid <name>", "a further router with this name; the first router takes all other names")
 		.option("--password <text>", "the only password that the router takes; at first it takes any")

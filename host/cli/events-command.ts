@@ -24,7 +24,7 @@ async function events(options: JsonOptions & { entities?: string }, output: Outp
 	if (reason !== DONE) throw failureOf(reason);
 	const list = eventsIn(eventLinesAmong(pairs) ?? "", boardNamesAmong(declared), entitiesAmong(declared));
 	if (options.json) output.out(`${JSON.stringify({ events: list })}\n`);
-	else if (list.length === 0) output.error("No event is listed. The program must call keepEvents (docs/events.md).");
+	else if (list.length === 0) output.error("No event is listed. The program must call keepEvents (docs/alerts.md).");
 	else for (const { message, utcMs } of list) output.out(`${timeText(utcMs)}  ${message}\n`);
 }
 
@@ -36,7 +36,7 @@ export function addEventsCommand(balsa: Command, output: Output): void {
 		.addHelpText(
 			"after",
 			`
-The program must call keepEvents (docs/events.md). Times are in this computer's zone.
+The program must call keepEvents (docs/alerts.md). Times are in this computer's zone.
 ${example("events", "events --json")}`,
 		)
 		.action((options) => events(options, output));

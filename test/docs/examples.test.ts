@@ -172,8 +172,8 @@ describe("the examples in docstrings", () => {
 		await boards.until(() => boards.all[0].lines.includes("echo 21,0"));
 	});
 
-	it("are good files of entities, those of docs/entities.md and docs/record.md", () => {
-		const blocks = [...(page("entities.md") + page("record.md")).matchAll(/^```jsonc?\n(.*?)^```/gms)];
+	it("are good files of entities, those of docs/entities.md and docs/recipes.md", () => {
+		const blocks = [...(page("entities.md") + page("recipes.md")).matchAll(/^```jsonc?\n(.*?)^```/gms)];
 		assert.ok(blocks.length >= 3);
 		for (const [, json] of blocks) assert.notDeepEqual(readEntities(write(json), "", assert.fail), []);
 	});

@@ -51,8 +51,8 @@ describe("links between pages", () => {
 
 /** Installed commands and flashed boards keep printing these paths. */
 const CITED_BY_RELEASES =
-	`application client debugging decisions/0013-levels entities esp32 esp32-budget gateway members migration mqtt network
-	operate programs radio recipes recovery reference/errors security simulator store testing troubleshooting update view
+	`application client debugging decisions/0013-levels entities esp32 esp32-budget events gateway javascript members migration mqtt network
+	operate programs radio recipes record recovery reference/errors security simulator store testing troubleshooting update view
 	witnesses`.split(/\s+/);
 
 describe("citations of the manual", () => {

@@ -316,7 +316,7 @@ export function beginEvents(cluster: Cluster, restart: string): { close(): void 
 /**
  * Keeps a list of the site's last events in the store, for the boards' web page and `balsa events`: the start and end
  * of each problem, job failovers, restarts with their cause, and changes made on that page. Call it at the start of the
- * program, on every member. The events have times if the program also calls `timeOfDay`. docs/events.md is the guide.
+ * program, on every member. The events have times if the program also calls `timeOfDay`. docs/alerts.md is the guide.
  * @throws `TypeError` on a client
  * @example
  * import { keepEvents, timeOfDay } from "balsa/recipes";

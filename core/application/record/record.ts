@@ -166,7 +166,7 @@ class Recorder implements Activity, OutputMaker {
 }
 
 /**
- * Keeps the state, the hours and the starts of a job's output in one key (docs/record.md). Give the result to `output`
+ * Keeps the state, the hours and the starts of a job's output in one key (docs/recipes.md). Give the result to `output`
  * as the option `record`. A board that gets the job then waits only for the remainder of `restMs`. A board without the
  * output can use the result to read the record.
  * @param key the name of the job, a slash, and a name of your choice. A second call with this key returns the same object

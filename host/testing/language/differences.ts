@@ -1,4 +1,4 @@
-/** Notes for JavaScript that gives another result on a chip (docs/javascript.md). test/boards/language compares the engines. */
+/** Notes for JavaScript that gives another result on a chip (docs/debugging.md). test/boards/language compares the engines. */
 import type { Node } from "@babel/types";
 
 export const AMBIGUOUS_DATE = "a chip misreads a date that begins with its day or month. Write it as 2026-03-01";
@@ -15,7 +15,7 @@ const METHODS: ReadonlySet<unknown> = new Set(
 	),
 );
 
-export const noteAt = (where: string, difference: string): string => `${where}: ${difference} (docs/javascript.md)`;
+export const noteAt = (where: string, difference: string): string => `${where}: ${difference} (docs/debugging.md)`;
 
 /** @returns "b" for `a.b`, and otherwise "" */
 export function propertyOf(node: Node): string {

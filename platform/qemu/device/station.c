@@ -7,7 +7,7 @@
  *                                       └────────────── the router has been off for a time ────┘
  *
  * A router lets a station join at once, and one that refuses the password seems to be off. The other times are those of the
- * simulated radio (docs/radio.md).
+ * simulated radio (docs/network.md).
  */
 #include "xsmc.h"
 #include "xsHost.h"

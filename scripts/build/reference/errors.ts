@@ -61,7 +61,7 @@ const EXPLAINED: { readonly [name: string]: string } = {
 	NO_BROKER:
 		"`balsa mqtt` cannot connect to the broker, and the message says why. Check the broker's address, the user and the certificates (docs/mqtt.md).",
 	NO_SPARE_PATH:
-		"Some boards could not reach each other if the router failed, and the message says which and why. Give every board the spare path, on one channel and within range of the others (docs/radio.md).",
+		"Some boards could not reach each other if the router failed, and the message says which and why. Give every board the spare path, on one channel and within range of the others (docs/network.md).",
 	SMALL_STACK:
 		"The manifest gives XS too small a stack. Raise `stack` under `creation` to the size that the message names (docs/esp32.md).",
 	STOPPED:

@@ -73,7 +73,7 @@ describe("a member whose program fails", () => {
 		const abort = board.chip.abort.bind(board.chip);
 		board.chip.abort = (globals, ...rest) => abort({ abort: () => globals.abort?.("dead strip", undefined) }, ...rest);
 		await boards.advance(9000);
-		const explained = /dead strip: .* no module names\. Write .*javascript\.md\)/;
+		const explained = /dead strip: .* no module names\. Write .*debugging\.md\)/;
 		assert.match(String(failureOf(board)?.error), explained);
 		assert.ok(count(board, explained) > 0);
 	});

@@ -93,7 +93,7 @@ describe("the first line of the overview", () => {
 			[title, ...also],
 			[
 				"pump: too warm",
-				"Tank runs on a board that is cut off, and may run twice",
+				"Tank runs on a board that is cut off from the others",
 				"Everything else has probably stopped",
 			],
 		);

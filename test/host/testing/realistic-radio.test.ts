@@ -1,4 +1,4 @@
-/** The realistic radio must stay as hard as docs/radio.md says, or the figures on that page mean nothing. */
+/** The realistic radio must stay as hard as docs/network.md says, or the figures on that page mean nothing. */
 import assert from "node:assert/strict";
 import { Boards } from "../../../host/testing/boards";
 import { Air, TICK_MS } from "../../../host/testing/esp32/air";

@@ -139,7 +139,7 @@ async function meetingChannel(lines: readonly BoardLine[], { report }: SetUp): P
 		const channel = Math.min(router, MEETING_CHANNEL_MAX);
 		report(`switching the spare path on, with meeting channel ${channel}`);
 		if (channel < router)
-			report(`note: the router is on channel ${router}; better set it to ${channel} (docs/radio.md)`);
+			report(`note: the router is on channel ${router}; better set it to ${channel} (docs/network.md)`);
 		return String(channel);
 	}
 	return undefined;
@@ -147,7 +147,7 @@ async function meetingChannel(lines: readonly BoardLine[], { report }: SetUp): P
 
 /** Its owner may have switched the path off, so only a new cluster gets it unasked. */
 export function spareOffNote(path: string): string {
-	return `note: the firmware at ${path} asks for the spare path, but it is off, so jobs stop without the router. Run \`balsa adopt --spare-channel\` for every board (docs/radio.md)`;
+	return `note: the firmware at ${path} asks for the spare path, but it is off, so jobs stop without the router. Run \`balsa adopt --spare-channel\` for every board (docs/network.md)`;
 }
 
 /** The boards of a restored cluster have never been adopted. */
