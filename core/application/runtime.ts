@@ -73,7 +73,7 @@ export class Runtime {
 	 * that a retry is not applied twice. To save RAM, the field is created on first use.
 	 */
 	declare receipts?: { readonly key: Uint8Array };
-	/** Alarms and other sources of problems (problems/sources.ts). To save RAM, the field is created on first use. */
+	/** Alarms and other sources of problems (problem-sources.ts). To save RAM, the field is created on first use. */
 	declare problemSources?: object[];
 	/**
 	 * True once a planned restart has closed all watches, jobs and other activities. The program is not told of that, and

@@ -23,7 +23,7 @@ import { CLOSED, ClusterError, guarded } from "../errors";
 import { plus } from "../findings";
 import { levelOf } from "../member/roster";
 import type { Activity, Runtime } from "../runtime";
-import { type Failure, FailureWatch } from "./failures";
+import { type Failure, noteFailure } from "./failures";
 import { Fitness } from "./fitness";
 import { EXACT_SECONDS_MIN, LEASE_SECONDS, SECONDS_MAX, SECONDS_MIN } from "./lease";
 import { type Output, type OutputOptions, Outputs } from "./output";
@@ -180,8 +180,6 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	declare outputs?: Outputs;
 	/** To save RAM, the field is created with the first fault or watchdog. */
 	declare fitness?: Fitness;
-	/** It exists only while the job has a `failure`. */
-	declare private failureWatch?: FailureWatch | undefined;
 
 	constructor(runtime: Runtime, place: Own, options: Partial<LeadOptions>) {
 		this.runtime = runtime;
@@ -225,18 +223,12 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 		const { fitness, outputs } = this;
 		const unfit = fitness && this.isOpen ? fitness.problem() : undefined;
 		const endless = outputs && levelOf(this.runtime.host) >= SITE_LEVEL ? restProblem(this, outputs) : undefined;
-		const failing = this.failure ? this.failureProblem(this.failure) : undefined;
-		const own = unfit || endless || failing ? plus(plus(plus(found, unfit), endless), failing) : found;
-		return plus(own, this.problem());
+		if (this.failure) noteFailure(this.runtime, this);
+		return plus(unfit || endless ? plus(plus(found, unfit), endless) : found, this.problem());
 	}
 
 	problem(): Finding | undefined {
 		return this.place.problem();
-	}
-
-	protected failureProblem(failure: Failure): Finding | undefined {
-		this.failureWatch ??= new FailureWatch(this.runtime, this.name);
-		return this.failureWatch.problem(failure, this.startedMs);
 	}
 
 	setFault(text: string | undefined): void {
@@ -346,7 +338,7 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 	}
 
 	protected succeed(): void {
-		if (this.failure) this.failure = this.failureWatch = undefined;
+		if (this.failure) this.failure = undefined;
 		this.pauseMs = 0;
 	}
 

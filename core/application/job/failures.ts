@@ -1,6 +1,9 @@
 /** Finds a job that keeps failing to start. */
+import { SITE_LEVEL } from "../../level";
 import type { Finding } from "../../wire/problems";
 import { textOf } from "../data";
+import { levelOf } from "../member/roster";
+import { indexOfSource, keepSource, type ProblemSource, sourcesOf } from "../problem-sources";
 import type { Runtime } from "../runtime";
 import { firstWaiter } from "./waiters";
 
@@ -20,6 +23,14 @@ export interface Failure {
 	readonly atMs: number;
 }
 
+/** What this file needs of the class of that name, which imports it. */
+interface Campaign {
+	readonly name: Uint8Array;
+	readonly startedMs: number;
+	readonly isOver: boolean;
+	readonly failure?: Failure | undefined;
+}
+
 function errorText(thrown: unknown): string {
 	try {
 		return String(thrown);
@@ -32,9 +43,11 @@ function errorText(thrown: unknown): string {
  * Reports a job that keeps failing on this board. Past failures are disregarded once any board has run the job for a
  * while, because the job may never return to this board to succeed here.
  */
-export class FailureWatch {
+class FailedJob implements ProblemSource {
+	readonly code = "JOB_FAILS";
+	readonly name: string;
+	readonly campaign: Campaign;
 	private readonly runtime: Runtime;
-	private readonly name: Uint8Array;
 	private forgiven = 0;
 	/** Identifies the job's holder at the last check, by the revision at which it joined the job's queue; 0 for none. */
 	private holder = 0;
@@ -45,19 +58,31 @@ export class FailureWatch {
 	/** How long the job ran before its last failure. */
 	private failedAfterMs = 0;
 
-	constructor(runtime: Runtime, name: Uint8Array) {
+	constructor(runtime: Runtime, campaign: Campaign) {
 		this.runtime = runtime;
-		this.name = name;
+		this.campaign = campaign;
+		this.name = textOf(campaign.name);
 	}
 
-	problem(failure: Failure, startedMs: number): Finding | undefined {
+	get untilMs(): number {
+		return this.campaign.isOver || !this.campaign.failure ? 0 : Infinity;
+	}
+
+	problem(): Finding | undefined {
+		const { failure, startedMs } = this.campaign;
+		if (!failure) return undefined;
 		if (this.startedMs > 0 && failure.atMs >= this.startedMs) this.failedAfterMs = failure.atMs - this.startedMs;
 		this.startedMs = startedMs;
 		// `forgiven` counts the old failures to ignore. A total below it means that a successful start has reset the total.
 		if (failure.count < this.forgiven) this.forgiven = 0;
 		if (failure.count > this.forgiven && this.hasRun(failure.atMs)) this.forgiven = failure.count;
-		if (failure.count < this.forgiven + FAILURES_MIN) return undefined;
-		return { code: "JOB_FAILS", name: textOf(this.name), text: errorText(failure.error) };
+		if (failure.count < this.forgiven + FAILURES_MIN || this.isCausedByLoad) return undefined;
+		return { code: this.code, name: this.name, text: errorText(failure.error) };
+	}
+
+	/** True if this `share` job fails because its equipment draws too much power, which LOAD_EXCEEDS already reports. */
+	private get isCausedByLoad(): boolean {
+		return levelOf(this.runtime.host) >= SITE_LEVEL && indexOfSource(this.runtime, "LOAD_EXCEEDS", this.name) >= 0;
 	}
 
 	private hasRun(failedMs: number): boolean {
@@ -74,9 +99,18 @@ export class FailureWatch {
 	 * known. A `share` job has no single holder, because each board runs its own equipment
 	 */
 	private firstWaiter(): number {
-		const { name, runtime } = this;
+		const { campaign, runtime } = this;
 		// Without a leader, this board's copy of the store may show the job as held by a board that stopped long ago.
 		if (!runtime.calls.link.hasLeader) return 0;
-		return firstWaiter(runtime.view(name), name)?.createRevision ?? 0;
+		return firstWaiter(runtime.view(campaign.name), campaign.name)?.createRevision ?? 0;
 	}
+}
+
+/** Begins to track a job that has failed. */
+export function noteFailure(runtime: Runtime, campaign: Campaign): void {
+	for (let at = 0, sources = sourcesOf(runtime); at < sources.length; at++)
+		if ((sources[at] as FailedJob).campaign === campaign) return;
+	const source = new FailedJob(runtime, campaign);
+	// If the program has two jobs with the same name, only one of them is tracked at a time.
+	if (indexOfSource(runtime, source.code, source.name) < 0) keepSource(runtime, source);
 }

@@ -5,10 +5,10 @@
 import { crc32c, textFrom } from "../../bytes";
 import { countedBytes, cutShort } from "../../text/problem-report";
 import { ALARM_BYTES_MAX, type Finding } from "../../wire/problems";
+import { indexOfSource, type ProblemSource, SOURCES_MAX, sourcesOf, TimedProblem } from "../problem-sources";
 import type { Runtime } from "../runtime";
 import { ProblemList } from "./list";
 import { Reporter } from "./reporter";
-import { indexOfSource, type ProblemSource, SOURCES_MAX, sourcesOf, TimedProblem } from "./sources";
 
 export const NAME_BYTES_MAX = ALARM_BYTES_MAX;
 /** The length of the suffix of a shortened name: a tilde and eight hexadecimal digits. */

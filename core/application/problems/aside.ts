@@ -5,9 +5,9 @@
 import { ASIDE, isAside } from "../../client/keys";
 import { keyOf } from "../../client/recipes/names";
 import type { Finding } from "../../wire/problems";
+import type { ProblemSource } from "../problem-sources";
 import type { Runtime } from "../runtime";
 import { NO_STATE } from "../view";
-import type { ProblemSource } from "./sources";
 
 /** A queue's dead-letter items are counted only up to this number, so that counting does not block the main loop. */
 const COUNT_MAX = 32;

@@ -4,8 +4,8 @@
  */
 import { MARK } from "../../text/problem-report";
 import { type Finding, METER_CODES, type Problem, type ProblemCode } from "../../wire/problems";
+import { type ProblemSource, sourcesOf } from "../problem-sources";
 import { LOOK_MS, type Runtime } from "../runtime";
-import { type ProblemSource, sourcesOf } from "./sources";
 
 /** A fault counts as ended if `noteLasting` has not been called for it for this long. */
 const GAP_MS = 5 * LOOK_MS;

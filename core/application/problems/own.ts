@@ -5,9 +5,9 @@ import { PROGRAM_ENDED, PROGRAM_ERROR } from "../../wire/records";
 import { NONE, plus } from "../findings";
 import { noteNodeFaults } from "../member/node-faults";
 import { levelOf } from "../member/roster";
+import type { ProblemSource } from "../problem-sources";
 import type { Runtime } from "../runtime";
 import { noteLasting, withMarker } from "./lasting";
-import type { ProblemSource } from "./sources";
 
 /** The supervisor's record of how the user's program failed, like `ProgramState` in core/replica/node-ports.ts. */
 export interface ProgramFailure {

@@ -25,8 +25,8 @@ import {
 } from "../data";
 import { TTL_SECONDS_MAX } from "../expiry";
 import { LEASE_SECONDS, Lease, SECONDS_MAX, SECONDS_MIN } from "../job/lease";
+import { indexOfSource, keepSource } from "../problem-sources";
 import { AsideItems } from "../problems/aside";
-import { indexOfSource, keepSource } from "../problems/sources";
 import { rejecting } from "../promised";
 import type { Activity, Runtime } from "../runtime";
 import { Draft } from "../transaction";

@@ -7,7 +7,7 @@ import { keyOf, sortable } from "../../client/recipes/names";
 import { TARGET_MOD_REVISION } from "../../program";
 import { textOf, valueAs } from "../data";
 import { ClusterError } from "../errors";
-import { keepSource, TimedProblem } from "../problems/sources";
+import { keepSource, TimedProblem } from "../problem-sources";
 import { Draft } from "../transaction";
 import { type Entry, NO_STATE, type View } from "../view";
 import type { Wait } from "../waiting";

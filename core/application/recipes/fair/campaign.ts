@@ -52,16 +52,15 @@
  * 12. A board that has proof that another board has replaced it lowers to 0, and then leaves the queue (succession.ts).
  */
 
-import { OPERATIONS_LEVEL, SITE_LEVEL } from "../../../level";
+import { OPERATIONS_LEVEL } from "../../../level";
 import { CALLBACK_START } from "../../../text/thrown";
 import type { Finding } from "../../../wire/problems";
 import { checkRange, textOf } from "../../data";
 import { guarded } from "../../errors";
 import { Campaign } from "../../job/campaign";
-import type { Failure } from "../../job/failures";
 import { levelOf } from "../../member/roster";
+import { keepSource } from "../../problem-sources";
 import { findLasting, noteLasting } from "../../problems/lasting";
-import { indexOfSource, keepSource } from "../../problems/sources";
 import type { Runtime } from "../../runtime";
 import { Allocation } from "./allocation";
 import { ClaimPlace } from "./claim";
@@ -164,15 +163,6 @@ export class FairCampaign extends Campaign<ClaimPlace> {
 		const isListed = findLasting(runtime, "STALE_LOAD", name, this)?.isPending === false;
 		if (!isOn && !isListed && load.measuredMs > 0) return;
 		noteLasting(runtime, "STALE_LOAD", name, "confirm() is not called", isOn ? SILENT_MS : Infinity, this);
-	}
-
-	/** Leaves out the failures of a load that draws too much, which LOAD_EXCEEDS reports. */
-	protected override failureProblem(failure: Failure): Finding | undefined {
-		const { runtime } = this;
-		const found = super.failureProblem(failure);
-		const isByLoad =
-			found && levelOf(runtime.host) >= SITE_LEVEL && indexOfSource(runtime, "LOAD_EXCEEDS", found.name) >= 0;
-		return isByLoad ? undefined : found;
 	}
 
 	override close(): void {

@@ -5,7 +5,7 @@
  */
 import type { Finding } from "../../../wire/problems";
 import { doubled } from "../../background-request";
-import type { ProblemSource } from "../../problems/sources";
+import type { ProblemSource } from "../../problem-sources";
 
 /** One second in which a load draws too much is forgiven after this many seconds within its limit. */
 const LEAK = 10;
