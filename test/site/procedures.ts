@@ -115,7 +115,7 @@ const newKey: Procedure = async (operator, boards) => {
 	await operator.shareLink();
 };
 
-/** docs/witnesses.md */
+/** docs/members.md */
 const witness: Procedure = async (operator) => {
 	const { computer, dice, stage, world } = operator;
 	const { BALSA_CLUSTER_ID: cluster } = computer.environment;

@@ -129,8 +129,9 @@ export interface Job extends Leadership {
 	 * A second after the fault has ended, the board joins the end of the queue. That backoff doubles with each further fault,
 	 * up to a minute, until the board has been fit for ten minutes. The problem lasts until the backoff is over.
 	 *
-	 * A fault outlasts a restart, after which the board stays out for at least a minute. So clear it with each good reading,
-	 * or with a reset button. Closing the job and installing other firmware also end it.
+	 * After a restart, the job has its fault again as soon as the program asks for the job, and the board stays out for at
+	 * least a minute. So clear a fault with each good reading, or with a reset button. Closing the job and installing other
+	 * firmware also end it.
 	 * @param text says what is wrong, in up to 120 bytes. `undefined` says that the board is fit
 	 * @example
 	 * const job = cluster.lead("heating");
@@ -138,6 +139,11 @@ export interface Job extends Leadership {
 	 * job.setFault(celsius === undefined ? "no temperature" : undefined);
 	 */
 	setFault(text: string | undefined): void;
+	/**
+	 * The text that `setFault` has got last, also before a restart. A job has only one fault, so check this before you clear
+	 * or replace a fault that may be latched.
+	 */
+	readonly fault: string | undefined;
 }
 
 /**
@@ -229,6 +235,10 @@ export class Campaign<Own extends Place = Place> implements Activity, Job {
 
 	problem(): Finding | undefined {
 		return this.place.problem();
+	}
+
+	get fault(): string | undefined {
+		return this.fitness?.fault;
 	}
 
 	setFault(text: string | undefined): void {

@@ -34,7 +34,7 @@ export class Fitness {
 	/** The value of `Runtime.closings` when the program made the job. */
 	private readonly closings: number;
 	/** The program's fault. */
-	private fault: string | undefined;
+	fault: string | undefined;
 	/** The text of the problem, which stays during the backoff. */
 	private text = "";
 	private hadFault = false;
@@ -42,6 +42,8 @@ export class Fitness {
 	/** When the board may join the job's queue again. */
 	private returnsMs = 0;
 	private saved: string | undefined;
+	/** A fault's end is saved at once, so that a power cut undoes no reset. Further ends wait until the backoff is over. */
+	private hasSavedEnd = false;
 
 	/** @param saved the fault that an earlier boot has saved for this job */
 	constructor(runtime: Runtime, place: Place, saved?: string) {
@@ -80,7 +82,10 @@ export class Fitness {
 		this.isBarred = nowMs < this.returnsMs;
 		// Save a fault only once, because its text may change with each reading.
 		if (text && (this.saved === undefined || (this.wasStalled && this.fault))) this.save(this.fault ?? BY_WATCHDOG);
-		else if (!this.isBarred) this.save(undefined);
+		if (!text && !(this.isBarred && this.hasSavedEnd)) {
+			this.save(undefined);
+			this.hasSavedEnd = this.isBarred;
+		}
 		const fedUntilMs = outputs && pin < 0 ? outputs.fedUntilMs : Infinity;
 		this.dueMs = Math.min(fedUntilMs, this.isBarred ? this.returnsMs : Infinity);
 	}

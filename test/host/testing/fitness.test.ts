@@ -9,7 +9,7 @@ import { CONTACT, type Kit, ProblemSite } from "./problem-site";
 
 const PIN = 4;
 
-type Open = (kit: Kit) => Pick<Job, "output" | "setFault" | "close">;
+type Open = (kit: Kit) => Pick<Job, "output" | "fault" | "setFault" | "close">;
 
 interface Setup extends Partial<BoardsOptions> {
 	readonly level?: number;
@@ -173,7 +173,7 @@ describe("a fault at a job", () => {
 			Timer.repeat(() => jobs.get(board)?.setFault(flaps++ % 2 ? undefined : `reading ${flaps}`), 50),
 		);
 		await boards.advance(100_000);
-		assert.deepEqual(written, ["faults"]);
+		assert.deepEqual(written, ["faults", "faults", "faults"]);
 		assert.ok((board.member?.raft.commitIndex ?? 0) < before + 10);
 	});
 
@@ -193,6 +193,18 @@ describe("a fault at a job", () => {
 		await boards.until(() => holder() === one, 3000);
 		one.powerOn();
 		await boards.until(() => holder() === one, 15_000);
+	});
+
+	it("can be read after a restart, and stays cleared if the power fails during the backoff", async () => {
+		const { boards, holder, jobs, setFault } = await start({ boards: 1 });
+		const [board] = boards.all;
+		await setFault(board, "no flow");
+		board.powerOn();
+		await boards.advance(10_000);
+		assert.equal(jobs.get(board)?.fault, "no flow");
+		await setFault(board);
+		board.powerOn();
+		await boards.until(() => holder() === board, 10_000);
 	});
 
 	it("ends when the program closes the job, and with another image", async () => {
