@@ -171,7 +171,7 @@ export class Calls {
 				this.dueMs = Math.min(this.dueMs, request.deadlineMs);
 		}
 		if (client === null) return;
-		// If a call is ready to be sent, wake the main loop at once, because its next pass sends the client's datagrams.
+		// If a call is ready to be sent, wake the host at once, because the next turn sends the client's datagrams.
 		const isDue = link.hasLeader && client.attempts.nextDue() !== null;
 		this.dueMs = isDue ? nowMs : Math.min(this.dueMs, client.nextDeadlineMs());
 	}

@@ -41,7 +41,7 @@ export interface Remote {
 
 /**
  * The platform's services to the application runtime. The host must give its Raft node the network that `Runtime.share`
- * returns, so that node and program share one driver. Its main loop must call `Runtime.turn` each time it has run the
+ * returns, so that node and program share one driver. The host must call `Runtime.turn` each time it has run the
  * node, and within the delay that `Runtime.turn` last returned, even while there is no node.
  */
 export interface Host {
@@ -82,7 +82,7 @@ export interface Host {
 	lookForProblems?(): void;
 	/** Prints one line for the operator. */
 	print(line: string): void;
-	/** Asks the main loop to run the Raft node and the application runtime once, soon after the caller has returned. */
+	/** Asks for one turn of the Raft node and the runtime, soon after the caller has returned. */
 	wake(): void;
 }
 

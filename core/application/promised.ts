@@ -231,7 +231,7 @@ export class Put extends KeyCall<void> {
 
 	begin(client: Client, call: number): number {
 		// If the client has no room for another request, return before encoding the value, because a waiting put is retried
-		// in each turn of the main loop.
+		// in each turn.
 		if (client.attempts.free(true) === null) return BUSY;
 		const { key } = this;
 		const value = bytesOfKept(this.value);

@@ -46,7 +46,7 @@ export interface Activity {
 	/** @returns this board's active problems, encoded for the network. Only problems/reporter.ts implements it */
 	problemReport?(): Uint8Array;
 	/**
-	 * Does the work that is due. The runtime calls it in each pass of the main loop.
+	 * Does the work that is due. The runtime calls it in each turn.
 	 * @returns the time by which it must be called again, or Infinity if it has no deadline
 	 */
 	turn(nowMs: number): number;

@@ -34,7 +34,7 @@ export interface Side extends Caller {
 	/** The node's Raft term; 0 on a client. */
 	readonly term: number;
 
-	/** Does the member's or client's own work at the start of each main loop pass, before watches and jobs run. */
+	/** Does the member's or client's own work at the start of each turn, before watches and jobs run. */
 	beginTurn(calls: Calls, nowMs: number): void;
 
 	/**
@@ -44,7 +44,7 @@ export interface Side extends Caller {
 	view(from: Uint8Array, to?: Uint8Array): View;
 	/**
 	 * Returns this board's copy of the store. The Raft node first finishes any half-applied change, so that the copy can
-	 * also be read outside Balsa's main loop (`Runtime.turn`).
+	 * also be read outside `Runtime.turn`.
 	 * @returns undefined on a client, and on a member that has no copy yet
 	 */
 	local(): LocalView | undefined;

@@ -50,7 +50,7 @@ export interface View {
 	entries(from: Uint8Array, to?: Uint8Array): Iterable<Entry>;
 	/**
 	 * Like `entries`, for a store that may have to skip thousands of deleted keys on flash. It yields undefined when the
-	 * skipping has used up the work budget of one main loop pass. The caller then resumes the same iterator in a later
+	 * skipping has used up the work budget of one turn. The caller then resumes the same iterator in a later
 	 * pass, but only while the store can be read (`revision` is not NO_STATE).
 	 */
 	scan?(prefix: Uint8Array): Iterable<Entry | undefined>;

@@ -94,7 +94,7 @@ export class Wait {
 
 	/**
 	 * Waits for a condition.
-	 * @param holds tests the condition. It is called in each pass of the main loop, so it should allocate nothing
+	 * @param holds tests the condition. It is called in each turn, so it should allocate nothing
 	 * @param withinMs the promise resolves after this time even if the condition does not hold
 	 */
 	until(holds: () => boolean, withinMs = Infinity): Promise<void> {
@@ -272,11 +272,11 @@ export abstract class Step<Result> extends Promised<Result> {
 
 	override end(reason: number, call: Call | null): void {
 		super.end(reason, call);
-		// Schedule a main loop pass for the retry. Use a microtask, because `wake` has no effect during a pass.
+		// Schedule a turn for the retry. Use a microtask, because `wake` has no effect during a turn.
 		if (this.isPaused) void Promise.resolve().then(() => this.runtime.host.wake());
 	}
 
-	/** Retries the request. It runs in a microtask after the main loop's pass, as code after an `await` would. */
+	/** Retries the request. It runs in a microtask after the turn, as code after an `await` would. */
 	private resume(): void {
 		this.attempt();
 		this.runtime.host.wake();

@@ -9,10 +9,10 @@ import { doubled } from "../background-request";
 
 export const RETRY_MS_MIN = 5000;
 export const RETRY_MS_MAX = 300_000;
-/** The backoff after three failed HTTP notifications. From then on, the board reports that it cannot send them. */
+/** The backoff after three failed posts. From then on, the board reports that it cannot send them. */
 export const FAILING_MS = 4 * RETRY_MS_MIN;
 /**
- * How many new HTTP notifications may skip the backoff for their first try. The limit keeps a flapping alarm from
+ * How many new posts may skip the backoff for their first try. The limit keeps a flapping alarm from
  * flooding a server that never answers.
  */
 const FIRST_TRIES_MAX = 16;
@@ -21,7 +21,7 @@ export class Backoff {
 	private pauseMs = 0;
 	private retryMs = 0;
 	private firstTries = 0;
-	/** How many boards take turns at retrying failed HTTP notifications. */
+	/** How many boards take turns at retrying failed posts. */
 	private boards = 1;
 	/** This board's index among the boards that take turns at retrying. */
 	private index = 0;
@@ -52,7 +52,7 @@ export class Backoff {
 	}
 
 	/**
-	 * Makes the boards whose HTTP notifications reach the server but fail there retry in round-robin order.
+	 * Makes the boards whose posts reach the server but fail there retry in round-robin order.
 	 * @param ids of those boards. If this board is not one of them, it retries on its own schedule
 	 */
 	takeTurns(ids: readonly number[], id: number, nowMs: number): void {

@@ -1,5 +1,5 @@
 /**
- * One problem: its status on the site, and which notifications about its present occurrence the owner has been sent.
+ * One problem: its status on the site, and which posts about its present occurrence the owner has been sent.
  *
  *             begin          reminder              reminder
  *   UNSENT ────────▶ SENT ────────────▶ REMINDED ◀──────────▶ REMINDED_AGAIN
@@ -14,7 +14,7 @@
  */
 import type { Problem } from "../../wire/problems";
 
-// The states that say which notifications about a problem have been sent. Each value is the character that marks the
+// The states that say which posts about a problem have been sent. Each value is the character that marks the
 // state in the store (shards.ts). Below cluster level 6, only the first three exist.
 export const UNSENT = "";
 export const UNCERTAIN = "?";
@@ -37,7 +37,7 @@ export type Kind = "begin" | "reminder" | "end";
  * the list of problems during a restart or an election.
  */
 export const END_MS = 30_000;
-/** If a sent notification is not noted in the store after this long, the board assumes that it had no majority. */
+/** If a sent post is not noted in the store after this long, the board assumes that it had no majority. */
 const RECORDING_MS = 10_000;
 export const DAY_MS = 86_400_000;
 
@@ -58,9 +58,9 @@ export class Entry {
 	recorded: State = UNSENT;
 	/** The alert states are spread over several keys of the store. This is the index of the key that holds this one. */
 	declare shard?: number;
-	/** When the last notification about this problem was delivered. The next reminder is timed from then. */
+	/** When the last post about this problem was delivered. The next reminder is timed from then. */
 	declare sentMs?: number;
-	/** The kind of notification about this problem that could not be delivered, and waits for a retry. */
+	/** The kind of post about this problem that could not be delivered, and waits for a retry. */
 	declare failed?: Kind;
 	/** True for an alarm that left the list of problems before the owner was notified that it had begun. */
 	declare isMissed?: true;
@@ -72,11 +72,11 @@ export class Entry {
 	declare isPast?: true;
 	/** True if a post about the same alarm on another board has already told the owner of this occurrence. */
 	declare isCopy?: true;
-	/** True if the owner tapped "Seen" on the web page before the problem's first notification was delivered. */
+	/** True if the owner tapped "Seen" on the web page before the problem's first post was delivered. */
 	declare isSeenEarly?: true;
 	/**
 	 * True if this board notified the owner of the problem while cut off from the majority, so the other boards do not
-	 * know of that notification.
+	 * know of that post.
 	 */
 	declare isSentAlone?: true;
 
@@ -96,7 +96,7 @@ export class Entry {
 		return this.problem.code === "ALARM";
 	}
 
-	/** The kind of notification to send next about this problem, even if it is not due yet; undefined if none. */
+	/** The kind of post to send next about this problem, even if it is not due yet; undefined if none. */
 	get next(): Kind | undefined {
 		const { status, state } = this;
 		if (status !== "active") return status === "cleared" && state !== UNSENT ? "end" : undefined;
@@ -104,8 +104,8 @@ export class Entry {
 	}
 
 	/**
-	 * @param remindMs the delay from a problem's first notification to its first reminder; Infinity for no reminders
-	 * @returns the earliest time at which a notification of this kind may be sent
+	 * @param remindMs the delay from a problem's first post to its first reminder; Infinity for no reminders
+	 * @returns the earliest time at which a post of this kind may be sent
 	 */
 	readyMs(kind: Kind, remindMs: number): number {
 		if (kind === "end" && this.state === UNCERTAIN && isSent(this.recorded)) return Infinity;
@@ -157,7 +157,7 @@ export class Entry {
 
 	/**
 	 * Replaces this problem's alert state with the one that another board has stored or reported.
-	 * @param isPost true if the change means that the other board has delivered a notification to the owner
+	 * @param isPost true if the change means that the other board has delivered a post to the owner
 	 */
 	adopt(state: State, isPost: boolean, nowMs: number): void {
 		if (isPost || !this.sentMs) this.sentMs = nowMs;

@@ -1,13 +1,13 @@
 /**
- * Tells the other boards which alert notifications (HTTP posts) this board has sent while the store cannot record that,
- * so that they send no duplicates. The leader relays these reports, from cluster feature level 7 on. A report has one
- * line per notification, newest first, in the format of shards.ts: the alert's state, such as "+" for sent, and the
- * problem's id. In addition, "-" says that the notification of a problem's end has been sent:
+ * Tells the other boards which posts this board has sent while the store cannot record that,
+ * so that they send no duplicates. The leader relays these reports, from cluster level 7 on. A report has one
+ * line per post, newest first, in the format of shards.ts: the alert's state, such as "+" for sent, and the
+ * problem's id. In addition, "-" says that the post of a problem's end has been sent:
  *
  *   -2 ALARM cellar
  *   +3 NO_ANSWER
  *
- * A board that misses a line, for example because it is off, sends the notification itself. So none is lost.
+ * A board that misses a line, for example because it is off, sends the post itself. So none is lost.
  */
 import { textFrom } from "../../bytes";
 import type { Call } from "../../client/call";
@@ -24,7 +24,7 @@ import type { Ledger } from "./ledger";
 
 const ENDED = "-";
 /**
- * How long a board keeps telling the others, through the leader, that it has sent an alert notification. This time plus
+ * How long a board keeps telling the others, through the leader, that it has sent a post. This time plus
  * the 12 s for which the leader relays the news must stay below END_MS, after which an absent problem counts as ended.
  * Otherwise the news could be applied to the problem's next occurrence.
  */
@@ -59,7 +59,7 @@ export class Gossip extends RelayRequest {
 
 	/**
 	 * Queues a problem's alert state to be sent to the other boards, so that they do not repeat the alert. Call it after
-	 * an HTTP notification was delivered, or when the operator has acknowledged the problem.
+	 * a post was delivered, or when the operator has acknowledged the problem.
 	 */
 	tell({ id, state }: Entry): void {
 		const line = { id, text: `${state || ENDED}${id}\n`, untilMs: this.runtime.nowMs + LINE_MS };
@@ -67,7 +67,7 @@ export class Gossip extends RelayRequest {
 	}
 
 	/**
-	 * Tells the leader which alert notifications this board has sent, and fetches the same news of the other boards. It
+	 * Tells the leader which posts this board has sent, and fetches the same news of the other boards. It
 	 * does nothing if the store has the alert state of every problem and this board has nothing to tell.
 	 */
 	exchange(isUnrecorded: boolean): void {
@@ -82,7 +82,7 @@ export class Gossip extends RelayRequest {
 
 	/**
 	 * Updates this board's alert states from one received line, which names an alert that another board has sent. It
-	 * handles only one line per call, so as not to block the main loop.
+	 * handles only one line per call, to keep the turn short.
 	 * @returns false if no line is waiting
 	 */
 	read(nowMs: number): boolean {

@@ -1,5 +1,5 @@
 /**
- * Decides which post (an HTTP notification about a problem) is due, by comparing the active problems with those already
+ * Decides which post is due, by comparing the active problems with those already
  * announced. Every board keeps this ledger, so that any board can post. The boards share it through the store
  * (shards.ts), or through the leader if the store is full (gossip.ts). These rules hold:
  *
@@ -15,11 +15,11 @@ import { isDelivered, mayHaveArrived, NO_URL, tidy } from "./post";
 
 /** Above this many tracked problems, the ledger forgets those that are neither active nor recorded in the store. */
 const ENTRIES_MAX = 32;
-/** The most new problems that one call of `see` adds, so that it does not block the main loop for long. */
+/** The most new problems that one call of `see` adds, to keep the turn short. */
 const ADDED_MAX = 16;
 /**
- * After another board has delivered an HTTP notification, this board delays its retries by this time, to let that board
- * send the other pending notifications.
+ * After another board has delivered a post, this board delays its retries by this time, to let that board
+ * send the other pending posts.
  */
 const HANDOVER_MS = 15_000;
 
@@ -27,20 +27,20 @@ export class Ledger {
 	entries: Entry[] = [];
 	readonly pace = new Pace();
 	readonly backoff = new Backoff();
-	/** The tracked problem about which this board is sending an HTTP notification right now. */
+	/** The tracked problem about which this board is sending a post right now. */
 	current: Entry | undefined = undefined;
 	/**
 	 * The problem of the last post that got no response, and so may have arrived. That post counts towards the limit after
 	 * a restart, which resets the backoff. A board that keeps restarting could otherwise send without limit.
 	 */
 	unanswered: string | undefined = undefined;
-	/** The delay from the first notification about a problem to the first reminder that it is still active. */
+	/** The delay from the first post about a problem to the first reminder that it is still active. */
 	remindMs = Infinity;
 	/** How many boards may each send the same post, because neither the store nor the leader tells them of it. */
 	senders = 1;
 	lacksMajority = false;
 	/**
-	 * When this board last learned that another board had delivered a notification. The wait for this board's turn to
+	 * When this board last learned that another board had delivered a post. The wait for this board's turn to
 	 * send restarts then.
 	 */
 	othersMs = 0;
@@ -67,8 +67,8 @@ export class Ledger {
 	}
 
 	/**
-	 * Updates the tracked problems from one shard: one of the store's keys that record which notifications were sent.
-	 * @param isFirst true at the first read after a boot, when the recorded notifications are old and must not count
+	 * Updates the tracked problems from one shard.
+	 * @param isFirst true at the first read after a boot, when the recorded posts are old and must not count
 	 * against the rate limit again
 	 */
 	read(shard: number, lines: ReadonlyMap<string, State>, isFirst: boolean, nowMs: number): void {
@@ -172,7 +172,7 @@ export class Ledger {
 	}
 
 	/**
-	 * Schedules another notification for each announced problem that has just ended or returned. Call it when this board
+	 * Schedules another post for each announced problem that has just ended or returned. Call it when this board
 	 * is cut off from the majority, because the other boards may then announce the end of a problem that is active again.
 	 */
 	closeUnconfirmed(id: number, nowMs: number): void {
@@ -208,8 +208,8 @@ export class Ledger {
 	}
 
 	/**
-	 * @param turns gives the time at which this board may send a notification, after other boards have had their chance
-	 * @returns the tracked problem with the most urgent notification that is due now
+	 * @param turns gives the time at which this board may send a post, after other boards have had their chance
+	 * @returns the tracked problem with the most urgent post that is due now
 	 */
 	due(nowMs: number, turns: { turnMs(entry: Entry, readyMs: number): number }): Entry | undefined {
 		const { backoff, entries } = this;
@@ -240,11 +240,11 @@ export class Ledger {
 		if (!entry.failed) this.unanswered = entry.id;
 	}
 
-	/** Updates the problem's state, the rate limit and the backoff once an HTTP notification has succeeded or failed. */
+	/** Updates the problem's state, the rate limit and the backoff once a post has succeeded or failed. */
 	settle(entry: Entry, kind: Kind, outcome: number, nowMs: number): void {
 		this.current = undefined;
 		if (!mayHaveArrived(outcome)) this.unanswered = undefined;
-		// If no URL is set for notifications, a problem's first one fails and is retried, but a reminder or an all-clear
+		// If no URL is set for posts, a problem's first one fails and is retried, but a reminder or an all-clear
 		// counts as delivered. Those two are still rate-limited, because recording them in the store wears the flash.
 		if (!isDelivered(outcome) && (outcome !== NO_URL || kind === "begin"))
 			return this.fail(entry, kind, outcome, nowMs);
@@ -253,7 +253,7 @@ export class Ledger {
 		if (isDelivered(outcome)) this.retryAll();
 	}
 
-	/** Ends the backoff, so that all notifications that could not be delivered are due again. */
+	/** Ends the backoff, so that all posts that could not be delivered are due again. */
 	retryAll(): void {
 		for (let at = 0; at < this.entries.length; at++) delete this.entries[at].failed;
 		this.backoff.reset();
@@ -265,7 +265,7 @@ export class Ledger {
 		this.backoff.failed(entry.failed === kind, nowMs);
 		if (kind === "end" || (mayHaveArrived(outcome) && entry.state === UNSENT)) entry.close();
 		entry.failed = kind;
-		// Move this problem to the end, so that other notifications are retried first. The server may refuse only this one.
+		// Move this problem to the end, so that other posts are retried first. The server may refuse only this one.
 		entries.push(entries.splice(entries.indexOf(entry), 1)[0]);
 	}
 

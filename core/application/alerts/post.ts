@@ -1,14 +1,14 @@
 /** An alert's HTTP post: its body, the interface that sends it, and its outcome. */
 import { relayed } from "../../text/problem-report";
 
-/** The JSON body of an alert, which a board sends by HTTP POST to the user's notification URL. */
+/** The JSON body of an alert, which a board sends by HTTP POST to the user's URL. */
 export interface Post {
 	/** One line for a person, such as "cellar: too warm (board 2)". */
 	readonly message: string;
-	/** A problem has `begun` or `ended`. `alive` is a heartbeat, and `trial` is a test message from `balsa alerts`. */
+	/** A problem has `begun` or `ended`. `alive` is a heartbeat, and `trial` is a trial message from `balsa alerts`. */
 	readonly state: "begun" | "ended" | "alive" | "trial";
 	/**
-	 * The id of the board that has the problem, or that sends the heartbeat or test message; 0 for a problem of the whole
+	 * The id of the board that has the problem, or that sends the heartbeat or trial message; 0 for a problem of the whole
 	 * site.
 	 */
 	readonly board: number;
@@ -16,7 +16,7 @@ export interface Post {
 	readonly code?: string;
 	/** The problem's name, such as the name of an alarm. */
 	readonly name?: string;
-	/** True if this notification repeats an earlier one, because the problem is still active. `state` is then `begun`. */
+	/** True if this post repeats an earlier one, because the problem is still active. `state` is then `begun`. */
 	readonly reminder?: boolean;
 }
 

@@ -3,7 +3,7 @@
  *
  *   balsa/alerts/url/problems   the encrypted URL for problems (core/secure/sealed-note.ts)
  *   balsa/alerts/url/alive      the encrypted URL for heartbeats
- *   balsa/alerts/trial          "problems" or "alive" asks for a test message; "2 200" says that board 2 got status 200
+ *   balsa/alerts/trial          "problems" or "alive" asks for a trial message; "2 200" says that board 2 got status 200
  *   balsa/alerts/posted         the problems that have been posted (shards.ts)
  *   balsa/alerts/senders        the ids of the members that have called `sendAlerts`, such as "2 3"
  *   balsa/alerts/site/NAME      the text of an alarm of the site (../problems/site-alarms.ts)

@@ -1,6 +1,6 @@
 /**
- * Sends HTTP notifications (posts) about the site's problems, and a heartbeat. Every member runs a sender. To avoid
- * duplicates, a board waits for the living members with lower ids to send first, and each notification about a problem
+ * Sends posts about the site's problems, and a heartbeat. Every member runs a sender. To avoid
+ * duplicates, a board waits for the living members with lower ids to send first, and each post about a problem
  * is recorded in the store (shards.ts).
  */
 import { bytesOf } from "../../client/recipes/names";
@@ -30,22 +30,22 @@ import { WatchedKey } from "./watched-key";
 import { type AlertOptions, checkAlertOptions, Wording } from "./wording";
 
 /**
- * A board delays an HTTP notification by this time for each living member with a lower id, so that usually only one
+ * A board delays a post by this time for each living member with a lower id, so that usually only one
  * board sends it.
  */
 const TURN_MS = 30_000;
 /** The turn of a board that cannot decrypt a URL. It may have got a new one, or be able to use the other. */
 const SHORT_TURN_MS = 5000;
 /**
- * The longest that a board waits for another board to send the HTTP notification about one of its own problems, while
- * the others have not learned of that problem. Then it sends the notification itself.
+ * The longest that a board waits for another board to send the post about one of its own problems, while
+ * the others have not learned of that problem. Then it sends the post itself.
  */
 const SHARING_MS = 10_000;
 /** The pause between two pieces of the sender's work, which lets the Raft node run. */
 const STEP_MS = 7;
 const CROWD = 8;
 /**
- * How often to poll for the result of an HTTP notification. The sooner its success is recorded, the less often a power
+ * How often to poll for the result of a post. The sooner its success is recorded, the less often a power
  * cut causes a duplicate.
  */
 const POLL_MS = 250;
@@ -71,7 +71,7 @@ class Sender implements Activity, Reminders {
 	private readonly ledger = new Ledger();
 	private readonly shards = new Shards(this.ledger);
 	/**
-	 * Tells other boards which notifications were sent, so that they send no duplicates when the store cannot record
+	 * Tells other boards which posts were sent, so that they send no duplicates when the store cannot record
 	 * that. To save RAM, it is created only at the first problem, and only from cluster level 7 on.
 	 */
 	declare private gossip?: Gossip;
@@ -87,7 +87,7 @@ class Sender implements Activity, Reminders {
 	private senderIds: number[] = [];
 	private readonly trialKey = new WatchedKey(TRIAL);
 	private trial: Trial | undefined = undefined;
-	/** The list of active problems that was last checked for notifications to send; null forces another check. */
+	/** The list of active problems that was last checked for posts to send; null forces another check. */
 	private seen: readonly Problem[] | undefined | null = null;
 	private version = 0;
 	private level = 0;
@@ -98,12 +98,12 @@ class Sender implements Activity, Reminders {
 	 * count.
 	 */
 	private lacksKey = false;
-	/** How long this board delays an HTTP notification, so that boards with lower ids can send it first. */
+	/** How long this board delays a post, so that boards with lower ids can send it first. */
 	private waitMs = 0;
 	private lookMs = 0;
 	/** The callback for the result of the HTTP post that is under way. */
 	private onOutcome: ((outcome: number, nowMs: number) => void) | undefined = undefined;
-	/** While an HTTP notification is being sent: when it times out. Otherwise: the earliest time to send the next. */
+	/** While a post is being sent: when it times out. Otherwise: the earliest time to send the next. */
 	private untilMs = 0;
 	private lastFailure = 0;
 	private aliveMs = 0;
@@ -153,7 +153,7 @@ class Sender implements Activity, Reminders {
 		return false;
 	}
 
-	/** True if the list of problems has yet to be checked for notifications to send. */
+	/** True if the list of problems has yet to be checked for posts to send. */
 	private get isBehind(): boolean {
 		return this.seen === null || this.list.version !== this.version;
 	}
@@ -168,7 +168,7 @@ class Sender implements Activity, Reminders {
 
 	/**
 	 * Tells the other boards that the owner was notified of a problem or has acknowledged it, so that they do not repeat
-	 * the notification. A board without a majority skips this, because its message would arrive too late.
+	 * the post. A board without a majority skips this, because its message would arrive too late.
 	 */
 	private tell(entry: Entry): void {
 		if (!this.ledger.lacksMajority) this.gossip?.tell(entry);
@@ -182,7 +182,7 @@ class Sender implements Activity, Reminders {
 	problem(): Finding | undefined {
 		const { backoff, entries } = this.ledger;
 		let text = this.lacksKey ? UNREADABLE : "";
-		// Raise an alarm if notifications keep failing. An unreachable server does not count for a mere warning, such as
+		// Raise an alarm if posts keep failing. An unreachable server does not count for a mere warning, such as
 		// NO_WIFI, because an alarm switches the pins that signal a fault.
 		for (let at = 0; backoff.isFailing && at < entries.length && text === ""; at++)
 			if (entries[at].failed && entries[at].next && (!entries[at].problem.isWarning || this.lastFailure >= NO_STATUS))
@@ -192,7 +192,7 @@ class Sender implements Activity, Reminders {
 
 	turn(uptimeMs: number): number {
 		if (this.isOver || uptimeMs < this.lookMs) return this.lookMs;
-		// With many problems, updating the list of problems has already taken long in this pass of the main loop, so
+		// With many problems, updating the list of problems has already taken long in this turn, so
 		// postpone the alert sender's work.
 		const isCrowded = this.lookMs % LOOK_MS === 0 && (this.list.problems?.length ?? 0) > CROWD;
 		const hasMore = isCrowded || (!this.list.isRemoved && this.step(this.nowMs));
@@ -202,7 +202,7 @@ class Sender implements Activity, Reminders {
 	}
 
 	/**
-	 * Does one slice of the alert sender's work, so as not to block the main loop.
+	 * Does one slice of the alert sender's work, to keep the turn short.
 	 * @returns true if more work may be waiting
 	 */
 	private step(nowMs: number): boolean {
@@ -301,7 +301,7 @@ class Sender implements Activity, Reminders {
 	}
 
 	/**
-	 * Works out from the boards' faults which of them can send HTTP notifications. Those boards take turns, so this sets
+	 * Works out from the boards' faults which of them can send posts. Those boards take turns, so this sets
 	 * how long this board waits before it sends or retries one.
 	 */
 	private followBoards(faults: readonly Problem[], nowMs: number): void {
@@ -324,7 +324,7 @@ class Sender implements Activity, Reminders {
 
 	/**
 	 * @returns the status of a problem that is missing from the list of active problems. An alarm that may or may not
-	 * have ended counts as active until its notification has been sent, so that the owner does not miss it
+	 * have ended counts as active until its post has been sent, so that the owner does not miss it
 	 */
 	private statusOf(entry: Entry): Status {
 		const { isAlarm, problem } = entry;
@@ -333,15 +333,15 @@ class Sender implements Activity, Reminders {
 		return isAlarm && problem.board === this.runtime.host.id && this.ledger.lacksMajority ? "absent" : "unknown";
 	}
 
-	/** @returns when this board sends a problem's notification, unless a board with a lower id has sent it by then */
+	/** @returns when this board sends a problem's post, unless a board with a lower id has sent it by then */
 	turnMs({ isHearsay, problem, status, statusMs }: Entry, dueMs: number): number {
 		const isOwn = problem.board === this.runtime.host.id;
-		// For some problems, the notification is held back for some seconds after the affected board has booted. Another
+		// For some problems, the post is held back for some seconds after the affected board has booted. Another
 		// board's boot time is unknown, so count those seconds from when its problem appeared.
 		const bootMs = isOwn ? this.savedState.bootMs : statusMs;
 		const isDoubtful = this.savedState.alarms.isDoubtful(problem, this.runtime.nowMs);
 		const readyMs = Math.max(dueMs, bootMs + (isDoubtful ? END_MS : bootDelayMsOf(problem.code)));
-		// Below this feature level, boards do not share their problems, so no other board could send this notification, and
+		// Below this cluster level, boards do not share their problems, so no other board could send this post, and
 		// there is no need to wait for one.
 		if (this.level < PROBLEMS_LEVEL) return readyMs;
 		const isOnlyHere = isOwn && status === "active" && !this.list.isShared(problem);
@@ -357,7 +357,7 @@ class Sender implements Activity, Reminders {
 	 */
 	private beginNext(nowMs: number): boolean {
 		const { ledger, trial } = this;
-		// A board that cannot decrypt the webhook URL skips all problem notifications. Otherwise it would mark an all-clear
+		// A board that cannot decrypt the webhook URL skips all posts of problems. Otherwise it would mark an all-clear
 		// message as sent without sending it, as it does when no URL is set, and no other board would send it.
 		const entry = this.problemsUrl.isUnreadable ? undefined : ledger.due(nowMs, this);
 		if (trial && !trial.answer && nowMs >= trial.sinceMs + this.waitMs) this.postTrial(trial);
@@ -382,7 +382,7 @@ class Sender implements Activity, Reminders {
 	private postTrial(trial: Trial): void {
 		const board = this.runtime.host.id;
 		this.post(trial.url, this.wording.sign("A trial message", "trial", board), (outcome) => {
-			// Answer the request for a test notification with this board's id and the HTTP result. If the URL cannot be
+			// Answer the request for a trial message with this board's id and the HTTP result. If the URL cannot be
 			// decrypted, answer NO_URL, because an emulated board reports success even without a URL.
 			trial.answer = bytesOf(`${board} ${trial.url.isUnreadable ? NO_URL : outcome}`);
 		});
@@ -401,7 +401,7 @@ class Sender implements Activity, Reminders {
 			ledger.settle(entry, kind, outcome, nowMs);
 			if (!entry.failed) this.tell(entry);
 			if (this.ledger.lacksMajority && isSent(entry.state)) entry.isSentAlone = true;
-			// This notification announced an alarm that is already over. Mark the alarm as ended, so that the owner is
+			// This post announced an alarm that is already over. Mark the alarm as ended, so that the owner is
 			// notified again if it returns.
 			if (entry.isSentAlone && isMissed && !isListed && isDelivered(outcome)) {
 				entry.see("unknown", nowMs);

@@ -20,7 +20,7 @@ import { POSTED } from "./records";
 
 const SHARDS = 6;
 
-/** The revision and size, as last read, of one of the store keys that record which notifications were sent. */
+/** The revision and size of a shard, as last read. */
 interface Shard {
 	readonly revision: number;
 	readonly bytes: number;
@@ -34,7 +34,7 @@ function linesOf(entries: readonly Entry[]): Uint8Array {
 }
 
 export class Shards {
-	/** True if none of the store keys that record sent notifications has room for another problem. */
+	/** True if no shard has room for another problem. */
 	areFull = false;
 	/** False once one of the keys is known to be written by this cluster, and not by the one that it was restored from. */
 	areStale = true;
@@ -42,7 +42,7 @@ export class Shards {
 	private readonly shards = new Array<Shard>(SHARDS).fill(UNREAD);
 	private readonly first = bytesOf(POSTED);
 	private readonly later = bytesOf(`${POSTED}/0`);
-	/** The store's revision when the board last finished reading all the keys that record sent notifications. */
+	/** The store's revision when the board last finished reading all shards. */
 	private revision = NO_STATE;
 
 	constructor(ledger: Ledger) {
@@ -50,7 +50,7 @@ export class Shards {
 	}
 
 	/**
-	 * The record of sent notifications is split over several store keys.
+	 * The record of sent posts is split over several store keys, the shards.
 	 * @returns key number `at`, in a buffer that the next call overwrites
 	 */
 	private keyOf(at: number): Uint8Array {
@@ -59,7 +59,7 @@ export class Shards {
 	}
 
 	/**
-	 * Reads one changed key of those that record sent notifications, and only one, so as not to block the main loop.
+	 * Reads one changed shard, and only one, to keep the turn short.
 	 * @returns false if none has changed
 	 */
 	read(view: View, host: Host, nowMs: number): boolean {
@@ -68,7 +68,7 @@ export class Shards {
 			if (revision === this.shards[at].revision) continue;
 			const value = view.get(this.keyOf(at))?.value ?? new Uint8Array(0);
 			const lines = new Map<string, State>();
-			// After a restore from a backup or a forced recovery, distrust the stored list of sent notifications, because the
+			// After a restore from a backup or a forced recovery, distrust the stored list of sent posts, because the
 			// old cluster may have sent more after writing it.
 			const isStale = isInherited(host, view.revision - revision);
 			this.areStale &&= isStale;
@@ -96,8 +96,8 @@ export class Shards {
 			if (recorded !== UNSENT) surplus--;
 			if (state === recorded) continue;
 			if (recorded !== UNSENT) return this.offer(writer, shard);
-			// Record a delivered notification in the store at once. If delivery is uncertain, wait, because another board may
-			// be about to record that it has delivered the same notification.
+			// Record a delivered post in the store at once. If delivery is uncertain, wait, because another board may
+			// be about to record that it has delivered the same post.
 			if (isSent(state)) added = entries[at];
 			else if (status !== "active" && nowMs >= statusMs + END_MS / 2) added ??= entries[at];
 		}

@@ -1,5 +1,5 @@
 /**
- * A webhook URL to which HTTP notifications are sent. It is kept encrypted in the store, and a board reads and decrypts
+ * A webhook URL to which posts are sent. It is kept encrypted in the store, and a board reads and decrypts
  * it whenever it changes.
  */
 import { keyOf } from "../../client/recipes/names";

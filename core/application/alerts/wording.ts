@@ -38,16 +38,16 @@ export class Wording {
 		this.options = options;
 	}
 
-	/** Builds a sign of life: an HTTP notification that shows that alerts work, as a test message or a heartbeat. */
+	/** Builds a sign of life: a post that shows that alerts work, as a trial message or a heartbeat. */
 	sign(words: string, state: Post["state"], board: number): Post {
 		return { message: this.message(words + this.source({ board })), state, board };
 	}
 
 	/**
-	 * Builds the HTTP notification which says that a problem has begun, is still active or has ended.
+	 * Builds the post which says that a problem has begun, is still active or has ended.
 	 * @param copy the same problem on another board, if it is active there
 	 * @param ending `unwatched` if a problem with a power meter has ended only because its board no longer reads the
-	 * meter, and `missed` if an alarm has ended before the notification of its start was sent
+	 * meter, and `missed` if an alarm has ended before the post of its start was sent
 	 */
 	post(kind: Kind, problem: Problem, copy: Problem | undefined, ending?: "unwatched" | "missed"): Post {
 		const { board, code } = problem;

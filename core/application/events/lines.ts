@@ -84,7 +84,7 @@ export function utcMsOf(stamp: string): number {
 
 export function textOfLine({ begin, board, end, kind, name, text }: Line): string {
 	// Use `concat`, because a template literal would allocate a string for each part, and the garbage collections would
-	// block the main loop for longer.
+	// make the turn longer.
 	return kind.concat(`\t${board}\t`, begin, "\t", end, "\t", name, "\t", text, "\n");
 }
 

@@ -20,7 +20,7 @@ const WORDS_BYTES_MAX = 72;
  */
 const END_MS = 40_000;
 /**
- * A problem that any board may record (a board that does not answer, or a site-wide problem) must last this long to be
+ * A problem that any board may record (a board that does not answer, or a problem of the site) must last this long to be
  * recorded. After it reconnects, a board may briefly see such a problem although it has ended.
  */
 const SHARED_MS = 6000;
@@ -78,7 +78,7 @@ export class Notice implements Cause {
 	}
 
 	/**
-	 * @param steadyMs since when this board has had a leader. A site-wide problem or another board's problem is never
+	 * @param steadyMs since when this board has had a leader. A problem of the site or another board's problem is never
 	 * recorded as ending before that time
 	 * @returns the next timestamp to write to the event log: the event's start, or its end if the start is already there
 	 */
@@ -102,7 +102,7 @@ export class Notices {
 	hasPriorities = false;
 	private readonly id: number;
 	/**
-	 * The serial number of the latest end of a site-wide alarm, as of the last read of the event log. An end with a
+	 * The serial number of the latest end of an alarm of the site, as of the last read of the event log. An end with a
 	 * higher number is new to this board.
 	 */
 	private endSerial = Infinity;
@@ -130,7 +130,7 @@ export class Notices {
 	}
 
 	/**
-	 * Avoids recording a site-wide alarm twice. A board that was cut off still sees such an alarm for some seconds after
+	 * Avoids recording an alarm of the site twice. A board that was cut off still sees such an alarm for some seconds after
 	 * it reconnects. So if other boards have recorded its end, this board waits to see whether the alarm lasts.
 	 * @param steadyMs since when the board has had a leader
 	 */
@@ -203,7 +203,7 @@ export class Notices {
 			);
 		}
 		for (const one of this.all) one.goneMs = active.includes(one) ? Infinity : Math.min(one.goneMs, nowMs);
-		// Drop a site-wide problem, or another board's, that ended before this board wrote it. Writing it now could
+		// Drop a problem of the site, or another board's, that ended before this board wrote it. Writing it now could
 		// duplicate another board's entry.
 		this.all = this.all.filter(
 			(one) => one.isListed || one.goneMs >= (one.isShared ? Infinity : this.bootDelayMsOf(one)),

@@ -55,7 +55,7 @@ const CLOCK_MS = 10_000;
  */
 const HELD_UP_MS = 5000;
 /**
- * With more active problems than this, the check for events is spread over several main loop passes, so that none
+ * With more active problems than this, the check for events is spread over several turns, so that none
  * takes too long.
  */
 const CROWD = 8;

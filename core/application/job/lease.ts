@@ -21,7 +21,7 @@ import { BackgroundRequest } from "../background-request";
 import { isPassing } from "../errors";
 import type { Activity, Runtime } from "../runtime";
 
-/** The board stops relying on a lease this long before the cluster may end it, because its main loop may run late. */
+/** The board stops relying on a lease this long before the cluster may end it, because its turn may come late. */
 const MARGIN_MS = 1000;
 /** The speeds of two clocks that each drift by up to 1 % differ by less than this factor. */
 export const DRIFT = 1.021;
@@ -187,7 +187,7 @@ export class Lease extends BackgroundRequest implements Activity {
 		this.isEnding = true;
 		this.untilMs = 0;
 		this.dueMs = 0;
-		// Run the main loop again, so that jobs that ran earlier in this pass notice that the lease is given up.
+		// Ask for another turn, so that jobs that ran earlier in this turn notice that the lease is given up.
 		this.runtime.host.wake();
 	}
 

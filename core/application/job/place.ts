@@ -189,8 +189,7 @@ export class Place extends BackgroundRequest {
 	}
 
 	/**
-	 * Checks whether this board is now first in the job's queue, or has dropped out of it. Call it first in each pass of
-	 * the main loop.
+	 * Checks whether this board is now first in the job's queue, or has dropped out of it. Call it first in each turn.
 	 */
 	look(): void {
 		if (this.keyLease !== this.lease.id) this.forget();
@@ -202,7 +201,7 @@ export class Place extends BackgroundRequest {
 
 	/**
 	 * Joins the queue of boards that want the job by writing this board's key, or rewrites the key if it is outdated.
-	 * @returns the time by which the main loop must run again, or Infinity
+	 * @returns the time by which the next turn must come, or Infinity
 	 */
 	write(nowMs: number): number {
 		const mustPut = nowMs < this.lease.untilMs && this.state <= HELD && (this.position === 0 || this.isOutdated);
@@ -213,7 +212,7 @@ export class Place extends BackgroundRequest {
 	 * Deletes this board's key from the job's queue, unless the end of the lease will delete it. Unless `close` was
 	 * called, the board then joins the queue again after `pauseMs`.
 	 * @param needsNoMajority true if the pause must begin even if the key cannot be deleted for lack of a majority
-	 * @returns the time by which the main loop must run again, or Infinity
+	 * @returns the time by which the next turn must come, or Infinity
 	 */
 	withdraw(nowMs: number, pauseMs: number, needsNoMajority: boolean): number {
 		const skipsKey = needsNoMajority && !this.isClosed && !this.lease.isAlive;

@@ -35,8 +35,7 @@ export class Listing {
 
 	/**
 	 * Advances to the next key of the range, and leaves it in `store.view.found`.
-	 * @param mayPause true to return early when skipping deleted keys has used up the work allowed for one pass of the
-	 * main loop
+	 * @param mayPause true to return early when skipping deleted keys has used up the work allowed for one turn
 	 * @returns false at the end of the range, and after such an early return
 	 */
 	next(store: Store, mayPause: boolean): boolean {
@@ -66,7 +65,7 @@ export class Listing {
 	private seek({ keys, view }: Store, mayPause: boolean): boolean {
 		const { bookmark, rest } = this;
 		const { work } = keys;
-		// `work.left` is how much more store work the Raft node may do in one pass of the main loop. This seek runs outside
+		// `work.left` is how much more store work the Raft node may do in one turn. This seek runs outside
 		// the node and gets an allowance of its own, so save the node's value and restore it afterwards.
 		const { left } = work;
 		work.left = work.perTurn;

@@ -1,6 +1,6 @@
 /**
- * What a member's program can learn about its cluster apart from the store, such as the members and the cluster level
- * (which features are enabled).
+ * What a member's program can learn about its cluster apart from the store, such as the members and the cluster
+ * level.
  */
 import { NOBODY } from "../../configuration";
 import { FITNESS_LEVEL } from "../../level";
@@ -16,7 +16,7 @@ export function clusterKeysOf(host: Host): Keys | undefined {
 	return host.node?.status.sealed?.keys;
 }
 
-/** @returns the cluster level (which features are enabled); 0 while the node does not run, or waits to be added */
+/** @returns the cluster level; 0 while the node does not run, or waits to be added */
 export function levelOf(host: Host): number {
 	const raft = host.node?.member?.raft;
 	return raft === undefined || raft.isBlank ? 0 : raft.configuration.level;

@@ -50,7 +50,7 @@ export interface State {
 /** The state that a board reports while it has no leader, and so cannot ask the other boards. */
 export interface LoneState {
 	readonly board: { readonly id: number; readonly name?: string };
-	/** The board's own problems, and the site-wide problems that belong to no single board. */
+	/** The board's own problems, and the problems of the site. */
 	readonly problems: readonly Problem[];
 	/** The jobs that the board runs. `title` is the display name of the first entity that is declared for the job. */
 	readonly jobs: readonly {

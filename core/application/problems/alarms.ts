@@ -67,7 +67,7 @@ export class Alarms implements ProblemSource {
 		const name = this.shorten(given);
 		const text = whole && whole.length > TEXT_LENGTH_MAX ? cutShort(whole.slice(0, TEXT_LENGTH_MAX - 1)) : whole;
 		if (isSiteWide) this.list ??= ProblemList.follow(this.runtime);
-		// If there is no room for another site-wide alarm, it becomes an alarm of this board.
+		// If there is no room for another alarm of the site, it becomes an alarm of this board.
 		if ((isSiteWide && this.list?.siteAlarms.say(name, text)) || text === undefined) this.clear(name);
 		else if (text !== null) this.raise(name, text);
 	}

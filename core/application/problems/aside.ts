@@ -9,7 +9,7 @@ import type { ProblemSource } from "../problem-sources";
 import type { Runtime } from "../runtime";
 import { NO_STATE } from "../view";
 
-/** A queue's dead-letter items are counted only up to this number, so that counting does not block the main loop. */
+/** A queue's dead-letter items are counted only up to this number, to keep the turn short. */
 const COUNT_MAX = 32;
 
 export class AsideItems implements ProblemSource {

@@ -38,7 +38,7 @@ const NO_MAJORITY_MS = 15_000;
 /** How long the problem reports that the leader has relayed count as up to date. That allows two requests to fail. */
 const RECENT_MS = 7000;
 
-/** Lets the boards' web page show and stop the repeated notifications that `sendAlerts` sends for lasting problems. */
+/** Lets the boards' web page show and stop the repeated posts that `sendAlerts` sends for lasting problems. */
 export interface Reminders {
 	readonly hasUrl: boolean;
 	/** True if the site's owner will get a reminder alert for at least one active problem. */
@@ -147,7 +147,7 @@ export class ProblemList implements Reader {
 	private isDisowned = false;
 	private wasRemoved = false;
 	/**
-	 * The cluster's feature level (protocol version) when the problem list was last built. A change rebuilds the list.
+	 * The cluster level when the problem list was last built. A change rebuilds the list.
 	 */
 	private level = 0;
 	/** Whether a URL for posting alerts was set when the problem list was last built. A change rebuilds the list. */
@@ -232,8 +232,8 @@ export class ProblemList implements Reader {
 	}
 
 	/**
-	 * The size up to which a board's problem report is certainly complete. A longer report may have lost a site-wide
-	 * alarm by truncation.
+	 * The size up to which a board's problem report is certainly complete. A longer report may have lost an alarm
+	 * of the site by truncation.
 	 */
 	private get wholeBytes(): number {
 		return wholeReportBytes(this.runtime.host, ALARM_BYTES_MAX);
@@ -241,7 +241,7 @@ export class ProblemList implements Reader {
 
 	/**
 	 * Encodes this board's problems for the leader, and shortens their texts to the size that it relays to other boards.
-	 * If they include active site-wide alarms and still do not fit, a summary of those alarms (summary.ts) is added.
+	 * If they include active alarms of the site and still do not fit, a summary of those alarms (summary.ts) is added.
 	 */
 	encode(own: readonly Finding[]): Uint8Array {
 		if (own[0]?.code !== "SITE_RAISED") {
@@ -310,7 +310,7 @@ export class ProblemList implements Reader {
 		this.isDisowned = isRefused && reason === BAD_REQUEST;
 		if (this.isRemoved && this.hasMajority) this.loseMajority();
 		if (this.isRemoved || isRefused) return;
-		// While the cluster's feature level is below PROBLEMS_LEVEL, the leader refuses to relay problems between boards,
+		// While the cluster level is below PROBLEMS_LEVEL, the leader refuses to relay problems between boards,
 		// so this board lists only its own.
 		if (reason !== DONE && !this.hasMajority)
 			host.print(`boards share their problems only from cluster level ${PROBLEMS_LEVEL} on; see \`balsa status\``);
@@ -394,7 +394,7 @@ export class ProblemList implements Reader {
 			.concat(alarms, others, full, offline, brokenPaths(misses))
 			.map((one) => this.ranked(one));
 		// A problem list without faults means that all is well, so publish one only if nothing can be missing: a leader has
-		// answered, the cluster's feature level is known (not 0), and the site-wide alarms have been read from the store.
+		// answered, the cluster level is known (not 0), and the alarms of the site have been read from the store.
 		const isComplete = this.hasMajority && this.level > 0 && site?.isKnown !== false;
 		if (!isComplete && !list.some(isFault)) this.problems = undefined;
 		else if (!this.problems || !isSame(list, this.problems)) this.problems = Object.freeze(list);

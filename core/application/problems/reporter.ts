@@ -29,7 +29,7 @@ import { ownProblems, type ProgramFailure, withPending } from "./own";
 export interface Reader {
 	/** @returns this board's problems, encoded as its report to the leader */
 	encode(own: readonly Finding[]): Uint8Array;
-	/** @returns what to send to the leader: the problems in `own`, plus this board's state of the site-wide alarms */
+	/** @returns what to send to the leader: the problems in `own`, plus this board's state of the alarms of the site */
 	look(own: readonly Finding[]): readonly Finding[];
 	turn(own: readonly Finding[], nowMs: number): void;
 	/** Processes the leader's answer to this board's problem report: the members' reports, or an error in `reason`. */

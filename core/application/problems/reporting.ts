@@ -1,8 +1,8 @@
-/** Rules for reporting problems that apply both to alert notifications and to the event log. */
+/** Rules for reporting problems that apply both to posts and to the event log. */
 
 /**
- * The name of the alarm that Balsa raises when a board cannot deliver its alert notifications. This alarm counts as
- * Balsa's own problem rather than the program's, and no notification is sent for it.
+ * The name of the alarm that Balsa raises when a board cannot deliver its posts. This alarm counts as
+ * Balsa's own problem rather than the program's, and no post is sent for it.
  */
 export const OWN_ALARM = "balsa/alerts";
 

@@ -1,5 +1,5 @@
 /**
- * Site-wide alarms. Each alarm is stored in a key, so it survives power cuts. Each board also states what it knows
+ * Alarms of the site. Each alarm is stored in a key, so it survives power cuts. Each board also states what it knows
  * about the alarm in its problem report, so an alarm can begin and end even while the store is full:
  *
  *   SITE_RAISED    my program's last call has raised it
@@ -118,20 +118,20 @@ export class SiteAlarms {
 	}
 
 	/**
-	 * True once this board has read the stored site-wide alarms. It is always true on a witness, a member without a
+	 * True once this board has read the stored alarms of the site. It is always true on a witness, a member without a
 	 * store, which learns of alarms only from the other boards.
 	 */
 	get isKnown(): boolean {
 		return this.revision !== NO_STATE || !hasStore(this.runtime.host);
 	}
 
-	/** True if the cluster's feature level is too low for site-wide alarms, so each acts as a plain per-board alarm. */
+	/** True if the cluster level is too low for alarms of the site, so each acts as a plain per-board alarm. */
 	get arePlain(): boolean {
 		return (levelOf(this.runtime.host) || SITE_LEVEL) < SITE_LEVEL;
 	}
 
 	/**
-	 * Handles the program's call of `alarm` for a site-wide alarm.
+	 * Handles the program's call of `alarm` for an alarm of the site.
 	 * @returns false if there is no room for the alarm
 	 */
 	say(name: string, text: string | null | undefined): boolean {
@@ -157,7 +157,7 @@ export class SiteAlarms {
 	}
 
 	/**
-	 * Updates this board's list of site-wide alarms with what the other boards say about them in their problem lists.
+	 * Updates this board's list of alarms of the site with what the other boards say about them in their problem lists.
 	 * @param crowded the ids of the boards whose lists were so full that an alarm's text may have been cut
 	 */
 	hear(reported: readonly Problem[], crowded: readonly number[]): void {
@@ -180,16 +180,16 @@ export class SiteAlarms {
 	}
 
 	/**
-	 * Reads the stored site-wide alarms, stores new ones, and ends those that have stayed cleared. Call it once a second.
+	 * Reads the stored alarms of the site, stores new ones, and ends those that have stayed cleared. Call it once a second.
 	 * @param isSure true if the other boards' problem lists are recent, and no raised alarm can have been cut from them
-	 * @returns the problem list for this board to send: `own`, plus its entries about site-wide alarms
+	 * @returns the problem list for this board to send: `own`, plus its entries about alarms of the site
 	 */
 	look(own: readonly Finding[], isSure: boolean): readonly Finding[] {
 		this.readKeys(this.runtime.view(this.prefix));
 		return this.alarms.length === 0 ? own : this.lookAtEach(own, isSure);
 	}
 
-	/** @returns the site-wide alarms, as entries for the list of problems */
+	/** @returns the alarms of the site, as entries for the list of problems */
 	problems(): Problem[] {
 		return (this.arePlain ? [] : this.alarms).map(({ name, text }) =>
 			Object.freeze({ code: "ALARM", board: THE_SITE, name, text }),

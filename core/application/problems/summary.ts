@@ -1,5 +1,5 @@
 /**
- * Each board reports its problems in a list of limited size, which may be too short to name all site-wide alarms. Such
+ * Each board reports its problems in a list of limited size, which may be too short to name all alarms of the site. Such
  * a list begins with a summary, which has a short hash for each alarm that the board raises or clears. So a reader
  * still learns the state of an alarm whose own entry was cut off.
  *
@@ -23,7 +23,7 @@ export function hashOf(code: string, name: string): string {
 }
 
 /**
- * Prepends a summary, an entry with a hash of each raised or cleared site-wide alarm, to a board's problem report. The
+ * Prepends a summary, an entry with a hash of each raised or cleared alarm of the site, to a board's problem report. The
  * summary is omitted if it cannot hold all raised alarms.
  * @param own the report's entries, with raised alarms first
  */

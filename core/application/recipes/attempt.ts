@@ -4,7 +4,7 @@
  * if the program is still working on the item.
  *
  * A work function that blocks the board also makes it lose the lease, and that does count as a failure. The board can
- * tell blocking from an outage, because its main loop keeps running during an outage.
+ * tell blocking from an outage, because its turns go on during an outage.
  */
 import { noteOf, noteText } from "../../client/keys";
 import { bytesOf } from "../../client/recipes/names";
@@ -21,10 +21,10 @@ export class Attempt implements Activity {
 	private readonly lease: Lease;
 	private readonly leaseId: number;
 	private readonly noteKey: Uint8Array;
-	/** When the main loop last ran and found the board's lease valid. It is used to detect that the program has hung. */
+	/** When a turn last found the board's lease valid. It is used to detect that the program has hung. */
 	private aliveMs: number;
 	/**
-	 * How long the main loop paused just before the lease was found lost; -1 while the lease is valid. A long pause means
+	 * How long the turns paused just before the lease was found lost; -1 while the lease is valid. A long pause means
 	 * that the program hung.
 	 */
 	private gapMs = -1;
@@ -38,7 +38,7 @@ export class Attempt implements Activity {
 		this.startMs = this.aliveMs = receipts.runtime.nowMs;
 	}
 
-	/** A board whose main loop stalls for this long counts as blocked. A shorter stall cannot cost it the lease. */
+	/** A board whose turns stall for this long counts as blocked. A shorter stall cannot cost it the lease. */
 	private get blockedMs(): number {
 		return this.lease.seconds * 500;
 	}

@@ -19,7 +19,7 @@ import { PRESS, TAKEN } from "./press";
 /** A button press that may be older than this is ignored. The time is long enough for a leader election. */
 const FRESH_MS = 10_000;
 /**
- * After its main loop has stalled, a board ignores button presses for this long. If all boards have stalled, an old
+ * After its turns have stalled, a board ignores button presses for this long. If all boards have stalled, an old
  * press may have waited in the leader's socket, and would look new.
  */
 const BACKLOG_MS = 3000;

@@ -1,6 +1,6 @@
 /**
  * Scans a work queue from its oldest item to the first one that this board may lock and process. The scan may be spread
- * over several iterations of the main loop.
+ * over several turns.
  */
 import { CLAIM, isItem, isNote, NOTE, noteOf, spellingOf } from "../../client/keys";
 import { endOf, keyOf, SORTABLE_BYTES } from "../../client/recipes/names";
@@ -51,7 +51,7 @@ export class Look {
 		this.rest = (view.scan?.(prefix) ?? view.entries(prefix))[Symbol.iterator]();
 	}
 
-	/** @returns false if the scan has paused to keep this turn of the main loop short, and must be continued */
+	/** @returns false if the scan has paused to keep this turn short, and must be continued */
 	advance(): boolean {
 		for (let step = this.rest.next(); !step.done; step = this.rest.next()) {
 			const entry = step.value;

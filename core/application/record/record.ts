@@ -126,7 +126,7 @@ class Recorder implements Activity, OutputMaker {
 
 	turn(nowMs: number): number {
 		const { output, runtime, watch } = this;
-		// If the pin's stored state or the job's queue of candidates has changed, run the main loop again. The job's code
+		// If the pin's stored state or the job's queue of candidates has changed, ask for another turn. The job's code
 		// may have run earlier in this pass, before the change was read.
 		if (watch.look(runtime.view(watch.prefix), nowMs)) runtime.host.wake();
 		if (output && runtime.isReady && !this.isOver && !this.isTaken && this.writer.settle()) this.save(output, nowMs);

@@ -41,7 +41,7 @@ export class RemoteLink implements Route, ScoutDriver {
 		return this.isOnline && this.client !== null && this.client.members.count > 0;
 	}
 
-	/** When the main loop must next service this connection to the cluster, even if no request is pending. */
+	/** When a turn must next service this connection to the cluster, even if no request is pending. */
 	get dueMs(): number {
 		return this.isOnline && this.scout !== null ? this.scout.dueMs : Infinity;
 	}

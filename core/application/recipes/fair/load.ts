@@ -5,7 +5,7 @@
  * program to report the measured draw with `confirm`.
  */
 const CONFIRMING_MS = 500;
-/** If two turns of the main loop are further apart than this, the program has hung and missed measurements. */
+/** If two turns are further apart than this, the program has hung and missed measurements. */
 const BLOCKED_MS = 1000;
 
 /** A reduction of the load's allowed draw that the program has not confirmed yet. */
@@ -92,8 +92,8 @@ export class Load {
 	}
 
 	/**
-	 * Removes the pending reductions of the load's limit that a reading has confirmed. Call it in each turn of the main
-	 * loop. A reading that was taken while the load may still have been ramping up counts only just before the
+	 * Removes the pending reductions of the load's limit that a reading has confirmed. Call it in each turn.
+	 * A reading that was taken while the load may still have been ramping up counts only just before the
 	 * reduction's deadline, and only if the program has not hung since.
 	 * @returns true if a reduction was removed
 	 */
