@@ -31,7 +31,10 @@ describe("the manual", () => {
 	it("names earlier releases only on the pages about upgrading", () => {
 		const names = RELEASES.flatMap(({ commit, version }) => [commit, version.replaceAll(".", "\\.")]);
 		const pattern = new RegExp(String.raw`(?<![\w.])(${names.join("|")})\b`, "g");
-		assert.deepEqual(matchesIn(pattern, MANUAL, /^(?!docs\/(compatibility|internals\/(migration|old-releases))\.md)/), []);
+		assert.deepEqual(
+			matchesIn(pattern, MANUAL, /^(?!docs\/(compatibility|internals\/(migration|old-releases))\.md)/),
+			[],
+		);
 	});
 
 	it("has the README's figures among its measurements, in the section of their command", () => {

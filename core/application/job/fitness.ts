@@ -73,9 +73,12 @@ export class Fitness {
 
 	/** Call it in each turn. It allocates nothing while the board is fit. */
 	look(nowMs: number, outputs: Outputs | undefined): void {
-		const pin = outputs ? outputs.stalledPin(nowMs) : -1;
-		if (pin < 0) this.stall = undefined;
-		else this.stall ??= { error: `the program does not write pin ${pin} in time`, atMs: nowMs };
+		const output = outputs?.mostUrgent();
+		this.dueMs = output?.fedUntilMs ?? Infinity;
+		if (output && (output.wasLate || nowMs >= this.dueMs)) {
+			this.stall ??= { error: `the program does not write pin ${output.pin} in time`, atMs: nowMs };
+			output.wasLate = false;
+		} else this.stall = undefined;
 		const text = this.fault ?? this.stall?.error;
 		if (text) this.bar(text, nowMs);
 		this.hadFault = text !== undefined;
@@ -86,8 +89,7 @@ export class Fitness {
 			this.save(undefined);
 			this.hasSavedEnd = this.isBarred;
 		}
-		const fedUntilMs = outputs && pin < 0 ? outputs.fedUntilMs : Infinity;
-		this.dueMs = Math.min(fedUntilMs, this.isBarred ? this.returnsMs : Infinity);
+		if (this.isBarred) this.dueMs = this.returnsMs;
 	}
 
 	private bar(text: string, nowMs: number): void {

@@ -232,23 +232,15 @@ export class Outputs {
 		return firstMs;
 	}
 
-	/** When the first watchdog expires. */
-	get fedUntilMs(): number {
-		let firstMs = Infinity;
-		for (let at = 0; at < this.all.length; at++) firstMs = Math.min(firstMs, this.all[at].fedUntilMs);
-		return firstMs;
-	}
-
-	/** @returns a pin whose watchdog is expired, or has been since the last call; -1 if there is none */
-	stalledPin(nowMs: number): number {
-		let pin = -1;
+	/** @returns the output whose watchdog expires first, or one that was written too late */
+	mostUrgent(): JobOutput | undefined {
+		let first: JobOutput | undefined;
 		for (let at = 0; at < this.all.length; at++) {
 			const output = this.all[at];
-			if (output.fedUntilMs === Infinity) continue;
-			if (nowMs >= output.fedUntilMs || output.wasLate) pin = output.pin;
-			output.wasLate = false;
+			if (output.wasLate) return output;
+			if (output.fedUntilMs < (first?.fedUntilMs ?? Infinity)) first = output;
 		}
-		return pin;
+		return first;
 	}
 
 	/**

@@ -4,12 +4,12 @@
  */
 import { crc32c } from "../../bytes";
 import { FIRMWARE_RUNNING } from "../../ports";
-import { relayed } from "../../text/problem-report";
 import type { Host } from "../host";
 
 const SETTING = "faults";
 /** The oldest line gives way, so those of other images and of forgotten jobs cannot fill the settings. */
 const LINES_MAX = 8;
+const TEXT_LENGTH_MAX = 120;
 
 function headOf({ firmware }: Host, name: Uint8Array): string {
 	return `${firmware?.state(FIRMWARE_RUNNING)} ${crc32c(0, name, 0, name.length)} `;
@@ -22,15 +22,16 @@ function linesOf({ memos }: Host): string[] {
 
 /** @returns what `saveFault` has got last for this job */
 export function savedFault(host: Host, name: Uint8Array): string | undefined {
-	for (const line of linesOf(host))
-		if (line.startsWith(headOf(host, name))) return line.slice(headOf(host, name).length);
-	return undefined;
+	const head = headOf(host, name);
+	return linesOf(host)
+		.find((line) => line.startsWith(head))
+		?.slice(head.length);
 }
 
 /** @param text undefined if the job has no fault any more */
 export function saveFault(host: Host, name: Uint8Array, text: string | undefined): void {
 	const head = headOf(host, name);
 	const lines = linesOf(host).filter((line) => !line.startsWith(head));
-	if (text !== undefined) lines.push(head + relayed({ name: "", text }).text.split("\n").join(" "));
+	if (text !== undefined) lines.push(head + text.slice(0, TEXT_LENGTH_MAX).split("\n").join(" "));
 	host.memos?.write(SETTING, lines.slice(-LINES_MAX).join("\n"));
 }

@@ -33,14 +33,15 @@ export function watchOutputs<Handle>(handle: Handle, name: string, usage: Usage)
 	}
 
 	function watchStalls(outputs: Outputs): void {
-		const stalledPin = outputs.stalledPin.bind(outputs);
-		override(outputs, "stalledPin", (nowMs) => {
-			const pin = stalledPin(nowMs);
-			if (pin >= 0 && job.startedMs === 0 && !written.has(pin) && !usage.fedOnStandby.has(name))
+		const mostUrgent = outputs.mostUrgent.bind(outputs);
+		override(outputs, "mostUrgent", () => {
+			const output = mostUrgent();
+			const isExpired = output && outputs.runtime.nowMs >= output.fedUntilMs;
+			if (isExpired && job.startedMs === 0 && !written.has(output.pin) && !usage.fedOnStandby.has(name))
 				usage.warn(
-					`the watchdog of pin ${pin} has expired on a standby, which now cannot take over the job ${name}. Call write on every board, also while it does not hold the job`,
+					`the watchdog of pin ${output.pin} has expired on a standby, which now cannot take over the job ${name}. Call write on every board, also while it does not hold the job`,
 				);
-			return pin;
+			return output;
 		});
 	}
 
@@ -48,7 +49,7 @@ export function watchOutputs<Handle>(handle: Handle, name: string, usage: Usage)
 		const output = open(pin, options);
 		const outputs = job.outputs as Outputs;
 		if (!Object.hasOwn(output, "write")) watchWrites(output, pin, outputs);
-		if (options?.watchdogMs !== undefined && !Object.hasOwn(outputs, "stalledPin")) watchStalls(outputs);
+		if (options?.watchdogMs !== undefined && !Object.hasOwn(outputs, "mostUrgent")) watchStalls(outputs);
 		return output;
 	});
 	return handle;
