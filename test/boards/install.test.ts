@@ -136,7 +136,8 @@ describe("an installed Balsa", function () {
 			assert.ok(started.output.includes(`Your earlier cluster keeps its keys in ${earlier}.`), started.output);
 			const [elect, off, auto, kill, start, page] = blockWith("balsa elect");
 			const pumps = () => pumpsIn(started.output);
-			await type(blockWith("balsa node pin")[0]);
+			// `type` would end the loop with `exec`.
+			await type(blockWith("balsa node pin")[0].replace("npx balsa", "node_modules/.bin/balsa"));
 			await started.until(() => pumps().length === 1);
 			const [, id] = /^board (\d)\t/.exec(await type(elect)) ?? assert.fail("no board leads");
 			await type(off);

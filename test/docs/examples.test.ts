@@ -126,13 +126,13 @@ describe("the examples in docstrings", () => {
 	});
 
 	it("run to their end on a board, also the other programs of the guide", async () => {
-		const around = `import { lastKnown, share } from "balsa/recipes";
+		const around = `import { ageOf, lastKnown, share } from "balsa/recipes";
 			const [onStart, onStop, heater, warning] = [() => {}, () => {}, { write() {} }, { write() {} }];`;
 		copyFileSync(join(ROOT, "examples/pump/entities.json"), join(folder, "entities.json"));
-		const blocks = ["alerts", "application", "debugging", "entities", "events", "record", "view"].flatMap((name) =>
+		const blocks = ["alerts", "application", "debugging", "entities", "view"].flatMap((name) =>
 			blocksOf(`docs/${name}.md`),
 		);
-		for (const code of [...blocks, ...blocksOf("docs/recipes.md", /lastKnown\(|share\(/)]) {
+		for (const code of [...blocks, ...blocksOf("docs/recipes.md", /lastKnown\(|outputRecord\(|share\(/)]) {
 			const start = code.includes("new Cluster(") ? 'import Cluster from "balsa";' : ON_A_BOARD;
 			const program = write(`${around} ${code.includes(start) ? "" : start}\n${code}\ntrace("${END}\\n");`);
 			const boards = await Boards.start({ program, boards: 1, strict: true });

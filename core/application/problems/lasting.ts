@@ -84,7 +84,8 @@ export function isPendingMarker({ code, name }: Finding): boolean {
 }
 
 /** @returns true if an entry of a report is a marker that may concern this problem. Its text may be cut short */
-export function marksPending({ name, text }: Omit<Problem, "board">, problem: Omit<Problem, "text">): boolean {
-	if (name !== `\t${problem.code}`) return false;
+export function marksPending(one: Omit<Problem, "board">, problem: Omit<Problem, "text">): boolean {
+	if (one.code !== "SITE_CLEARED" || one.name !== `\t${problem.code}`) return false;
+	const { text } = one;
 	return text.endsWith(MARK) ? problem.name.startsWith(text.slice(0, -1)) : text === "" || text === problem.name;
 }

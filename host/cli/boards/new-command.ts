@@ -16,9 +16,8 @@ const TARGET = "esp32/esp32c6";
 const ENTITIES = "entities.json";
 const TEST = "node --test main.test.mjs";
 const IGNORED = ["node_modules/", "build/", "rehearsal/", "*.key", "*.balsa", "cluster.env", "links.json"];
-const HINTS =
-	'// On a C6 or S3, the boards can serve a page for a phone, with `servePage` of "balsa/page" (docs/view.md).\n' +
-	"// With a sensor and a loop, use `setFault` and `watchdogMs`, as `balsa new --site` does (docs/application.md).\n";
+const PAGE_HINT =
+	'// On a C6 or S3, the boards can serve a page for a phone, with `servePage` of "balsa/page" (docs/view.md).\n';
 /** @param options the options of `Boards.start` that the example's own tests begin with */
 const routerTest = (options: string) => `
 it("keeps the pump running while the router is off for two minutes", async () => {
@@ -49,7 +48,7 @@ function applicationFiles(name: string, main: string, from: Example): Record<str
 	const manifest = JSON.parse(read(from, "manifest.json").replaceAll("../../", "./node_modules/balsa/"));
 	return {
 		// Each program is also strict TypeScript. Its test stays JavaScript, which Node.js 20 runs as it is.
-		[main]: read(from, "main.js") + (from === "pump" ? `\n${HINTS}` : ""),
+		[main]: read(from, "main.js") + (from === "pump" ? `\n${PAGE_HINT}` : ""),
 		"main.test.mjs":
 			read(from, "main.test.mjs").replaceAll("main.js", main) +
 			routerTest(from === "well" ? "program, wire" : "program"),

@@ -30,8 +30,8 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Line.acquireWith",
-				find: "if (!last) return undefined;",
-				replace: "",
+				find: "while (last && last.token !== token) last = waiters.pop();",
+				replace: "while (last && last.token !== token) last = waiters.pop(); last ??= waiters;",
 			},
 		],
 	},
