@@ -8,8 +8,13 @@ import { HostCluster } from "./host-cluster";
 describe("balsa page", () => {
 	const secrets = [2, 1].map((id) => ({ id, bytes: new Uint8Array(32).fill(0xa0 + id) }));
 	let cluster: HostCluster;
+	const fileOf = (id: number) => join(cluster.folder, `${id}.key`);
 	before(async () => {
 		cluster = await HostCluster.start(1, 1, undefined, secrets);
+		for (const { id } of secrets) writeFileSync(fileOf(id), `${id} ${`a${id}`.repeat(32)}\n`);
+		// The commands below have too little time for the first election.
+		const { code, error } = await cluster.balsa("put", "a", "1", "--secret-file", fileOf(2), "--timeout", "60000");
+		assert.equal(code, 0, error);
 	});
 	after(() => cluster.stop());
 	afterEach(() => mock.restoreAll());
@@ -19,13 +24,11 @@ describe("balsa page", () => {
 		[1, /NO_PAGE: the boards serve the page, but not for this key/],
 	] as const)
 		it(`blames ${id === 2 ? "the boards, if it has the cluster's key" : "an old key"}`, async () => {
-			const file = join(cluster.folder, `${id}.key`);
-			writeFileSync(file, `${id} ${`a${id}`.repeat(32)}\n`);
 			// A board that has just been cut off does not know the new links.
 			mock.method(globalThis, "fetch", async (_: string, { signal }: RequestInit) => {
 				signal?.throwIfAborted();
 				return new Response("The link is wrong", { status: 403 });
 			});
-			assert.match((await cluster.balsa("page", "--secret-file", file, "--timeout", "2000")).error, cause);
+			assert.match((await cluster.balsa("page", "--secret-file", fileOf(id), "--timeout", "2000")).error, cause);
 		});
 });
