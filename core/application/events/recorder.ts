@@ -34,7 +34,7 @@ import {
 	stampOf,
 } from "./lines";
 import { type Notice, Notices } from "./notices";
-import { bytesOfLines, type Edit, lastSerialOf, linesOf, REPEATS, withChange, withLine } from "./room";
+import { bytesOfLines, type Edit, lastSerialOf, linesOf, REPEATS, type Shards, withChange, withLine } from "./room";
 import { Takeovers } from "./takeovers";
 
 /**
@@ -99,6 +99,8 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	/** The event whose line the transaction under way adds to the stored list. */
 	private adding: Notice | undefined = undefined;
 	private lookedMs = 0;
+	/** With many problems, the stored events are parsed one turn before a write. No other turn keeps them, to save RAM. */
+	private parsed: Shards | undefined = undefined;
 
 	constructor(runtime: Runtime, restart: string) {
 		super(runtime);
@@ -129,6 +131,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	noteChange(key: string, value: string): void {
 		this.notices.add(CHANGE, key, value, this.runtime.nowMs);
 		this.look(this.runtime.nowMs);
+		if (this.parsed) this.look(this.runtime.nowMs);
 	}
 
 	close(): void {
@@ -137,10 +140,10 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	}
 
 	turn(nowMs: number): number {
-		if (this.isOver || nowMs < this.lookMs) return this.lookMs;
+		if (this.isOver || (nowMs < this.lookMs && !this.parsed)) return this.lookMs;
 		if (this.isCrowded && this.readNext(this.runtime.side.local(), nowMs)) return nowMs;
 		this.look(nowMs);
-		return this.lookMs;
+		return this.parsed ? nowMs : this.lookMs;
 	}
 
 	private get isCrowded(): boolean {
@@ -184,7 +187,9 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		this.term = side.term;
 		this.lookedMs = nowMs;
 		const freeMs = Math.max(this.steadyMs + this.waitMs, this.dueMs);
+		const { parsed } = this;
 		if (view?.reach(this.answered) && !this.isUnderWay && nowMs >= freeMs) this.writeNext(view, nowMs);
+		if (parsed) this.parsed = undefined;
 	}
 
 	private shardsIn(view: View | undefined): (string | undefined)[] {
@@ -201,6 +206,7 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 	private readShards(view: View, nowMs: number): void {
 		const { host } = this.runtime;
 		const shards = this.shardsIn(view);
+		this.parsed = undefined;
 		const members = memberIdsOf(host);
 		this.missing = shards.indexOf(undefined);
 		this.waitMs = LOOK_MS * members.filter((id) => id < host.id).length;
@@ -242,7 +248,11 @@ class EventWriter extends BackgroundRequest implements Activity, EventList {
 		// would add its code to programs that do not use it.
 		const utcMs = (this.runtime.activities as Keeper[]).find((one) => one.utcMs)?.utcMs();
 		if (utcMs === 0 && nowMs < this.steadyMs + CLOCK_MS) return;
-		const shards = this.shardsIn(view).map((text) => (text === undefined ? text : linesIn(text)));
+		const shards = this.parsed ?? this.shardsIn(view).map((text) => (text === undefined ? text : linesIn(text)));
+		if (this.isCrowded && !this.parsed) {
+			this.parsed = shards;
+			return;
+		}
 		const lines = linesOf(shards);
 		const alike = lines.filter((line) => line.name === notice.name);
 		const repeats = alike.filter((line) => isSameCause(line, notice));

@@ -92,12 +92,9 @@ function victimsAmong(lines: readonly Line[]): Line[] {
 	const last: Line[] = [];
 	const active: Line[] = [];
 	const newer: Line[] = [];
-	const names: string[] = [];
 	for (const line of newestFirst(lines, lastSerialOf)) {
-		// The engine's own search is much quicker than `repeatIn`, and rules most lines out.
-		const isRepeated = names.includes(line.name) && repeatIn(newer, line, REPEATS - 1);
+		const isRepeated = repeatIn(newer, line, REPEATS - 1);
 		newer.push(line);
-		names.push(line.name);
 		if (newest.includes(line)) continue;
 		const isPast = line.end !== STANDING && !recent.includes(line);
 		if (!isPast && distinct.includes(line)) active.push(line);
