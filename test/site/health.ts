@@ -25,6 +25,8 @@ export class Health {
 	working: readonly Board[] = [];
 	/** The members that have no power. */
 	dark: readonly Board[] = [];
+	/** The members that have booted since the last step, which may never have seen them without power. */
+	rebooted: readonly Board[] = [];
 	/** True if the reachable boards are a majority, and none has dropped out in this step. */
 	hasMajority = false;
 	/** The same for the working boards. */
@@ -137,6 +139,7 @@ export class Health {
 		this.isCalm = 2 * working.length > voters && dropouts === 0;
 		this.isWhole = working.length === members.length;
 		this.dropouts += dropouts;
+		this.rebooted = members.filter((board) => this.#boots.get(board) !== board.boots);
 		this.dark = members.filter(({ isOn }) => !isOn);
 		for (const { chip, id } of members)
 			if (chip.isOn && chip.busyUntilMs > nowMs + 10 * HANG_MS) this.failedMs.set(id, nowMs);

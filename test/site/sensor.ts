@@ -143,7 +143,8 @@ export class Sensor {
 			if (!this.isBad || nowMs >= lastMs + RECENT_MS || !health.isAwake(all[id - 1], nowMs)) raisers.delete(id);
 			else if (nowMs > firstMs + KNOWN_MS) current?.knowers.add(id);
 		for (const { knowers } of health.isWhole ? [] : this.occurrences)
-			for (const id of knowers) if (!health.isAwake(all[id - 1], nowMs)) knowers.delete(id);
+			for (const id of knowers)
+				if (!health.isAwake(all[id - 1], nowMs) || health.rebooted.includes(all[id - 1])) knowers.delete(id);
 		this.#followPost(nowMs);
 		this.isRaised = health.isCalm && health.working.some(({ id }) => raisers.has(id));
 		if (!this.isBad) [this.isShared, this.#begin] = [false, undefined];
