@@ -18,8 +18,8 @@ function returning(code: string, count: number, period: number, lasting: number,
 const PIT = { board: 2, code: "ALARM", name: "pit", text: "full" };
 const floods: Source = (minute) => (minute % 144 >= 100 && minute % 144 < 120 ? [PIT] : []);
 
-/** @returns the posts of a board whose server answers at once */
-function postsOf(minutes: number, source: Source, senders = 1) {
+/** @returns the posts of a board whose server answers at once, and refuses each post in the first `downMinutes` */
+function postsOf(minutes: number, source: Source, senders = 1, downMinutes = 0) {
 	const ledger = Object.assign(new Ledger(), { remindMs: 15 * MINUTE_MS, senders });
 	const turns = { turnMs: (_: unknown, readyMs: number) => readyMs };
 	const posts: { minute: number; name: string; kind: string }[] = [];
@@ -30,8 +30,8 @@ function postsOf(minutes: number, source: Source, senders = 1) {
 		ledger.pace.tick(nowMs);
 		ledger.closeEnded(END_MS, nowMs + END_MS);
 		for (let entry = ledger.due(nowMs + END_MS, turns); entry?.next; entry = ledger.due(nowMs + END_MS, turns)) {
-			posts.push({ minute, name: entry.problem.name, kind: entry.next });
-			ledger.settle(entry, entry.next, 200, nowMs);
+			if (minute >= downMinutes) posts.push({ minute, name: entry.problem.name, kind: entry.next });
+			ledger.settle(entry, entry.next, minute < downMinutes ? 503 : 200, nowMs + (minute < downMinutes ? END_MS : 0));
 		}
 	}
 	return posts;
@@ -83,6 +83,12 @@ describe("the pace of posts", () => {
 			ledger.entries.flatMap(({ id, next }) => (next === "end" ? id : [])),
 			["2 ALARM pit"],
 		);
+	});
+
+	it("tells of each alarm within six minutes after an outage of the server, however often it has come meanwhile", () => {
+		const alarms = returning("ALARM", 10, 2, 1);
+		const posts = postsOf(66, (minute) => (minute < 59 ? alarms(minute) : []), 1, 60);
+		assert.equal(new Set(posts.map(({ name }) => name)).size, 10);
 	});
 
 	it("forgets that an alarm has chattered after two days", () => {
