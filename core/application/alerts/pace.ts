@@ -24,7 +24,7 @@ const LASTING_MS = 7_200_000;
 /** Room for the counts of 64 problems. Further ones count as rare. */
 const COUNTS_LENGTH_MAX = 64 * 8;
 
-export type SavedPace = [paidMs: number, dayMs: number, used: number[], counts: string];
+export type SavedPace = [paidMs: number, dayMs: number, yesterday: number, today: number, counts: string];
 
 function isRare({ count = 0, isAlarm }: Entry): boolean {
 	return isAlarm && count <= MANY;
@@ -54,18 +54,19 @@ export class Pace {
 	/** When the present day of counting began. */
 	private dayMs = 0;
 	/** The posts that the allowance has paid yesterday and today. */
-	private used = [0, 0];
+	private yesterday = 0;
+	private today = 0;
 	/** As in " 3k9zq:b": the checksum of each problem's id and its count, in base 36. An object would take much more RAM. */
 	private counts = "";
 	/** True while time changes nothing. */
 	isIdle = true;
 
 	get saved(): SavedPace | undefined {
-		return this.isIdle ? undefined : [this.bucket.paidMs, this.dayMs, this.used, this.counts];
+		return this.isIdle ? undefined : [this.bucket.paidMs, this.dayMs, this.yesterday, this.today, this.counts];
 	}
 
 	set saved(saved: SavedPace) {
-		[this.bucket.paidMs, this.dayMs, this.used, this.counts] = saved;
+		[this.bucket.paidMs, this.dayMs, this.yesterday, this.today, this.counts] = saved;
 		this.isIdle = false;
 	}
 
@@ -85,9 +86,10 @@ export class Pace {
 		if (this.isIdle || nowMs < this.dayMs + DAY_MS) return;
 		const less = this.counts.replace(/\w\b(?!:)/g, (one) => Math.max(0, Number.parseInt(one, 36) - MANY).toString(36));
 		this.counts = less.replace(/ \w+:0/g, "");
-		this.used = [this.used[1], 0];
+		this.yesterday = this.today;
+		this.today = 0;
 		this.dayMs = nowMs;
-		this.isIdle = this.counts.length + this.used[0] === 0 && nowMs >= this.bucket.paidMs;
+		this.isIdle = this.counts.length + this.yesterday === 0 && nowMs >= this.bucket.paidMs;
 	}
 
 	/** @returns the earliest time at which the limit allows this post */
@@ -98,11 +100,11 @@ export class Pace {
 
 	/** Pays for a delivered post, also for that of another board, and also if the limit would not have allowed it. */
 	spend(entry: Entry, kind: Kind, tokens: number, nowMs: number): void {
-		if (this.isAllowed(entry, kind, tokens)) this.used[1] += tokens;
+		if (this.isAllowed(entry, kind, tokens)) this.today += tokens;
 		else this.bucket.spend(nowMs, tokens, DEPTH_MAX + 1);
 	}
 
 	private isAllowed(entry: Entry, kind: Kind, tokens: number): boolean {
-		return isPromised(entry, kind) && this.used[0] + this.used[1] + tokens <= ALLOWANCE;
+		return isPromised(entry, kind) && this.yesterday + this.today + tokens <= ALLOWANCE;
 	}
 }

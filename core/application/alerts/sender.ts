@@ -9,6 +9,7 @@ import { DONE } from "../../reasons";
 import type { Finding, Problem } from "../../wire/problems";
 import { doubled } from "../background-request";
 import { Cluster } from "../cluster";
+import { NONE } from "../findings";
 import { clusterKeysOf, isWitness, levelOf, memberIdsOf } from "../member/roster";
 import { SavedKeys } from "../member/saved-keys";
 import { ProblemList, type Reminders } from "../problems/list";
@@ -83,8 +84,8 @@ class Sender implements Activity, Reminders {
 	private readonly saved: SavedKeys;
 	private readonly problemsUrl = new Url("problems");
 	private readonly aliveUrl = new Url("alive");
-	private readonly sendersKey = new WatchedKey(SENDERS);
-	private senderIds: number[] = [];
+	declare private sendersKey?: WatchedKey;
+	private senderIds: readonly number[] = NONE;
 	private readonly trialKey = new WatchedKey(TRIAL);
 	private trial: Trial | undefined = undefined;
 	/** The list of active problems that was last checked for posts to send; null forces another check. */
@@ -118,7 +119,7 @@ class Sender implements Activity, Reminders {
 		this.saved = new SavedKeys(runtime.host, bytesOf(URLS));
 		this.list = ProblemList.follow(runtime);
 		this.list.reminders = this;
-		this.savedState = new SavedAlertState(runtime.host, this.ledger, new SavedAlarms(this.list.siteAlarms));
+		this.savedState = new SavedAlertState(runtime.host, this.ledger, new SavedAlarms(this.list));
 	}
 
 	get outlivesProgram(): boolean {
@@ -278,11 +279,13 @@ class Sender implements Activity, Reminders {
 
 	/** Reads which members post, and adds this board. Below level 8 there is no list, because it would lack older boards. */
 	private followSenders(view: View): void {
+		if (this.level < FITNESS_LEVEL) return;
+		this.sendersKey ??= new WatchedKey(SENDERS);
 		const { runtime, sendersKey, writer } = this;
 		const ids = sendersKey.look(view)?.split(" ").map(Number).filter(Boolean);
 		if (ids) [this.senderIds, this.seen] = [ids, null];
 		// A write that a full store keeps refusing would hold up the others.
-		if (this.level < FITNESS_LEVEL || this.senderIds.includes(runtime.host.id) || writer.refusal !== DONE) return;
+		if (this.senderIds.includes(runtime.host.id) || writer.refusal !== DONE) return;
 		writer.offer(sendersKey.key, sendersKey.revision, bytesOf(this.senderIds.concat(runtime.host.id).join(" ")));
 	}
 

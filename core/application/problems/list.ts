@@ -124,7 +124,8 @@ export class ProblemList implements Reader {
 	declare events?: EventList;
 	private readonly runtime: Runtime;
 	private readonly reporter: Reporter;
-	declare private site?: SiteAlarms;
+	/** To save RAM, `siteAlarms` creates it on first use. */
+	declare site?: SiteAlarms;
 	declare private silences?: Silences | undefined;
 	/**
 	 * When a leader first answered after a boot or a loss of the majority. While this is set, the board does not signal

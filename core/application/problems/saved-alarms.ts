@@ -4,7 +4,8 @@
  */
 import { relayed } from "../../text/problem-report";
 import { type Problem, THE_SITE } from "../../wire/problems";
-import { ALARMS_MAX, type SiteAlarms } from "./site-alarms";
+import type { ProblemList } from "./list";
+import { ALARMS_MAX } from "./site-alarms";
 
 /** Only so many alarms keep their texts, because a board's setting has at most 4,000 bytes. */
 const TEXTS_MAX = 6;
@@ -14,17 +15,18 @@ function isOfSite({ board, code }: Problem): boolean {
 }
 
 export class SavedAlarms {
-	private readonly site: SiteAlarms;
+	private readonly list: ProblemList;
 	/** The name and the text of each saved alarm. */
 	private saved: string[][] = [];
 
-	constructor(site: SiteAlarms) {
-		this.site = site;
+	constructor(list: ProblemList) {
+		this.list = list;
 	}
 
 	/** True if a saved alarm has ended, or has reached the store. */
 	get hasEnded(): boolean {
-		for (let at = 0; at < this.saved.length; at++) if (!this.site.find(this.saved[at][0])?.isUnstored) return true;
+		for (let at = 0; at < this.saved.length; at++)
+			if (!this.list.site?.find(this.saved[at][0])?.isUnstored) return true;
 		return false;
 	}
 
@@ -35,7 +37,7 @@ export class SavedAlarms {
 
 	/** Lets an alarm of the site stand until a board clears it. It ignores other problems. */
 	hold(problem: Problem): void {
-		const alarm = isOfSite(problem) ? this.site.alarmOf(problem.name) : undefined;
+		const alarm = isOfSite(problem) ? this.list.siteAlarms.alarmOf(problem.name) : undefined;
 		if (alarm === undefined) return;
 		alarm.text ||= problem.text;
 		alarm.isUnstored = alarm.revision === 0;
@@ -43,7 +45,9 @@ export class SavedAlarms {
 
 	/** @returns what to save. An alarm keeps its first text, so that a changing number in it wears no flash */
 	update(): string[][] {
-		const { saved, site } = this;
+		const { saved } = this;
+		const { site } = this.list;
+		if (!site) return saved;
 		const unstored = site.alarms.filter(({ isUnstored }) => isUnstored && !site.arePlain).slice(0, ALARMS_MAX);
 		this.saved = unstored.map((alarm, at) => {
 			const text = saved.find(({ 0: name }) => name === alarm.name)?.[1] || relayed(alarm).text;
@@ -57,7 +61,7 @@ export class SavedAlarms {
 	 * raised it since the boot, so that it may be cleared at once
 	 */
 	isDoubtful(problem: Problem, uptimeMs: number): boolean {
-		const alarm = isOfSite(problem) ? this.site.find(problem.name) : undefined;
+		const alarm = isOfSite(problem) ? this.list.site?.find(problem.name) : undefined;
 		return alarm !== undefined && (alarm.raisedMs === Infinity || alarm.awaitsText(uptimeMs));
 	}
 }

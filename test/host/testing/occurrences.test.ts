@@ -13,7 +13,7 @@ async function spendTokens({ boards }: Site, tokens: number): Promise<void> {
 	for (const board of boards.all) {
 		board.cutPower();
 		board.chip.nvs.set("alertsClock", "1");
-		const pace = [tokens * 20 * MINUTE_MS, 0, [0, 0], ""];
+		const pace = [tokens * 20 * MINUTE_MS, 0, 0, 0, ""];
 		board.chip.nvs.set("alertsMemo", JSON.stringify([[0, 0, [], 1], [], 0, 0, 0, pace]));
 		board.powerOn();
 	}
