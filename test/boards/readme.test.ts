@@ -81,7 +81,7 @@ describe("README.md and docs/install.md", () => {
 		for (const line of inInstall("./balsa --help")) {
 			// These run until Ctrl-C.
 			const first = line.includes(" watch ") ? /^watching from revision/m : /^etcd's API at port/m;
-			if (!/ (watch|gateway) /.test(line)) {
+			if (!/ (watch|gateway)\b/.test(line)) {
 				await carryOut(line);
 				continue;
 			}
