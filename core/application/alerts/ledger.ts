@@ -161,8 +161,9 @@ export class Ledger {
 
 	private count(entry: Entry, kind: Kind | undefined, nowMs: number): boolean {
 		if (!kind || (entry.count !== undefined && !(kind === "begin" && entry.isPast))) return false;
-		// Occurrences during an outage of the server cost no posts, and must not make an untold alarm chatter.
-		entry.count = this.pace.count(entry.id, kind === "begin" && !this.backoff.isFailing ? 1 : 0, nowMs);
+		// While no post can have arrived, occurrences cost nothing, and must not make an untold alarm chatter.
+		const isOutage = this.backoff.isFailing && this.unanswered === undefined;
+		entry.count = this.pace.count(entry.id, kind === "begin" && !isOutage ? 1 : 0, nowMs);
 		if (kind === "end") entry.isPast = true;
 		if (kind !== "begin") return true;
 		delete entry.isPast;
