@@ -23,7 +23,7 @@ export const SENT = "+";
  * The state after a reminder. Reminders alternate between this state and the next, so that each reminder changes the
  * store and the other boards notice it.
  */
-const REMINDED = "*";
+export const REMINDED = "*";
 const REMINDED_AGAIN = "#";
 export const SEEN = "=";
 export type State = "" | "?" | "+" | "*" | "#" | "=";
@@ -64,7 +64,7 @@ export class Entry {
 	declare failed?: Kind;
 	/** True for an alarm that left the list of problems before the owner was notified that it had begun. */
 	declare isMissed?: true;
-	/** True for a short alarm that only other boards have seen, so that this one lacks its text. */
+	/** True for an alarm that only other boards have seen since this one booted, so that this one lacks its text. */
 	declare isHearsay?: true;
 	/** How often the problem had occurred lately, when its present occurrence began (pace.ts). */
 	declare count?: number;
@@ -161,8 +161,10 @@ export class Entry {
 	 */
 	adopt(state: State, isPost: boolean, nowMs: number): void {
 		if (isPost || !this.sentMs) this.sentMs = nowMs;
+		// The owner may tap "Seen" for a reminder before its sender has recorded it. That record must not undo the tap.
+		const isOvertaken = this.state === SEEN && this.recorded === SENT && state === REMINDED;
 		if (state === UNCERTAIN || (state === UNSENT && this.isSentAlone)) this.close();
-		else this.enter(state);
+		else this.enter(isOvertaken ? SEEN : state);
 		delete this.isSentAlone;
 	}
 

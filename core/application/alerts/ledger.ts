@@ -98,7 +98,7 @@ export class Ledger {
 			if (!this.current) this.unanswered = undefined;
 		}
 		const isUnseen = entry.isAlarm && entry.state === UNSENT && entry.status !== "active";
-		if (!isOld && state === UNCERTAIN && isUnseen) entry.isHearsay = true;
+		if (state === UNCERTAIN && isUnseen) entry.isHearsay = true;
 		entry.adopt(state, isPost, nowMs);
 	}
 

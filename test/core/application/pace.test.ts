@@ -1,6 +1,6 @@
 /** The limit of the posts over several days. test/host/testing/chatter.test.ts has whole boards. */
 import assert from "node:assert/strict";
-import { END_MS } from "../../../core/application/alerts/entry";
+import { END_MS, REMINDED, SEEN, SENT, UNCERTAIN } from "../../../core/application/alerts/entry";
 import { Ledger } from "../../../core/application/alerts/ledger";
 import type { Problem } from "../../../core/wire/problems";
 
@@ -89,6 +89,20 @@ describe("the pace of posts", () => {
 		const alarms = returning("ALARM", 10, 2, 1);
 		const posts = postsOf(66, (minute) => (minute < 59 ? alarms(minute) : []), 1, 60);
 		assert.equal(new Set(posts.map(({ name }) => name)).size, 10);
+	});
+
+	it('keeps a "Seen" whose write has lost against the record of a reminder', () => {
+		const ledger = new Ledger();
+		ledger.read(0, new Map([["2 ALARM pit", SENT]]), true, 1);
+		ledger.entries[0].acknowledge();
+		ledger.read(0, new Map([["2 ALARM pit", REMINDED]]), false, 2);
+		assert.equal(ledger.entries[0].state, SEEN);
+	});
+
+	it("lets the boards that know its text end an untold alarm from before the boot", () => {
+		const ledger = new Ledger();
+		ledger.read(0, new Map([["2 ALARM pit", UNCERTAIN]]), true, 1);
+		assert.equal(ledger.entries[0].isHearsay, true);
 	});
 
 	it("forgets that an alarm has chattered after two days", () => {
