@@ -91,8 +91,10 @@ export async function linksOf(
 	const salt = await saltOf(client, options.revoke === true).finally(() => client.closeSession(options.timeout));
 	const [read, write] = tokensOf(NODE_CIPHER, clientKey(NODE_CIPHER, target, target.key), salt) as [string, string];
 	const addresses = await addressesOf(client, target, options);
-	const found = new AbortController();
-	const signal = AbortSignal.any([found.signal, AbortSignal.timeout(options.timeout)]);
+	const search = new AbortController();
+	const { signal } = search;
+	// Node.js 20 may collect an AbortSignal.timeout that only AbortSignal.any refers to, which then never fires.
+	setTimeout(() => search.abort(), options.timeout).unref();
 	let hasPage = false;
 	const onRefusal = () => (hasPage = true);
 	const { address, name } = await Promise.any(addresses.map((each) => nameAt(each, read, signal, onRefusal)))
@@ -105,7 +107,7 @@ export async function linksOf(
 				);
 			throw refused(`NO_PAGE: ${revoked}no member serves the page. ${inert(advice)}`);
 		})
-		.finally(() => found.abort());
+		.finally(() => search.abort());
 	const ports = `&ports=${addresses.map((each) => each.split(":")[1])}`;
 	const link = (token: string) =>
 		target.control ? `http://${address}/#live=${token}${ports}` : `http://${inert(name)}.local/#live=${token}`;

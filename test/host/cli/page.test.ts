@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { mock } from "node:test";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { HostCluster } from "./host-cluster";
 
 describe("balsa page", () => {
@@ -31,4 +33,17 @@ describe("balsa page", () => {
 			});
 			assert.match((await cluster.balsa("page", "--secret-file", fileOf(id), "--timeout", "2000")).error, cause);
 		});
+
+	it("keeps its timeout through a garbage collection", async () => {
+		setFlagsFromString("--expose-gc");
+		const collect = runInNewContext("gc");
+		let tries = 0;
+		mock.method(globalThis, "fetch", async (_: string, { signal }: RequestInit) => {
+			signal?.throwIfAborted();
+			if (++tries === 2) collect();
+			// The timeout allows nine tries. This answer ends a command that has lost it.
+			return new Response("no timeout", { status: tries > 20 ? 409 : 403 });
+		});
+		assert.match((await cluster.balsa("page", "--secret-file", fileOf(2), "--timeout", "2000")).error, /cut off/);
+	});
 });
