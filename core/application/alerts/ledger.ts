@@ -188,10 +188,8 @@ export class Ledger {
 
 	/** @returns true if every problem, apart from warnings, is known to have been cleared for at least END_MS */
 	isCalm(nowMs: number): boolean {
-		const { entries } = this;
-		return entries.every(
-			(one) => one.problem.isWarning || (one.status === "cleared" && nowMs >= one.statusMs + END_MS),
-		);
+		const isOver = ({ status, statusMs }: Entry) => status === "cleared" && nowMs >= statusMs + END_MS;
+		return this.entries.every((one) => one.problem.isWarning || isOver(one));
 	}
 
 	/** @returns the problems of other boards with the same code and name */
@@ -263,12 +261,11 @@ export class Ledger {
 	}
 
 	private fail(entry: Entry, kind: Kind, outcome: number, nowMs: number): void {
-		const { entries } = this;
 		this.backoff.failed(entry.failed === kind, nowMs);
 		if (kind === "end" || (mayHaveArrived(outcome) && entry.state === UNSENT)) entry.close();
 		entry.failed = kind;
 		// Move this problem to the end, so that other posts are retried first. The server may refuse only this one.
-		entries.push(entries.splice(entries.indexOf(entry), 1)[0]);
+		this.entries.push(this.entries.splice(this.entries.indexOf(entry), 1)[0]);
 	}
 
 	spend(entry: Entry, kind: Kind, tokens: number, nowMs: number): void {

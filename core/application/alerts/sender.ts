@@ -89,7 +89,7 @@ class Sender implements Activity, Reminders {
 	private readonly trialKey = new WatchedKey(TRIAL);
 	private trial: Trial | undefined = undefined;
 	/** The list of active problems that was last checked for posts to send; null forces another check. */
-	private seen: readonly Problem[] | undefined | null = null;
+	private seen: readonly Problem[] | null = null;
 	private version = 0;
 	private level = 0;
 	/** True from a refused write until all posts are recorded, which proves that the store accepts writes again. */
@@ -291,14 +291,11 @@ class Sender implements Activity, Reminders {
 
 	private followList(nowMs: number): void {
 		const { ledger } = this;
-		const { problems } = this.list;
+		const { problems = NONE } = this.list;
 		const { length } = ledger.entries;
 		this.version = this.list.version;
-		this.followBoards(
-			(problems ?? []).filter(({ code, name }) => code !== "ALARM" || name === OWN_ALARM),
-			nowMs,
-		);
-		const list = (problems ?? []).filter(({ name }) => name !== OWN_ALARM);
+		this.followBoards(problems, nowMs);
+		const list = problems.filter(({ name }) => name !== OWN_ALARM);
 		this.seen = ledger.see(list, (entry) => this.statusOf(entry), nowMs) ? problems : null;
 		if (ledger.entries.length < length) this.savedState.save(nowMs);
 	}
@@ -307,8 +304,9 @@ class Sender implements Activity, Reminders {
 	 * Works out from the boards' faults which of them can send posts. Those boards take turns, so this sets
 	 * how long this board waits before it sends or retries one.
 	 */
-	private followBoards(faults: readonly Problem[], nowMs: number): void {
+	private followBoards(problems: readonly Problem[], nowMs: number): void {
 		const { host } = this.runtime;
+		const faults = problems.filter(({ code, name }) => code !== "ALARM" || name === OWN_ALARM);
 		const boardsWith = (matches: (fault: Problem) => boolean) => faults.filter(matches).map(({ board }) => board);
 		const lacksMajority = faults.some(({ code }) => code === "NO_MAJORITY");
 		if (lacksMajority && !this.ledger.lacksMajority) this.ledger.closeUnconfirmed(host.id, nowMs);
@@ -317,9 +315,8 @@ class Sender implements Activity, Reminders {
 		const keyless = boardsWith(({ text }) => text === UNREADABLE);
 		// The list of senders counts only if the store has had room for this board in it.
 		const senders = memberIdsOf(host).filter((id) => this.senderIds.includes(id) || !this.senderIds.includes(host.id));
-		const before = senders.filter(
-			(id) => id < host.id && !lacksMajority && !unable.includes(id) && !isWitness(host, id),
-		);
+		const mayPost = (id: number) => !unable.includes(id) && !isWitness(host, id);
+		const before = lacksMajority ? [] : senders.filter((id) => id < host.id && mayPost(id));
 		this.waitMs = before.reduce((sum, id) => sum + (keyless.includes(id) ? SHORT_TURN_MS : TURN_MS), 0);
 		const failing = boardsWith((one) => one.name === OWN_ALARM && !one.isLastKnown && blamesServer(one.text));
 		this.ledger.backoff.takeTurns(failing, host.id, nowMs);

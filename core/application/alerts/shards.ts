@@ -108,10 +108,8 @@ export class Shards {
 
 	/** Removes the duplicates that arise when two boards record the same problem under different store keys. */
 	private dropDoubles(writer: Writer): void {
-		this.offer(
-			writer,
-			this.shards.findIndex(({ lines }, at) => lines > this.entriesOf(at).length),
-		);
+		const shard = this.shards.findIndex(({ lines }, at) => lines > this.entriesOf(at).length);
+		this.offer(writer, shard);
 	}
 
 	private add(writer: Writer, added: Entry, bytesMax: number): void {
