@@ -79,7 +79,9 @@ async function build(words: string[], options: BuildOptions, output: Output): Pr
 function flash(ports: readonly string[], options: { erase?: boolean }, output: Output): void {
 	const image = readJson<Image>(NOTE, "the note of a build");
 	if (!Array.isArray(image?.files))
-		throw refused(`NO_IMAGE: ${FOLDER} has no image: run \`balsa esp32 build TARGET\` first`);
+		throw refused(
+			`NO_IMAGE: ${FOLDER} has no image: run \`balsa esp32 build\` first, with --flash for updates over the air (docs/esp32.md)`,
+		);
 	const missing = ports.filter((port) => !existsSync(port));
 	if (missing.length > 0)
 		throw refused(`NO_PORT: ${missing.join(", ")}: there is no such port. Check the cable. ${PORTS}`);
