@@ -43,8 +43,8 @@ function stageMs({ statusMs }: Entry, nowMs: number): number {
 export function depthOf(entry: Entry, kind: Kind, nowMs: number): number {
 	const { count = 0, statusMs } = entry;
 	if (isPromised(entry, kind)) return count <= FEW ? DEPTH_MAX : 50;
-	// The owner takes the problem for over. This cannot repeat faster than the ends do.
-	if (kind === "begin" && entry.state === UNSENT && !entry.isCopy) return 40;
+	// The owner takes the problem for over, or may have missed a whole alarm. Neither can repeat as chatter does.
+	if (kind === "begin" ? entry.state === UNSENT && !entry.isCopy : entry.isHearsay && isRare(entry)) return 40;
 	const isFirm = count <= FEW || kind === "reminder" || nowMs >= statusMs + STEADY_MS;
 	return 8 + (isFirm ? 16 : 0) + (isRare(entry) || nowMs >= statusMs + LASTING_MS ? 12 : 0);
 }

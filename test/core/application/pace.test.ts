@@ -105,6 +105,20 @@ describe("the pace of posts", () => {
 		assert.equal(ledger.entries[0].isHearsay, true);
 	});
 
+	for (const [occurrences, isDue] of [
+		[4, true],
+		[12, false],
+	] as const)
+		it(`${isDue ? "tells" : "holds back"} occurrence ${occurrences} of an alarm from before the boot, on a busy day`, () => {
+			const ledger = new Ledger();
+			ledger.pace.saved = [25 * 20 * MINUTE_MS, 0, 0, 0, ""];
+			ledger.pace.count("2 ALARM pit", occurrences, 1);
+			ledger.read(0, new Map([["2 ALARM pit", UNCERTAIN]]), true, 1);
+			ledger.see([], () => "cleared", 1);
+			while (ledger.countNext(1));
+			assert.equal(ledger.due(MINUTE_MS, { turnMs: (_, readyMs) => readyMs })?.next, isDue ? "end" : undefined);
+		});
+
 	it("forgets that an alarm has chattered after two days", () => {
 		const posts = postsOf(2 * DAY + 120, (minute) => (minute % 2 === 0 && minute % (2 * DAY + 100) < 60 ? [PIT] : []));
 		assert.equal(posts.filter(({ kind, minute }) => minute > DAY && kind === "begin").length, 10);
