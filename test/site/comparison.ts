@@ -3,6 +3,7 @@ import { SITE_LEVEL } from "../../core/level";
 import { PATIENCE_MS } from "./owner";
 import { drawNightPlan, NIGHT_EVERY, type Plan } from "./plan";
 import type { Outcome } from "./run";
+import { BEGINS_A_DAY } from "./sensor";
 
 /** An alarm that returns sooner needs no post of its own. */
 const GAP_SECONDS = 150;
@@ -14,7 +15,10 @@ export function drawCommonNight(seed: number, level: number): Plan {
 	return { ...plan, chargers: undefined, events: undefined, hasButton: false, hasRecords: false };
 }
 
-/** @returns by alarm: the time until the owner heard of it, or until the end of the run */
+/**
+ * @returns by alarm: the time until the owner heard of it, or until the end of the run. A chattering alarm needs no post
+ * while the phone still shows it as active
+ */
 function delaysOf({ night }: Plan, { figures, messages }: Outcome): Map<string, number> {
 	const alarms = night?.spells.filter(([kind]) => kind === "alarm") ?? [];
 	const delays = new Map<string, number>();
@@ -22,10 +26,12 @@ function delaysOf({ night }: Plan, { figures, messages }: Outcome): Map<string, 
 		if (alarms.some((other) => other[1] === sensor && other[2] < from && other[3] + GAP_SECONDS > from)) continue;
 		const subject = sensor === 0 ? "smoke" : `room${sensor - 1}`;
 		const [fromMs, toMs] = [from, to].map((seconds) => figures.duskMs + 1000 * seconds);
-		const first = messages.find(
-			(one) => one.subject === subject && one.atMs >= (one.state === "begun" ? fromMs : toMs),
-		);
-		delays.set(`the ${subject} of ${Math.round(fromMs / 1000)} s`, (first?.atMs ?? figures.simulatedMs) - fromMs);
+		const posts = messages.filter((one) => one.subject === subject);
+		const chatters = alarms.filter((other) => other[1] === sensor && other[2] < from).length >= BEGINS_A_DAY;
+		const isShown = chatters && posts.findLast(({ atMs }) => atMs < fromMs)?.state === "begun";
+		const first = posts.find(({ atMs, state }) => atMs >= (state === "begun" ? fromMs : toMs));
+		const heardMs = isShown ? fromMs : (first?.atMs ?? figures.simulatedMs);
+		delays.set(`the ${subject} of ${Math.round(fromMs / 1000)} s`, heardMs - fromMs);
 	}
 	return delays;
 }

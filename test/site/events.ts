@@ -215,8 +215,9 @@ export const TRUE_EVENTS: SitePromise = {
 			const atMs = event.utcMs === null ? undefined : event.utcMs - boards.network.startMs;
 			world.onEvent(`  the list gets "${event.message}" with the time ${atMs}`);
 			world.noteWork();
-			// The boards ask the time server once an hour, and their clocks drift meanwhile.
-			const slackMs = SLACK_MS + (nowMs * DRIFT_PER_MILLE) / 1000;
+			// The boards ask the time server once an hour, and their clocks drift meanwhile. A board that writes an event late
+			// counts back from that time, by its own clock.
+			const slackMs = SLACK_MS + ((2 * nowMs - (atMs ?? nowMs)) * DRIFT_PER_MILLE) / 1000;
 			if (!history.explains(event, (atMs ?? 0) - slackMs, (atMs ?? nowMs) + slackMs))
 				judge.fail(`the list invents "${event.message}"`);
 			if (event.kind === "restart") history.unlisted.delete(event.board);

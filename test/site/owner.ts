@@ -30,15 +30,20 @@ function tellersOf({ knowers }: Occurrence, { health }: World): Board[] {
 	return health.members.filter(({ id }) => knowers.has(id) && health.hasInternet(id));
 }
 
+/** @returns the begins of an alarm before it chatters. One that moves to another board is a further alarm there */
+function earlyBeginsOf({ begins }: Sensor): number {
+	const firstBoards = begins.map(({ boards: [first] }) => first);
+	const countAt = (board: number) => firstBoards.filter((first) => first === board).length;
+	return [...new Set(firstBoards)].reduce((sum, board) => sum + Math.min(countAt(board), BEGINS_A_DAY), 0);
+}
+
 /**
  * False once a day's posts cannot hold the first begins of all alarms: beside more than ten chattering ones, or beside
  * fewer if each board sends its own copy. That is so with a full store below level 7.
  */
 function hasPostsForNews({ plan, sensors }: World): boolean {
 	const copies = plan.freeKeys !== undefined && plan.level < OPERATIONS_LEVEL ? plan.boards : 1;
-	return (
-		copies * sensors.reduce((sum, { begins }) => sum + Math.min(begins.length, BEGINS_A_DAY), 0) <= 11 * BEGINS_A_DAY
-	);
+	return copies * sensors.reduce((sum, sensor) => sum + earlyBeginsOf(sensor), 0) <= 11 * BEGINS_A_DAY;
 }
 
 const NEWS: SitePromise = {

@@ -38,7 +38,7 @@ export class Phone {
 	readonly forgotten = new Set<string>();
 	/** Once it is set, no other URL leads here. */
 	url: string | undefined;
-	onMessage: (message: Message) => void = () => {};
+	onMessage: (message: Message, isAnswered: boolean) => void = () => {};
 	readonly #plan: Plan;
 	readonly #dice: Dice;
 
@@ -80,7 +80,7 @@ export class Phone {
 		if (habit === "times out") return 504;
 		if (isAlive) this.alive = message;
 		else this.#read(message);
-		this.onMessage(message);
+		this.onMessage(message, isAnswered);
 		return isAnswered ? 200 : NO_STATUS;
 	}
 

@@ -71,6 +71,8 @@ export function isListed(world: World, subject: string, stands: boolean): boolea
 export function isAllWell(world: World, boards: Boards): boolean {
 	const { defects, garage, health, nowMs, orders, phone, plan, sensors } = world;
 	const truth = truthOf(world, boards);
+	// An outage may use up the only try of a dose that has been given, which is then set aside.
+	const staysDone = !(plan.queue?.countOutages && plan.queue.tries === 1 && health.dropouts > 0);
 	return (
 		health.isWhole &&
 		[...health.failedMs.values()].every((atMs) => nowMs > atMs + HOUR_MS) &&
@@ -83,7 +85,7 @@ export function isAllWell(world: World, boards: Boards): boolean {
 		boards.network.hasInternet &&
 		phone.answers &&
 		sensors.every(({ subject }) => truth.get(subject) === false && isListed(world, subject, false)) &&
-		orders.every(({ isDone, isAccepted, doses }) => (isDone ? doses === 1 : !isAccepted && doses === 0)) &&
+		orders.every(({ isDone, isAccepted, doses }) => (isDone ? doses === 1 && staysDone : !isAccepted && doses === 0)) &&
 		(garage?.hasRoomForAll ?? true)
 	);
 }

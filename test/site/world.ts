@@ -124,11 +124,11 @@ export class World {
 		this.garage = plan.chargers && new Garage(plan.chargers);
 		this.sensors = sensorsOf(plan);
 		this.#taps = new Dice(plan.seed, "taps");
-		this.phone.onMessage = (message) => {
+		this.phone.onMessage = (message, isAnswered) => {
 			this.posted.push(message);
 			const sensor = this.sensors.find(({ subject }) => subject === message.subject);
 			const isNews = sensor?.hear(message, this, this.phone.answers);
-			if (isNews || message.state === "alive" || !this.phone.answers) return;
+			if (isNews || message.state === "alive" || !isAnswered) return;
 			const isShared = this.health.reachable.some(({ id }) => id === message.sender) && plan.freeKeys === undefined;
 			this.furtherPosts += isShared ? 1 : plan.boards;
 		};
