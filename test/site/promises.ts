@@ -9,7 +9,7 @@ import { countUnproven, FITNESS_PROMISES, takeoverMsOf } from "./fitness";
 import { FALLING_MS } from "./garage";
 import type { SitePromise } from "./judge";
 import { OWNERS_PROMISES, PATIENCE_MS } from "./owner";
-import { isListed, mayBeWarning, truthOf } from "./truth";
+import { isListed, mayBeSetAside, mayBeWarning, truthOf } from "./truth";
 import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, UNWIRED, type World } from "./world";
 
 const [SECOND, MINUTE] = [1000, 60_000];
@@ -151,13 +151,12 @@ const PAGE_WORKS: SitePromise = {
 const BOUNDS: SitePromise = {
 	sentence:
 		"When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site, a record, a further control or the total of a further phase one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage. After a restore or a recovery, the count of an earlier dose may begin again.",
-	check({ garage, health, idleWrites, keys, nowMs, orders, phone, plan, workMs }, _, judge) {
+	check(world, _, judge) {
+		const { garage, health, idleWrites, keys, nowMs, orders, phone, plan, workMs } = world;
 		if (idleWrites > 10 * plan.boards + (plan.boards * (nowMs - workMs)) / (10 * SECOND))
 			judge.fail(`the boards have written ${idleWrites} times without a reason`);
 		const jobs = [plan.pump, plan.sump, plan.hasHeaters, garage].filter(Boolean).length;
-		const undone = orders.filter(
-			({ doses, isDone }) => !isDone || (doses >= (plan.queue?.tries ?? 0) && health.dropouts > 0),
-		).length;
+		const undone = orders.filter(({ doses, isDone }) => !isDone || mayBeSetAside(world, doses)).length;
 		const alarms = plan.alarms?.site ? Math.min(plan.alarms.rooms, 16) : 0;
 		const records = plan.hasRecords ? (plan.sump ? 2 : 1) : 0;
 		// A shard of the ledger has room for at least five lines.

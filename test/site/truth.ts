@@ -67,12 +67,15 @@ export function isListed(world: World, subject: string, stands: boolean): boolea
 	return !sensor || ends <= 16 || !(sensor.chatters || areAllOld || ofSite.length > 16);
 }
 
+/** A crash or an outage may come between a dose and the end of its item, which fails that try. */
+export function mayBeSetAside({ health, plan }: World, doses: number): boolean {
+	return doses >= (plan.queue?.tries ?? 0) && health.dropouts > 0;
+}
+
 /** True if nothing at the site needs a person. A failure of the program is listed for an hour. */
 export function isAllWell(world: World, boards: Boards): boolean {
 	const { defects, garage, health, nowMs, orders, phone, plan, sensors } = world;
 	const truth = truthOf(world, boards);
-	// An outage may use up the only try of a dose that has been given, which is then set aside.
-	const staysDone = !(plan.queue?.countOutages && plan.queue.tries === 1 && health.dropouts > 0);
 	return (
 		health.isWhole &&
 		[...health.failedMs.values()].every((atMs) => nowMs > atMs + HOUR_MS) &&
@@ -85,7 +88,9 @@ export function isAllWell(world: World, boards: Boards): boolean {
 		boards.network.hasInternet &&
 		phone.answers &&
 		sensors.every(({ subject }) => truth.get(subject) === false && isListed(world, subject, false)) &&
-		orders.every(({ isDone, isAccepted, doses }) => (isDone ? doses === 1 && staysDone : !isAccepted && doses === 0)) &&
+		orders.every(({ isDone, isAccepted, doses }) =>
+			isDone ? doses === 1 && !mayBeSetAside(world, doses) : !isAccepted && doses === 0,
+		) &&
 		(garage?.hasRoomForAll ?? true)
 	);
 }
