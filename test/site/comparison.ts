@@ -7,6 +7,8 @@ import { BEGINS_A_DAY } from "./sensor";
 
 /** An alarm that returns sooner needs no post of its own. */
 const GAP_SECONDS = 150;
+/** What a board writes to record an occurrence and its post. The limit of a day's posts bounds this wear. */
+const WRITES_A_POST = 10;
 
 /** @param level the highest of the earlier release @returns a night whose program uses only what that release has */
 export function drawCommonNight(seed: number, level: number): Plan {
@@ -52,6 +54,7 @@ export function* setbacks(plan: Plan, before: Outcome, after: Outcome): Generato
 		if (delayMs > oldDelays[at] + PATIENCE_MS)
 			yield `${alarm} stays untold for ${seconds(delayMs)} instead of ${seconds(oldDelays[at])}`;
 	if (now.boots > 1.5 * old.boots + 5) yield `the boards boot ${now.boots} times instead of ${old.boots}`;
-	if (now.flashWrites > 1.5 * old.flashWrites + 100 * plan.boards)
+	const furtherPosts = Math.max(0, after.messages.length - before.messages.length);
+	if (now.flashWrites > 1.5 * old.flashWrites + (100 + WRITES_A_POST * furtherPosts) * plan.boards)
 		yield `the boards write to flash ${now.flashWrites} times instead of ${old.flashWrites}`;
 }
