@@ -180,8 +180,15 @@ const NEWEST_EVENTS: SitePromise = {
 	everyMs: SECOND,
 	check(world, _, judge) {
 		const { health, listedAlarms, plan, sensors } = world;
-		for (const { current } of world.isListCrowded && plan.level < OPERATIONS_LEVEL ? sensors : [])
-			if (current) current.mayLackEvent = true;
+		for (const { current, subject } of sensors) {
+			if (!current) continue;
+			// A board that was cut off reports the earlier occurrence late. Its event lasts a minute, and then covers this one.
+			const { atMs } = current.begin;
+			const isJoined = listedAlarms.some(
+				(one) => one.subject === subject && one.sinceMs < atMs && one.sinceMs > atMs - MINUTE,
+			);
+			if (isJoined || (world.isListCrowded && plan.level < OPERATIONS_LEVEL)) current.mayLackEvent = true;
+		}
 		if (!plan.events || plan.freeKeys !== undefined || !health.isCalm || !isOrdinary(world)) return;
 		const begins = sensors.flatMap((sensor) => sensor.begins);
 		if (plan.level < OPERATIONS_LEVEL && countOf(begins) > 4) return;

@@ -49,7 +49,7 @@ export class Occurrence {
 	needsRetry = false;
 	/** True if more alarms have been active with it than a board lists. */
 	isCrowded = false;
-	/** True if its event may have had to wait for room below level 7, or was lost in a restore or a recovery. */
+	/** True if an earlier event covers it, or its own may have waited for room below level 7, or was lost with the data. */
 	mayLackEvent = false;
 	/** True once the owner has tapped "Seen", whatever the page has answered. */
 	isTapped = false;
