@@ -96,6 +96,9 @@ export class Ledger {
 			this.backoff.reset(nowMs + HANDOVER_MS);
 			this.othersMs = nowMs;
 			if (!this.current) this.unanswered = undefined;
+			// While this board was cut off, the others may have posted and ended the same problem of the site.
+			for (const one of this.entries)
+				if (one.isSentAlone && one.recorded === UNSENT && one.problem.board === THE_SITE) one.close();
 		}
 		const isUnseen = entry.isAlarm && entry.state === UNSENT && entry.status !== "active";
 		if (state === UNCERTAIN && isUnseen) entry.isHearsay = true;
@@ -154,12 +157,11 @@ export class Ledger {
 	 * @returns false if there was none
 	 */
 	countNext(nowMs: number): boolean {
-		const { entries } = this;
-		for (let at = 0; at < entries.length; at++) if (this.count(entries[at], entries[at].next, nowMs)) return true;
+		for (let at = 0; at < this.entries.length; at++) if (this.count(this.entries[at], nowMs)) return true;
 		return false;
 	}
 
-	private count(entry: Entry, kind: Kind | undefined, nowMs: number): boolean {
+	private count(entry: Entry, nowMs: number, kind = entry.next): boolean {
 		if (!kind || (entry.count !== undefined && !(kind === "begin" && entry.isPast))) return false;
 		// While no post can have arrived, occurrences cost nothing, and must not make an untold alarm chatter.
 		const isOutage = this.backoff.isFailing && this.unanswered === undefined;
@@ -181,6 +183,7 @@ export class Ledger {
 		for (const entry of this.entries) {
 			const { problem, sentMs = 0, state, status, statusMs } = entry;
 			if (problem.board !== THE_SITE && problem.board !== id) continue;
+			if (isSent(state) && entry.recorded === UNSENT) entry.isSentAlone = true;
 			const hasJustReturned = status === "active" && sentMs < statusMs && nowMs < statusMs + END_MS;
 			if (isSent(state) && (status === "cleared" || hasJustReturned)) entry.close();
 		}
@@ -269,7 +272,7 @@ export class Ledger {
 	}
 
 	spend(entry: Entry, kind: Kind, tokens: number, nowMs: number): void {
-		this.count(entry, kind, nowMs);
+		this.count(entry, nowMs, kind);
 		this.pace.spend(entry, kind, tokens, nowMs);
 		if (isPromised(entry, kind)) for (const one of this.namesakesOf(entry)) if (!isSent(one.state)) one.isCopy = true;
 	}

@@ -416,18 +416,16 @@ class Sender implements Activity, Reminders {
 	}
 
 	private postAlive(): void {
-		const board = this.runtime.host.id;
-		this.post(this.aliveUrl, this.wording.sign("All is well", "alive", board), (outcome, nowMs) => {
+		this.post(this.aliveUrl, this.wording.sign("All is well", "alive", this.runtime.host.id), (outcome, nowMs) => {
 			this.aliveBackoffMs = isDelivered(outcome) ? 0 : doubled(this.aliveBackoffMs, FAILING_MS, RETRY_MS_MAX);
 			this.aliveMs = nowMs + (this.aliveBackoffMs || ALIVE_MS);
 		});
 	}
 
 	private post(url: Url, post: Post, onOutcome: (outcome: number, nowMs: number) => void): void {
-		const { nowMs } = this;
-		if (!this.poster.postBegin(url.text, bytesOf(JSON.stringify(post)))) return onOutcome(NO_STATUS, nowMs);
+		if (!this.poster.postBegin(url.text, bytesOf(JSON.stringify(post)))) return onOutcome(NO_STATUS, this.nowMs);
 		this.onOutcome = onOutcome;
-		this.untilMs = nowMs + POST_MS_MAX;
+		this.untilMs = this.nowMs + POST_MS_MAX;
 	}
 
 	/**

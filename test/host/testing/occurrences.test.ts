@@ -152,6 +152,32 @@ describe("an occurrence of an alarm", () => {
 		await posted("Still: pit: again", 3 * MINUTE_MS);
 	});
 
+	for (const lone of [1, 3])
+		it(`that board ${lone} has posted alone is posted again if the others have ended it`, async () => {
+			const { alarm, boards, messages, posted } = await start(AT_LEVEL_7, { ofSite: true });
+			await boards.advance(30_000);
+			boards.split(boards.all[lone - 1]);
+			for (const id of [lone, 2]) alarm(id, "pit", "full");
+			await boards.advance(MINUTE_MS);
+			alarm(2, "pit");
+			await posted("Over: pit", 2 * MINUTE_MS);
+			await boards.advance(30_000);
+			boards.heal();
+			await boards.advance(2 * MINUTE_MS);
+			const told = messages().filter((message) => message.includes("pit"));
+			assert.deepEqual(told, ["pit: full", "pit: full", "Over: pit", "pit: full"]);
+		});
+
+	it("that a board has posted alone is not posted again if the others were off", async () => {
+		const { alarm, boards, messages } = await start(AT_LEVEL_7, { ofSite: true });
+		for (const board of boards.all.slice(1)) board.cutPower();
+		alarm(1, "pit", "full");
+		await boards.advance(MINUTE_MS);
+		for (const board of boards.all.slice(1)) board.powerOn();
+		await boards.advance(2 * MINUTE_MS);
+		assert.equal(messages().filter((message) => message.includes("pit")).length, 1);
+	});
+
 	for (const [doors, ids] of [
 		[15, [1]],
 		[5, [1, 2, 3]],
