@@ -71,8 +71,8 @@ const UNFIT_BOARD_IS_TOLD: SitePromise = {
 		"While the server answers, the owner hears of an unfit board within six minutes, also if a standby does its work. A load or a supply shows its defect only when it is tried. Eight brown-outs are told from level 8 on.",
 	everyMs: SECOND,
 	check(world, boards, judge) {
-		const { defects, nowMs, phone, plan } = world;
-		if (!plan.hasAlerts || !phone.answers || !boards.network.hasInternet) return;
+		const { defects, health, nowMs, phone, plan } = world;
+		if (!plan.hasAlerts || !phone.answers || !boards.network.hasInternet || health.isRestarting) return;
 		for (const [subject, stands] of unfitnessOf(world)) {
 			if (!stands || !isNewsOwed(world, subject)) continue;
 			judge.allow(PATIENCE_MS, `the owner does not hear of ${subject}`);

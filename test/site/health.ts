@@ -9,6 +9,9 @@ const HANG_MS = 450;
 /** A board without a majority leaves the router for less, to look for the others. */
 const SEARCH_MS = 15_000;
 
+/** A board that lives for less cannot join the Wi-Fi, elect a leader and post. */
+const POSTING_MS = 5000;
+
 type Place = "timer" | "onStart" | "onStop";
 type Delays = { delay(milliseconds: number): void };
 
@@ -61,6 +64,13 @@ export class Health {
 	/** By id: where the board's log has ended when it last ran. */
 	readonly #lastIndexes: number[] = [];
 	#nowMs = 0;
+
+	/** True if no member has run for long enough to post, as when each start of a load browns all boards out. */
+	get isRestarting(): boolean {
+		return this.members.every(
+			({ id, isOn }) => !isOn || this.#nowMs < (this.restarts.get(id)?.lastMs ?? 0) + POSTING_MS,
+		);
+	}
 
 	strike(id: number, place: Place, timer: Delays): void {
 		this.traps.get(id)?.(place, timer);

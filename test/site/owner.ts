@@ -140,7 +140,7 @@ const LAST_WORD: SitePromise = {
 	everyMs: SECOND,
 	check(world, boards, judge) {
 		const { health, phone, plan, sensors } = world;
-		if (!plan.hasAlerts || !phone.answers || !boards.network.hasInternet) return;
+		if (!plan.hasAlerts || !phone.answers || !boards.network.hasInternet || health.isRestarting) return;
 		// Below level 5, a board posts only its own problems.
 		const canPost = (board: Board) => isPunctual(world, board) && (plan.level >= PROBLEMS_LEVEL || !plan.old);
 		const truth =
