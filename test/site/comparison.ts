@@ -30,7 +30,7 @@ function delaysOf({ night }: Plan, { figures, messages }: Outcome): Map<string, 
 		const [fromMs, toMs] = [from, to].map((seconds) => figures.duskMs + 1000 * seconds);
 		const posts = messages.filter((one) => one.subject === subject);
 		const chatters = alarms.filter((other) => other[1] === sensor && other[2] < from).length >= BEGINS_A_DAY;
-		const isShown = chatters && posts.findLast(({ atMs }) => atMs < fromMs)?.state === "begun";
+		const isShown = chatters && posts.filter(({ atMs }) => atMs < fromMs).at(-1)?.state === "begun";
 		const first = posts.find(({ atMs, state }) => atMs >= (state === "begun" ? fromMs : toMs));
 		const heardMs = isShown ? fromMs : (first?.atMs ?? figures.simulatedMs);
 		delays.set(`the ${subject} of ${Math.round(fromMs / 1000)} s`, heardMs - fromMs);

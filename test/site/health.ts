@@ -10,7 +10,7 @@ const HANG_MS = 450;
 const SEARCH_MS = 15_000;
 
 /** A board that lives for less cannot join the Wi-Fi, elect a leader and post. */
-const POSTING_MS = 5000;
+const POSTING_MS = 3000;
 
 type Place = "timer" | "onStart" | "onStop";
 type Delays = { delay(milliseconds: number): void };
