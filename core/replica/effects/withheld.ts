@@ -46,7 +46,8 @@ export class Withheld {
 	/**
 	 * Writes the witness's form of the journal's snapshot to `target` at `offset`, where HEADER_BYTES_MAX must fit. It
 	 * depends on the snapshot alone, so another leader can send the rest of it.
-	 * @returns its length in bytes
+	 * @returns its length in bytes. A header that has rotted gives 0, and is copied as it is. The witness refuses that by its
+	 * hash, and keeps asking, which makes the scrubber look at the snapshot first
 	 */
 	readSnapshot(target: Uint8Array, offset: number): number {
 		const read = this.journal.readSnapshot(0, target, offset, HEADER_BYTES_MAX);

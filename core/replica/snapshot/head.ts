@@ -13,7 +13,6 @@
  * identified by its index, its term and its hash, which is the CRC-32C of the stream. The stream is written and read in
  * slices of whole items. Where it is cut into slices does not change its bytes.
  */
-import { assert } from "../../assert";
 import { copy, readArray, writeArray } from "../../bytes";
 import { STATE_INTEGERS } from "../../state-machine";
 
@@ -75,12 +74,12 @@ export class Withholding {
 	/**
 	 * Replaces the first item of a snapshot by the stream without state.
 	 * @param bytes the first item lies in `bytes[offset, end)`; more of the snapshot may follow it
-	 * @returns bytes of the stream without state
+	 * @returns bytes of the stream without state; 0 if the item has rotted so that it cannot be read
 	 */
 	withhold(bytes: Uint8Array, offset: number, end: number): number {
 		const row = this.row;
 		const after = readArray(bytes, offset, end, row, 0, HEADER_INTEGERS, 1, this.widths, 0);
-		assert(after > 0, "a snapshot begins with no header");
+		if (after < 0) return 0;
 		const configuration = row.getFloat64(HEADER_INTEGERS * 8, true);
 		const length = row.getFloat64(HEADER_INTEGERS * 8 + 8, true);
 		row.setFloat64(0, SNAPSHOT_WITHHELD, true);

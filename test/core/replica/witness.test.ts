@@ -6,6 +6,7 @@ import { crc32c } from "../../../core/bytes";
 import { LINEARIZABLE, LOCAL } from "../../../core/client/node-calls";
 import { Configuration, ROLE_LEARNER, ROLE_WITNESS_LEARNER } from "../../../core/configuration";
 import { ENTRY_COMMAND, ENTRY_WITHHELD, entryType } from "../../../core/entry";
+import { SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout";
 import { PROFILE_S } from "../../../core/limits";
 import { BAD_CONFIGURATION, DONE, NO_STATE } from "../../../core/reasons";
 import { Withheld } from "../../../core/replica/effects/withheld";
@@ -160,6 +161,20 @@ describe("a witness among whole replicas", () => {
 		trio.pass(500);
 		trio.world.crash(trio.follower);
 		trio.put("key", "only the witness answers");
+	});
+
+	it("gets a new snapshot if the header of the leader's has rotted", () => {
+		const trio = new Trio();
+		trio.world.crash(trio.witness);
+		for (let i = 0; i < 400; i++) trio.put("key", "x".repeat(200));
+		trio.pass(500);
+		const leader = leaderOf(trio.world);
+		const { journal, raft } = memberOf(leader);
+		trio.world.boot(trio.witness);
+		leader.flash.bytes[journal.snapshots.offsetOf(journal.snapshots.newestSlot) + SNAPSHOT_HEADER_BYTES] ^= 1;
+		trio.pass(10_000);
+		assert.equal(memberOf(trio.witness).snapshots.installed, 1);
+		assert.equal(statusOf(trio.witness)[STATUS_APPLIED_INDEX], raft.appliedIndex);
 	});
 
 	it("joins as a learner by a snapshot at any index, and never becomes a full member", () => {
