@@ -103,11 +103,11 @@ export const LARGE_ROWS: Rows = {
 	site: inPortions(
 		200,
 		// The portions already share the cores, and each further process must warm up.
-		check("site", 10, (seed) => `site --jobs 1 --seed ${seed} --seeds 200`),
+		check("site", 7, (seed) => `site --jobs 1 --seed ${seed} --seeds 200`),
 	),
 	takeover: inPortions(
 		100,
-		check("takeover", 3, (seed) => `takeover --safety --seed ${seed} --seeds 100`),
+		check("takeover", 1, (seed) => `takeover --safety --seed ${seed} --seeds 100`),
 	),
 	sim: inPortions(
 		1000,
@@ -115,7 +115,7 @@ export const LARGE_ROWS: Rows = {
 	),
 	"sim-engines": inPortions(
 		1000,
-		sim("sim-engines", 4, (seed) => `--engines --from ${seed + 20_000} --seeds 1000`),
+		sim("sim-engines", 3, (seed) => `--engines --from ${seed + 20_000} --seeds 1000`),
 	),
 	// Slow leaks need the whole hour in one piece.
 	soak: [timed("soak.1", 61, (seed) => `soak --seed ${seed + LARGE_SEED_OFFSET} --hours 1 --pause 200`)],
