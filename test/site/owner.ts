@@ -30,7 +30,7 @@ function tellersOf({ knowers }: Occurrence, { health }: World): Board[] {
 	return health.members.filter(({ id }) => knowers.has(id) && health.hasInternet(id));
 }
 
-/** @returns the begins of an alarm before it chatters. One that moves to another board is a further alarm there */
+/** @returns the begins of an alarm before it chatters. An alarm that moves is counted again on each board */
 function earlyBeginsOf({ begins }: Sensor): number {
 	const firstBoards = begins.map(({ boards: [first] }) => first);
 	const countAt = (board: number) => firstBoards.filter((first) => first === board).length;
