@@ -341,6 +341,8 @@ export class Member implements Driver {
 		if (comparison.isRebuilding) comparison.judgeRebuilt();
 		else hello.upkeep();
 		if (this.raft.role === LEADER && !this.raft.isQuiesced) this.requests.members.succeed();
+		// That may have freed a slot, and the next turn begins with the datagrams.
+		if (this.raft.slots.changed) this.refreshSlots();
 		// Check the rebuild again in the very next turn, because later the node may have quiesced.
 		if (comparison.isRebuilding) this.maintenanceMs = this.raft.nowMs;
 		allowTerms(this.raft, this.bootMs);
