@@ -3,7 +3,7 @@
  * incarnation.
  */
 import assert from "node:assert/strict";
-import { Configuration, NOBODY, ROLE_VOTER, ROLE_WITNESS } from "../../../core/configuration";
+import { Configuration, NOBODY, ROLE_LEARNER, ROLE_VOTER, ROLE_WITNESS } from "../../../core/configuration";
 import { planLayout, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout";
 import { readSecrets } from "../../../core/journal/secret";
 import { HARD_STATE_DAMAGED, READY, SNAPSHOT_DAMAGED } from "../../../core/journal/status";
@@ -66,6 +66,26 @@ class Cluster {
 }
 
 describe("a node that may have forgotten a promise", () => {
+	// Seed 969815073: the leader took a removed member's request for one from its free slot, and answered to nowhere.
+	it("takes its place without leaving the leader an outdated table of senders for the next turn", () => {
+		const cluster = new Cluster(3);
+		const leader = cluster.world.leader()!.replica!;
+		const { raft } = leader.member!;
+		const node = cluster.follower();
+		// A learner's place is given away at once, without a joint configuration.
+		const next = new Configuration(PROFILE_S.members + 1);
+		next.copyFrom(raft.configuration);
+		next.roles[next.slotOf(node.id)] = ROLE_LEARNER;
+		assert.ok(leader.changeConfiguration(next, raft.configuration.index) >= 0);
+		cluster.wait();
+		cluster.forget(node);
+		cluster.world.boot(node);
+		cluster.await(() => {
+			assert.equal(raft.slots.changed, false);
+			return cluster.members().includes(`(${node.id}.2)`) && !cluster.members().includes(`${node.id}.1`);
+		}, "the node does not return");
+	});
+
 	it("does not run in its incarnation, and returns in the next one with its vote", () => {
 		const cluster = new Cluster(3);
 		const node = cluster.world.nodes[1];
