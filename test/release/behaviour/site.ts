@@ -47,7 +47,7 @@ export async function startBoards(
 	const own =
 		release?.version === "0.2.0"
 			? { modules: { ...modules, "balsa/recipes": () => ({}) } }
-			: { modules, expectedErrors: /on purpose|ClusterError|is full|has ended|moves later/ };
+			: { modules, expectedErrors: /on purpose|ClusterError|is full|has ended/ };
 	return testing.Boards.start({ program: PROGRAM, key: options.clients !== undefined, ...own, ...options });
 }
 

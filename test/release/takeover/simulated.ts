@@ -28,7 +28,13 @@ async function settled({ boards: count, isBusy, release, seed, terms }: Setup): 
 			const options = { ...terms, onStart() {}, onStop: () => boards.notes["stops"]++ };
 			for (const name of isBusy ? ["pump", `own${id}`] : ["pump"]) cluster.lead(name, options);
 		},
-		{ boards: count, seed, rule: ({ all }) => all.filter(holds).length <= 1 },
+		{
+			boards: count,
+			seed,
+			rule: ({ all }) => all.filter(holds).length <= 1,
+			// The note about a short lease would come in each run.
+			...(release === undefined && { expectedErrors: /moves later/ }),
+		},
 	);
 	boards.notes["stops"] = 0;
 	await boards.until(({ all }) => all.some(holds));
