@@ -3,12 +3,9 @@ import { SITE_LEVEL } from "../../core/level";
 import { PATIENCE_MS } from "./owner";
 import { drawNightPlan, NIGHT_EVERY, type Plan } from "./plan";
 import type { Outcome } from "./run";
-import { BEGINS_A_DAY } from "./sensor";
 
 /** An alarm that returns sooner needs no post of its own. */
 const GAP_SECONDS = 150;
-/** What a board writes to record an occurrence and its post. The limit of a day's posts bounds this wear. */
-const WRITES_A_POST = 10;
 
 /** @param level the highest of the earlier release @returns a night whose program uses only what that release has */
 export function drawCommonNight(seed: number, level: number): Plan {
@@ -17,10 +14,7 @@ export function drawCommonNight(seed: number, level: number): Plan {
 	return { ...plan, chargers: undefined, events: undefined, hasButton: false, hasRecords: false };
 }
 
-/**
- * @returns by alarm: the time until the owner heard of it, or until the end of the run. A chattering alarm needs no post
- * while the phone still shows it as active
- */
+/** @returns by alarm: the time until the owner heard of it, or until the end of the run */
 function delaysOf({ night }: Plan, { figures, messages }: Outcome): Map<string, number> {
 	const alarms = night?.spells.filter(([kind]) => kind === "alarm") ?? [];
 	const delays = new Map<string, number>();
@@ -28,12 +22,10 @@ function delaysOf({ night }: Plan, { figures, messages }: Outcome): Map<string, 
 		if (alarms.some((other) => other[1] === sensor && other[2] < from && other[3] + GAP_SECONDS > from)) continue;
 		const subject = sensor === 0 ? "smoke" : `room${sensor - 1}`;
 		const [fromMs, toMs] = [from, to].map((seconds) => figures.duskMs + 1000 * seconds);
-		const posts = messages.filter((one) => one.subject === subject);
-		const chatters = alarms.filter((other) => other[1] === sensor && other[2] < from).length >= BEGINS_A_DAY;
-		const isShown = chatters && posts.filter(({ atMs }) => atMs < fromMs).at(-1)?.state === "begun";
-		const first = posts.find(({ atMs, state }) => atMs >= (state === "begun" ? fromMs : toMs));
-		const heardMs = isShown ? fromMs : (first?.atMs ?? figures.simulatedMs);
-		delays.set(`the ${subject} of ${Math.round(fromMs / 1000)} s`, heardMs - fromMs);
+		const first = messages.find(
+			(one) => one.subject === subject && one.atMs >= (one.state === "begun" ? fromMs : toMs),
+		);
+		delays.set(`the ${subject} of ${Math.round(fromMs / 1000)} s`, (first?.atMs ?? figures.simulatedMs) - fromMs);
 	}
 	return delays;
 }
@@ -54,7 +46,6 @@ export function* setbacks(plan: Plan, before: Outcome, after: Outcome): Generato
 		if (delayMs > oldDelays[at] + PATIENCE_MS)
 			yield `${alarm} stays untold for ${seconds(delayMs)} instead of ${seconds(oldDelays[at])}`;
 	if (now.boots > 1.5 * old.boots + 5) yield `the boards boot ${now.boots} times instead of ${old.boots}`;
-	const furtherPosts = Math.max(0, after.messages.length - before.messages.length);
-	if (now.flashWrites > 1.5 * old.flashWrites + (100 + WRITES_A_POST * furtherPosts) * plan.boards)
+	if (now.flashWrites > 1.5 * old.flashWrites + 100 * plan.boards)
 		yield `the boards write to flash ${now.flashWrites} times instead of ${old.flashWrites}`;
 }
