@@ -2,10 +2,10 @@
 import { type ChildProcess, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { spawnTied } from "../../host/system/tied";
+import { freePorts } from "./ports";
 
 const HOST = "127.0.0.1";
 const BUILD = join(import.meta.dirname, "../../build");
@@ -86,17 +86,4 @@ export class EtcdProgram {
 		}
 		rmSync(this.folder, { recursive: true, force: true });
 	}
-}
-
-/** @returns free TCP ports */
-export async function freePorts(count: number): Promise<number[]> {
-	const servers: Server[] = [];
-	for (let at = 0; at < count; at++) {
-		const server = createServer().listen(0, HOST);
-		await once(server, "listening");
-		servers.push(server);
-	}
-	const ports = servers.map((server) => (server.address() as { port: number }).port);
-	await Promise.all(servers.map((server) => once(server.close(), "close")));
-	return ports;
 }

@@ -1,8 +1,6 @@
 /** The owner of emulated boards, with an old phone and a real ntfy server on loopback. */
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Browser, chromium, type Page } from "playwright-core";
@@ -13,6 +11,7 @@ import { statePath } from "../../host/emulator/state";
 import type { Links } from "../../host/page/server/board-links";
 import { BUILD } from "../../host/paths";
 import { CHROMIUM, newPage, visit } from "../../scripts/harness/browser";
+import { freePort } from "../../scripts/harness/ports";
 import { runCommand } from "../host/cli/in-process";
 import { describeInBrowser, PHONE, see } from "../host/page/panes";
 import { Program } from "./program";
@@ -109,10 +108,7 @@ describeInBrowser("the owner of emulated boards", () => {
 	if (!existsSync(NTFY)) console.log("  The test with ntfy is skipped: `npm run setup` fetches it with micromamba.");
 	else
 		it("gets an alarm, its reminder and its end from ntfy", async () => {
-			const probe = createServer().listen(0, "127.0.0.1");
-			await once(probe, "listening");
-			const address = `127.0.0.1:${(probe.address() as AddressInfo).port}`;
-			await once(probe.close(), "close");
+			const address = `127.0.0.1:${await freePort()}`;
 			writeFileSync(join(folder, "ntfy.yml"), `listen-http: "${address}"\nvisitor-request-limit-burst: 100000\n`);
 			ntfy = new Program(NTFY, ["serve", "--config", join(folder, "ntfy.yml")]);
 			await ntfy.until(/Listening on/);

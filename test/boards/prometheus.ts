@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ROOT } from "../../host/paths";
 import { spawnTied } from "../../host/system/tied";
-import { freePorts } from "../../scripts/harness/etcd-program";
+import { freePorts } from "../../scripts/harness/ports";
 
 const UNPACKED = join(ROOT, "build/prometheus/usr/bin/prometheus");
 const RULES = readFileSync(join(ROOT, "ops/alerts.yml"), "utf8");

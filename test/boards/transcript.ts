@@ -12,7 +12,7 @@ import { statePath } from "../../host/emulator/state";
 import { ROOT } from "../../host/paths";
 import { clusterIdText } from "../../platform/node/drivers/cluster-id";
 import type { Boards } from "../../scripts/harness/boards/boards";
-import { freePort } from "../../scripts/harness/boards/host-process";
+import { freePort } from "../../scripts/harness/ports";
 
 interface Typed {
 	readonly command: string;

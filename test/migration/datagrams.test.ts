@@ -10,8 +10,8 @@ import { dropsOf } from "../../host/admin/drops";
 import { waitFor } from "../../host/emulator/expect";
 import { makeSecretFile } from "../../platform/node/files/secret-file";
 import { BalsaMember } from "../../platform/node/member/member";
+import { freePorts } from "../../scripts/harness/ports";
 import { runCommand } from "../host/cli/in-process";
-import { freePorts } from "../host/cli/processes";
 import { OLD_DATAGRAMS, oldReceiver } from "./old-datagrams";
 
 describe("datagrams of de8e51d", () => {

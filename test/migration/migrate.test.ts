@@ -20,8 +20,8 @@ import { BalsaClient } from "../../platform/node/client/client";
 import { parseClusterId } from "../../platform/node/drivers/cluster-id";
 import { makeSecretFile, readSecretFile } from "../../platform/node/files/secret-file";
 import { BalsaMember } from "../../platform/node/member/member";
+import { freePorts } from "../../scripts/harness/ports";
 import { runCommand } from "../host/cli/in-process";
-import { freePorts } from "../host/cli/processes";
 import { answersOf, assertGoesOn, golden, type OldCluster, unpack } from "./old-clusters";
 
 describe("balsa migrate", () => {

@@ -8,9 +8,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Status } from "../../platform/node/client/client";
+import { freePorts } from "../../scripts/harness/ports";
 import { FakeInput } from "../host/cli/fake-input";
 import type { Outcome } from "../host/cli/in-process";
-import { freePorts } from "../host/cli/processes";
 import type { Build } from "./builds";
 
 export const IDS = [1, 2, 3];

@@ -1,12 +1,12 @@
 /** A member on the host: the real `balsa serve` as a process, in the place of a board. */
 import type { ChildProcess } from "node:child_process";
-import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { dirname, join } from "node:path";
 import type { Cluster } from "../../../host/emulator/cluster";
 import { Unmet } from "../../../host/emulator/expect";
 import { ROOT } from "../../../host/paths";
 import { spawnTied } from "../../../host/system/tied";
+import { freePort } from "../ports";
 
 const START_MS = 60_000;
 
@@ -84,14 +84,4 @@ export class HostProcess {
 			});
 		});
 	}
-}
-
-/** @returns a UDP port of 127.0.0.1 that is free at the moment */
-export async function freePort(): Promise<number> {
-	const socket = createSocket("udp4");
-	socket.bind(0, "127.0.0.1");
-	await once(socket, "listening");
-	const { port } = socket.address();
-	await new Promise<void>((resolve) => socket.close(resolve));
-	return port;
 }

@@ -11,7 +11,7 @@ import { check } from "../../../host/terminal/key-output";
 import { type Answer, BalsaClient } from "../../../platform/node/client/client";
 import { Boards } from "../../harness/boards/boards";
 import { balsa } from "../../harness/boards/command";
-import { freePort } from "../../harness/boards/host-process";
+import { freePorts } from "../../harness/ports";
 import type { Caller, Subject, Watched } from "./subject";
 
 const COMMAND = join(ROOT, "host/cli/balsa.mjs");
@@ -67,7 +67,7 @@ export async function startBoards(isInterpreted = false): Promise<Subject> {
 /** Starts members of profile L. */
 export async function startProcesses(count: number): Promise<Watched> {
 	const folder = mkdtempSync(join(tmpdir(), "balsa-bench-"));
-	const ports = await Promise.all(Array.from({ length: count }, freePort));
+	const ports = await freePorts(count);
 	const members = ports.map((port, at) => ({ id: at + 1, address: "127.0.0.1", port }));
 	const peers = members.map(({ address, id, port }) => `${id}=${address}:${port}`).join();
 	const wordsOf = (id: number) => ["--id", `${id}`, "--peers", peers, "--data", folder, ...CLUSTER_ID];

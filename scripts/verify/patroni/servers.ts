@@ -16,7 +16,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { ROOT } from "../../../host/paths";
 import { spawnTied } from "../../../host/system/tied";
-import { freePorts } from "../../harness/etcd-program";
+import { freePorts } from "../../harness/ports";
 
 const UNPACKED = join(ROOT, "build/patroni/usr");
 const HOST = "127.0.0.1";

@@ -11,8 +11,8 @@ import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-fi
 import { formattedImage } from "../../../platform/node/member/image";
 import { BalsaMember, flashPath } from "../../../platform/node/member/member";
 import { PROFILES } from "../../../platform/node/member/profile";
+import { freePorts } from "../../../scripts/harness/ports";
 import { type Outcome, runCommand } from "./in-process";
-import { freePorts } from "./processes";
 
 const HIGH = 0x0ba15a00;
 const LOW = 0x11223344;

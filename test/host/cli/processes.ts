@@ -1,11 +1,11 @@
 /** Members as people run them: one `balsa serve` process each, in its own folder. */
 import { type ChildProcess, spawn } from "node:child_process";
-import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { freePorts } from "../../../scripts/harness/ports";
 import type { Outcome } from "./in-process";
 
 const COMMAND = fileURLToPath(new URL("../../../host/cli/balsa.mjs", import.meta.url));
@@ -24,15 +24,6 @@ export async function balsa(
 	child.stdin.end(input ?? "");
 	const [code] = await once(child, "close");
 	return { code, out: Buffer.concat(out).toString(), error: Buffer.concat(error).toString() };
-}
-
-/** @returns UDP ports of this machine that nothing uses now */
-export async function freePorts(count: number): Promise<number[]> {
-	const sockets = Array.from({ length: count }, () => createSocket("udp4"));
-	await Promise.all(sockets.map((socket) => new Promise<void>((done) => socket.bind(0, "127.0.0.1", done))));
-	const ports = sockets.map((socket) => socket.address().port);
-	await Promise.all(sockets.map((socket) => new Promise<void>((done) => socket.close(() => done()))));
-	return ports;
 }
 
 export class Processes {

@@ -8,10 +8,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { encode } from "dns-packet";
 import { connect } from "../../../host/connect/connect";
 import { BalsaMember } from "../../../platform/node/member/member";
+import { freePorts } from "../../../scripts/harness/ports";
 import { Program } from "../../boards/program";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
 import { runCommand } from "../cli/in-process";
-import { freePorts, balsa as runProcess } from "../cli/processes";
+import { balsa as runProcess } from "../cli/processes";
 import { HAS_MOSQUITTO, Mosquitto } from "../mqtt/mosquitto";
 
 const IDS = [1, 2, 3];

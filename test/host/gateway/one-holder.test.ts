@@ -11,7 +11,7 @@ import { ROOT } from "../../../host/paths";
 import { spawnTied } from "../../../host/system/tied";
 import { type BalsaClient, withPrefix } from "../../../platform/node/client/client";
 import { profileNamed } from "../../../platform/node/member/profile";
-import { freePorts } from "../../../scripts/harness/etcd-program";
+import { freePorts } from "../../../scripts/harness/ports";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
 import { until } from "../emulator/wait";
 import { describeEtcdctl, spawnEtcdctl } from "./etcdctl";

@@ -1,13 +1,12 @@
 /** Debian's Mosquitto on loopback, which the set-up has unpacked, and a client of it. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { once } from "node:events";
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { userInfo } from "node:os";
 import { delimiter, join } from "node:path";
 import { connectAsync, type IClientOptions, type MqttClient } from "mqtt";
 import { BUILD } from "../../../host/paths";
+import { freePort } from "../../../scripts/harness/ports";
 import { Program } from "../../boards/program";
 
 const FOLDER = join(BUILD, "mosquitto");
@@ -21,14 +20,6 @@ function environment(root = FOLDER): NodeJS.ProcessEnv {
 	const folders = ["lib", "usr/lib"].map((name) => join(root, name)).filter(existsSync);
 	const libraries = folders.flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
 	return { LD_LIBRARY_PATH: libraries.join(delimiter) };
-}
-
-export async function freePort(): Promise<number> {
-	const server = createServer().listen(0, "127.0.0.1");
-	await once(server, "listening");
-	const { port } = server.address() as AddressInfo;
-	await once(server.close(), "close");
-	return port;
 }
 
 /** @returns the path of a file of passwords for Mosquitto */

@@ -10,12 +10,12 @@ import { PROGRAM_CRASHED, PROGRAM_ENDED, PROGRAM_LEFT_OUT } from "../../../core/
 import { BUILD, ROOT } from "../../../host/paths";
 import type { BalsaClient } from "../../../platform/node/client/client";
 import { launch, newPage, visit } from "../../../scripts/harness/browser";
+import { freePort } from "../../../scripts/harness/ports";
 import { Program } from "../../boards/program";
 import { commandsIn } from "../../docs/commands";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
 import { report, withProgram } from "../entities/failed-program";
 import { putRecord, putWaiter } from "../entities/waiter";
-import { freePort } from "../mqtt/mosquitto";
 import { button, describeInBrowser, PHONE, see } from "./panes";
 
 const WAIT_MS = 60_000;

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { createSocket } from "node:dgram";
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,17 +6,10 @@ import { planLayout } from "../../../core/journal/medium/layout";
 import { PROFILE_M } from "../../../core/limits";
 import { ImageFlash } from "../../../platform/node/member/image";
 import { BalsaMember, flashPath, type MemberOptions } from "../../../platform/node/member/member";
+import { freePort } from "../../../scripts/harness/ports";
 import { runCommand } from "../../host/cli/in-process";
 
 const CLUSTER_ID = "0ba15a0011223344";
-
-async function freePort(): Promise<number> {
-	const socket = createSocket("udp4");
-	await new Promise<void>((done) => socket.bind(0, "127.0.0.1", done));
-	const { port } = socket.address();
-	await new Promise<void>((done) => socket.close(done));
-	return port;
-}
 
 /** Damages both copies of the hard state. */
 function damage(path: string): void {

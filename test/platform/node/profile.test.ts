@@ -1,21 +1,13 @@
 import assert from "node:assert/strict";
-import { createSocket } from "node:dgram";
 import { mkdtempSync, rmSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PROFILE_L, PROFILE_M } from "../../../core/limits";
 import { BalsaMember, flashPath } from "../../../platform/node/member/member";
+import { freePort } from "../../../scripts/harness/ports";
 import { runCommand } from "../../host/cli/in-process";
 
 const CLUSTER_ID = "0ba15a0011223344";
-
-async function freePort(): Promise<number> {
-	const socket = createSocket("udp4");
-	await new Promise<void>((done) => socket.bind(0, "127.0.0.1", done));
-	const { port } = socket.address();
-	await new Promise<void>((done) => socket.close(done));
-	return port;
-}
 
 describe("the profile of a member on Node.js", () => {
 	const opened: BalsaMember[] = [];

@@ -1,6 +1,4 @@
 /** Starts three members, a gateway and a real etcd, and gives the gateway and etcd the same random calls. */
-import { createSocket } from "node:dgram";
-import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,6 +9,7 @@ import { bytesWriter, writeWhole } from "../../../../platform/node/files/durable
 import { formattedImage } from "../../../../platform/node/member/image";
 import { BalsaMember, flashPath } from "../../../../platform/node/member/member";
 import { profileNamed } from "../../../../platform/node/member/profile";
+import { freePorts } from "../../../harness/ports";
 import { Stopwatch } from "../../../harness/stopwatch";
 import { DIFFERENCES } from "./differences";
 import { type Counts, Pair } from "./pair";
@@ -28,14 +27,6 @@ export interface GatewayOutcome {
 	readonly calls: number;
 	readonly endings: Counts;
 	readonly differences: Counts;
-}
-
-async function freeEndpoints(): Promise<Endpoint[]> {
-	const sockets = [1, 2, 3].map(() => createSocket("udp4").bind(0, HOST));
-	await Promise.all(sockets.map((socket) => once(socket, "listening")));
-	const endpoints = sockets.map((socket, at) => ({ id: at + 1, address: HOST, port: socket.address().port }));
-	await Promise.all(sockets.map((socket) => once(socket.close(), "close")));
-	return endpoints;
 }
 
 /** The history of profile L reaches back as far as the calls do. */
@@ -90,7 +81,7 @@ export async function compareGateway(
 		return part;
 	};
 	try {
-		const members = await freeEndpoints();
+		const members = (await freePorts(3)).map((port, at) => ({ id: at + 1, address: HOST, port }));
 		for (const { id } of members) keep(await startMember(id, members, data));
 		const { port } = keep(await Gateway.open({ cluster: { ...CLUSTER, members }, listen: `${HOST}:0` }));
 		const pair = new Pair(keep(await Server.open(`${HOST}:${port}`)), keep(await Server.open(etcdAddress)));
