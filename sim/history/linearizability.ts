@@ -9,12 +9,13 @@
  * - `search.ts`: for every key and revision the answers are right. Writes with an unknown outcome are placed where they
  * must have happened.
  */
+import { Random } from "../random";
 import type { Operation } from "./history";
 import { Search } from "./search";
 import { Statements } from "./statements";
 import { Timeline, type Violation } from "./timeline";
 
-/** A fraction of a second. */
+/** The steps of one search: a fraction of a second. */
 const STEPS_MAX = 200_000;
 
 export interface Verdict {
@@ -36,10 +37,16 @@ export function judge(operations: readonly Operation[], initialRevision = 0, ste
 	const statements = new Statements(timeline);
 	const violation = timeline.build(operations) ?? statements.collect(operations);
 	if (violation !== null) return { verdict: "not linearizable", violation, steps: 0 };
-	const search = new Search(timeline, statements, stepsMax);
-	const found = search.run();
-	const { steps } = search;
-	if (found === null) return { verdict: "undecided", violation: null, steps };
-	if (found) return { verdict: "linearizable", violation: null, steps };
-	return { verdict: "not linearizable", violation: search.violation, steps };
+	const order = timeline.unknown.map((_, position) => position);
+	let steps = 0;
+	do {
+		const search = new Search(timeline, statements, Math.min(STEPS_MAX, stepsMax - steps), order);
+		const found = search.run();
+		steps += search.steps;
+		if (found === true) return { verdict: "linearizable", violation: null, steps };
+		if (found === false) return { verdict: "not linearizable", violation: search.violation, steps };
+		// An early wrong guess can cost more steps than there is memory for, so start again with other guesses.
+		new Random(steps).shuffle(order);
+	} while (steps < stepsMax);
+	return { verdict: "undecided", violation: null, steps };
 }

@@ -31,7 +31,7 @@ export class Search {
 	private readonly keyAt = new Map<string, number>();
 	/** By key. */
 	private readonly states: KeyState[] = [];
-	/** By slot in the timeline: the indices of the written keys, their states before, and the chosen unknown write. */
+	/** By slot in the timeline: the indices of the written keys, their states before, and the guess's place in `order`. */
 	private readonly written: number[][] = [];
 	private readonly before: KeyState[][] = [];
 	private readonly chosen: number[] = [];
@@ -40,9 +40,14 @@ export class Search {
 	private readonly twin: number[] = [];
 	private readonly tried = new Set<string>();
 	private readonly absences: Absences;
+	private readonly order: readonly number[];
 
-	/** @param stepsMax revisions that are tried before the search gives up */
-	constructor(timeline: Timeline, statements: Statements, stepsMax: number) {
+	/**
+	 * @param stepsMax revisions that are tried before the search gives up
+	 * @param order the positions of the unknown writes, in the order in which they are guessed
+	 */
+	constructor(timeline: Timeline, statements: Statements, stepsMax: number, order: readonly number[]) {
+		this.order = order;
 		this.stepsMax = stepsMax;
 		this.timeline = timeline;
 		this.statements = statements;
@@ -58,7 +63,7 @@ export class Search {
 			this.before.push([]);
 			this.chosen.push(NONE);
 		}
-		this.absences = new Absences(timeline, this.keys);
+		this.absences = new Absences(timeline, statements.versions, this.keys);
 		this.pairTwins();
 	}
 
@@ -136,16 +141,17 @@ export class Search {
 		return effectsOf(write, this.keys, (key) => this.stateOf(key));
 	}
 
-	/** Places one of the unknown writes, beginning with number `from`, at a revision that no answer claims. */
+	/** Places one of the unknown writes, beginning with place `from` of `order`, at a revision that no answer claims. */
 	private guess(slot: number, from: number): boolean {
 		const { unknown } = this.timeline;
 		let tried = 0;
-		for (let i = from; i < unknown.length; i++) {
+		for (let place = from; place < unknown.length; place++) {
+			const i = this.order[place];
 			if (!this.mayStand(slot, i)) continue;
 			this.steps++;
 			tried++;
 			this.isUsed[i] = true;
-			this.chosen[slot] = i;
+			this.chosen[slot] = place;
 			this.write(slot, this.effectsOf(unknown[i]), unknown[i]);
 			if (this.observe(slot)) return true;
 			this.undo(slot);
@@ -197,7 +203,7 @@ export class Search {
 	private undo(slot: number): void {
 		const keys = this.written[slot];
 		for (let i = 0; i < keys.length; i++) this.states[keys[i]] = this.before[slot][i];
-		if (this.timeline.writers[slot] === null) this.isUsed[this.chosen[slot]] = false;
+		if (this.timeline.writers[slot] === null) this.isUsed[this.order[this.chosen[slot]]] = false;
 	}
 
 	/** @returns true if every read of the store at this revision has a right answer */

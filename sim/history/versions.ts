@@ -70,6 +70,11 @@ export class Versions {
 		});
 	}
 
+	/** @returns true if an answer says that the write at this slot has created the key */
+	isCreatedAt(key: string, slot: number): boolean {
+		return this.keys.get(key)?.next(slot)?.created === slot;
+	}
+
 	/** @returns false if such a change of the key at this slot contradicts every later answer */
 	admit({ isPut, key }: Effect, state: KeyState, slot: number): boolean {
 		const known = this.keys.get(key);

@@ -323,6 +323,31 @@ describe("sim/history/linearizability", () => {
 		assert.equal(judge(history).verdict, "not linearizable");
 	});
 
+	/** A lost put of A that never happened, then 40 lost puts of which 12 did, and then A is created. */
+	function wrongFirstGuess(...more: Operation[]): Operation[] {
+		const keys = Array.from({ length: 40 }, (_, i) => (0x7000 + i).toString(16));
+		return numbered([
+			put(B, "01", [0, 1], 1, [1, 1, 1]),
+			...[A, ...keys].map((key, i) => unanswered(key, "02", [2 + i, null], "unknown", "")),
+			...more,
+			put(A, "03", [100, 101], 14, [14, 14, 1]),
+			get(B, [102, 103], 14, "01", [1, 1, 1]),
+		]);
+	}
+
+	it("does not guess a put of a key that nothing can delete before it is created", () => {
+		const { steps, verdict } = judge(wrongFirstGuess());
+		assert.deepEqual([verdict, steps], ["linearizable", 14]);
+	});
+
+	it("starts again with other guesses if the first ones lead nowhere", () => {
+		// It would delete A, but B is still there at the end.
+		const clearing = operation("deleteRange", "", [50, null], { outcome: "unknown", reason: "" });
+		const history = wrongFirstGuess(clearing);
+		assert.equal(judge(history, 0, 1000).verdict, "undecided");
+		assert.equal(judge(history, 0, 1_000_000).verdict, "linearizable");
+	}).timeout(60_000);
+
 	it("reports an undecided history, not a correct one, if the search takes too long", () => {
 		// 40 unknown writes to 40 keys can happen in any subset, and no subset explains the version at the end.
 		const operations: Operation[] = [];
