@@ -256,12 +256,24 @@ export class Repair {
 		if (!codec.read(window, head.configurationOffset, head.configurationLength, configuration)) return false;
 		// Reading the whole log would take seconds. The Raft core knows the latest two configurations since the boot.
 		const known = [raft.previous.index, raft.configuration.index];
-		const last = Math.min(raft.log.lastIndex, journal.lastIndex);
-		const take: EntryVisitor = (index, bytes, at) => {
+		// A configuration may have rotted unnoticed since the boot. It stays in force until it is repaired too.
+		if (!this.visitConfigurations(known, () => {})) return false;
+		rewindConfiguration(raft, configuration);
+		this.missesConfigurations = !this.visitConfigurations(known, (index, bytes, at) => {
 			if (at === ROTTEN || bytes[at] !== ENTRY_CONFIGURATION) return;
 			replayConfiguration(raft, index, bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at));
-		};
-		rewindConfiguration(raft, configuration);
+		});
+		return !this.missesConfigurations;
+	}
+
+	/**
+	 * Visits the entries after the snapshot that may be configurations, in order.
+	 * @param known the indexes of configurations that the outline of the boot may lack
+	 * @returns false if an entry has rotted
+	 */
+	private visitConfigurations(known: readonly number[], take: EntryVisitor): boolean {
+		const { journal } = this;
+		const last = Math.min(this.raft.log.lastIndex, journal.lastIndex);
 		let from = journal.snapshotIndex + 1;
 		for (const index of known) {
 			if (index < from || index > last) continue;
@@ -270,7 +282,6 @@ export class Repair {
 			from = index + 1;
 		}
 		journal.visitConfigurations(from, last, take);
-		this.missesConfigurations = false;
-		return true;
+		return journal.log.faulty.next > last;
 	}
 }

@@ -41,6 +41,19 @@ function commands(world: Compared, count: number): void {
 	world.run(world.nowMs + 500);
 }
 
+/** @returns the new configuration, which lies between commands in the log */
+function changeHeartbeat(world: Compared): Configuration {
+	commands(world, 2);
+	const { raft } = memberOf(leaderOf(world));
+	const next = new Configuration(raft.configuration.count);
+	draftSimple(next, raft.configuration);
+	next.heartbeatMs++;
+	assert.ok(leaderOf(world).replica!.changeConfiguration(next, raft.configuration.index) > 0);
+	commands(world, 2);
+	next.index = raft.configuration.index;
+	return next;
+}
+
 describe("rotten entries", () => {
 	it("on all five nodes, each of them another one, are repaired without a leader", () => {
 		const world = new Compared(5);
@@ -184,14 +197,7 @@ describe("rotten entries", () => {
 
 	it("with a configuration bring it into force again", () => {
 		const world = new Compared(3);
-		commands(world, 2);
-		const { raft } = memberOf(leaderOf(world));
-		const next = new Configuration(raft.configuration.count);
-		draftSimple(next, raft.configuration);
-		next.heartbeatMs++;
-		assert.ok(leaderOf(world).replica!.changeConfiguration(next, raft.configuration.index) > 0);
-		commands(world, 2);
-		const { index } = raft.configuration;
+		const { index, heartbeatMs } = changeHeartbeat(world);
 		const node = followerOf(world);
 		assert.ok(index > 1 && memberOf(node).raft.configuration.index === index);
 		rot(node, index);
@@ -199,7 +205,20 @@ describe("rotten entries", () => {
 		assert.ok(memberOf(node).raft.configuration.index < index);
 		assert.ok(world.runUntil(() => areEqual(world), world.nowMs + 2000));
 		const { configuration } = memberOf(node).raft;
-		assert.deepEqual([configuration.index, configuration.heartbeatMs], [index, next.heartbeatMs]);
+		assert.deepEqual([configuration.index, configuration.heartbeatMs], [index, heartbeatMs]);
+	});
+
+	it("keep a configuration in force that rots while another entry is repaired", () => {
+		const world = new Compared(3);
+		const { index } = changeHeartbeat(world);
+		const node = followerOf(world);
+		rot(node, index + 2);
+		restart(world, [node]);
+		const { raft, repair } = memberOf(node);
+		assert.deepEqual([raft.configuration.index, raft.faultyIndex], [index, index + 2]);
+		rot(node, index);
+		world.runUntil(() => raft.configuration.index !== index, world.nowMs + 5000);
+		assert.deepEqual([raft.configuration.index, repair.repaired > 2, areEqual(world)], [index, true, true]);
 	});
 
 	it("that a leader finds when it sends them are repaired while it leads", () => {
