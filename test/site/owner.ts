@@ -123,13 +123,11 @@ export function isNewsOwed(world: World, subject: string): boolean {
 
 /** @returns how long the phone may be wrong about this subject; undefined if it is not judged */
 function wordPatienceMsOf(world: World, subject: string, stands: boolean): number | undefined {
-	const { health, phone, plan, sensors } = world;
+	const { phone, sensors } = world;
 	const sensor = sensors.find((one) => one.subject === subject);
 	if (!isListed(world, subject, stands)) return undefined;
 	if (stands && (sensor ? !sensor.chatters && hasPostsForNews(world) : isNewsOwed(world, subject))) return PATIENCE_MS;
-	// Below level 5, no other board ends the alarms of a board that restarts.
-	if (!stands && (phone.forgotten.has(subject) || (health.dropouts > 0 && plan.level < PROBLEMS_LEVEL)))
-		return undefined;
+	if (!stands && phone.forgotten.has(subject)) return undefined;
 	if (!fits(world, FURTHER_POSTS) || !hasPostsForNews(world)) return undefined;
 	return (sensor ? sensor.chatters : !fits(world, FURTHER_POSTS_FOR_OWN)) ? CHATTER_PATIENCE_MS : PATIENCE_MS;
 }

@@ -201,7 +201,7 @@ const doser: Feature = ({ cluster, Queue, Timer }, world, id) => {
 		world.noteWork();
 		await new Promise((resolve) => Timer.set(resolve, DOSE_MS));
 		if (order.jams) throw plantedError();
-		order.isDone = true;
+		order.doneMs = world.nowMs;
 	}, options);
 	return () => {
 		const order = world.orders.at(-1);

@@ -100,7 +100,7 @@ const WORK_GETS_DONE: SitePromise = {
 		if (sump && isSteady && areFit && lacks(PINS.sump) && (health.isCalm || (isAwake && boards.network.ssid === "")))
 			judge.allow(sump.afterMs + 2 * sump.restMs + 20 * SECOND, "no sump pump runs");
 		if (!isSteady || !health.isCalm) return;
-		const undone = orders.findIndex(({ isAccepted, isDone }) => isAccepted && !isDone);
+		const undone = orders.findIndex(({ doneMs, isAccepted }) => isAccepted && !doneMs);
 		if (undone >= 0 && !isOwnerWarned(world, boards, /^ITEMS_SET_ASIDE/))
 			judge.allow(orders[undone].doses > 0 && plan.hasAlerts ? PATIENCE_MS : 2 * MINUTE, `dose ${undone} waits`);
 		if (garage?.hasRoomForAll)
@@ -156,7 +156,7 @@ const BOUNDS: SitePromise = {
 		if (idleWrites > 10 * plan.boards + (plan.boards * (nowMs - workMs)) / (10 * SECOND))
 			judge.fail(`the boards have written ${idleWrites} times without a reason`);
 		const jobs = [plan.pump, plan.sump, plan.hasHeaters, garage].filter(Boolean).length;
-		const undone = orders.filter(({ doses, isDone }) => !isDone || mayBeSetAside(world, doses)).length;
+		const undone = orders.filter((order) => !order.doneMs || mayBeSetAside(world, order)).length;
 		const alarms = plan.alarms?.site ? Math.min(plan.alarms.rooms, 16) : 0;
 		const records = plan.hasRecords ? (plan.sump ? 2 : 1) : 0;
 		// A shard of the ledger has room for at least five lines.

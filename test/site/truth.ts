@@ -2,7 +2,7 @@
 import { FITNESS_LEVEL, OPERATIONS_LEVEL, PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
 import { HOUR_MS } from "../../host/testing/faults/duration";
-import type { World } from "./world";
+import type { Order, World } from "./world";
 
 /** One or two power cuts are no problem. More of them may be one for an hour. */
 function mayListRestarts({ health, level, nowMs }: World, id: number): boolean {
@@ -68,8 +68,8 @@ export function isListed(world: World, subject: string, stands: boolean): boolea
 }
 
 /** A crash or an outage may come between a dose and the end of its item, which fails that try. */
-export function mayBeSetAside({ health, plan }: World, doses: number): boolean {
-	return doses >= (plan.queue?.tries ?? 0) && health.dropouts > 0;
+export function mayBeSetAside({ plan }: World, { doses, isDisturbed, losses }: Order): boolean {
+	return doses >= (plan.queue?.tries ?? 0) && (isDisturbed === true || losses > 0);
 }
 
 /** True if nothing at the site needs a person. A failure of the program is listed for an hour. */
@@ -88,8 +88,8 @@ export function isAllWell(world: World, boards: Boards): boolean {
 		boards.network.hasInternet &&
 		phone.answers &&
 		sensors.every(({ subject }) => truth.get(subject) === false && isListed(world, subject, false)) &&
-		orders.every(({ isDone, isAccepted, doses }) =>
-			isDone ? doses === 1 && !mayBeSetAside(world, doses) : !isAccepted && doses === 0,
+		orders.every((one) =>
+			one.doneMs ? one.doses === 1 && !mayBeSetAside(world, one) : !one.isAccepted && one.doses === 0,
 		) &&
 		(garage?.hasRoomForAll ?? true)
 	);

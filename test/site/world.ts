@@ -25,7 +25,7 @@ export const NOTICE_MS = 3000;
 export const OLD_BOARD = 99;
 /** The alarm that this board raises, because its sensors are gone. */
 export const UNWIRED = "unwired";
-/** A post is in each copy of the store by then. */
+/** A post, or the end of an item, is in each copy of the store by then. */
 const RECORDING_MS = 10_000;
 const ORDERS_MAX = 12;
 
@@ -34,12 +34,15 @@ export function heaterAmperes(seed: number, id: number): number {
 }
 
 /** A press of the button for a dose at one board. */
-interface Order {
+export interface Order {
 	readonly board: number;
 	readonly jams: boolean;
 	isSeen?: boolean;
 	isAccepted?: boolean;
-	isDone?: boolean;
+	/** When its last dose was given in full. */
+	doneMs?: number;
+	/** True if a board has dropped out, or the majority was missing, between its first dose and the end of its item. */
+	isDisturbed?: boolean;
 	doses: number;
 	/** How often the cluster has lost data since the order. */
 	losses: number;
@@ -223,6 +226,8 @@ export class World {
 		for (const { id } of this.defects.step(boards.all, starting, health, this.nowMs))
 			this.note(`board ${id} browns out`);
 		health.update(boards);
+		for (const order of health.isCalm ? [] : this.orders)
+			order.isDisturbed ||= order.doses > 0 && this.nowMs < (order.doneMs ?? Infinity) + RECORDING_MS;
 		this.browser.step();
 		phone.misbehaves = this.isLively && this.plan.server !== "works";
 		if (!health.isCalm || health.working.length + health.dark.length < boards.network.members.length) this.noteWork();
