@@ -10,7 +10,7 @@
 import { type Problem, THE_SITE } from "../../wire/problems";
 import { Backoff } from "./backoff";
 import { END_MS, Entry, isSent, type Kind, SEEN, SENT, type State, type Status, UNCERTAIN, UNSENT } from "./entry";
-import { depthOf, isPromised, Pace } from "./pace";
+import { isPromised, Pace } from "./pace";
 import { isDelivered, mayHaveArrived, NO_URL, tidy } from "./post";
 
 /** Above this many tracked problems, the ledger forgets those that are neither active nor recorded in the store. */
@@ -51,8 +51,7 @@ export class Ledger {
 	}
 
 	entryOf(id: string): Entry {
-		const { entries } = this;
-		return entries.find((entry) => entry.id === id) ?? entries[entries.push(new Entry(id)) - 1];
+		return this.entries.find((entry) => entry.id === id) ?? this.entries[this.entries.push(new Entry(id)) - 1];
 	}
 
 	/**
@@ -215,7 +214,7 @@ export class Ledger {
 	 * @returns the tracked problem with the most urgent post that is due now
 	 */
 	due(nowMs: number, turns: { turnMs(entry: Entry, readyMs: number): number }): Entry | undefined {
-		const { backoff, entries } = this;
+		const { backoff, entries, pace } = this;
 		const mayRetry = backoff.allowsRetry(nowMs);
 		let best: Entry | undefined;
 		for (let at = 0, bestRank = -1; at < entries.length && (mayRetry || backoff.allowsFirstTry); at++) {
@@ -225,11 +224,11 @@ export class Ledger {
 			const readyMs = entry.readyMs(kind, this.remindMs);
 			if (nowMs < readyMs) continue;
 			// Retries come last. Of equal posts, the one whose state has held longest goes first.
-			const rank = kind === entry.failed ? 0 : depthOf(entry, kind, nowMs) - entry.statusMs / (nowMs + 1);
+			const rank = kind === entry.failed ? 0 : pace.depthOf(entry, kind, nowMs) - entry.statusMs / (nowMs + 1);
 			if (rank <= bestRank) continue;
 			// Once posts keep failing, retries are exempt from the limit, so that one of them can clear the board's alarm.
 			const isExempt = entry.failed && backoff.isFailing;
-			const freeMs = isExempt ? 0 : this.pace.freeMs(entry, kind, this.tokensOf(entry, kind), nowMs);
+			const freeMs = isExempt ? 0 : pace.freeMs(entry, kind, this.tokensOf(entry, kind), nowMs);
 			if (nowMs < turns.turnMs(entry, Math.max(readyMs, freeMs))) continue;
 			best = entry;
 			bestRank = rank;

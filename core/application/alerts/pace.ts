@@ -19,7 +19,7 @@ const FEW = 2;
 /** Each day takes so many off each count. It is one more than ten, because a restart may count an occurrence twice. */
 const MANY = 11;
 /** A state that has held for so long is probably the last word on its problem, and after LASTING_MS almost certainly. */
-const STEADY_MS = 600_000;
+const STEADY_MS = 240_000;
 const LASTING_MS = 7_200_000;
 /** Room for the counts of 64 problems. Further ones count as rare. */
 const COUNTS_LENGTH_MAX = 64 * 8;
@@ -37,16 +37,6 @@ export function isPromised(entry: Entry, kind: Kind): boolean {
 /** @returns when the problem's present state began, became steady or became lasting, whichever is the latest */
 function stageMs({ statusMs }: Entry, nowMs: number): number {
 	return statusMs + (nowMs >= statusMs + LASTING_MS ? LASTING_MS : nowMs >= statusMs + STEADY_MS ? STEADY_MS : 0);
-}
-
-/** @returns how many tokens may be missing from the bucket after this post */
-export function depthOf(entry: Entry, kind: Kind, nowMs: number): number {
-	const { count = 0, statusMs } = entry;
-	if (isPromised(entry, kind)) return count <= FEW ? DEPTH_MAX : 50;
-	// The owner takes the problem for over, or may have missed a whole alarm. Neither can repeat as chatter does.
-	if (kind === "begin" ? entry.state === UNSENT && !entry.isCopy : entry.isHearsay && isRare(entry)) return 40;
-	const isFirm = count <= FEW || kind === "reminder" || nowMs >= statusMs + STEADY_MS;
-	return 8 + (isFirm ? 16 : 0) + (isRare(entry) || nowMs >= statusMs + LASTING_MS ? 12 : 0);
 }
 
 export class Pace {
@@ -92,10 +82,22 @@ export class Pace {
 		this.isIdle = this.counts.length + this.yesterday === 0 && nowMs >= this.bucket.paidMs;
 	}
 
+	/** @returns how many tokens may be missing from the bucket after this post */
+	depthOf(entry: Entry, kind: Kind, nowMs: number): number {
+		const { count = 0, statusMs } = entry;
+		if (isPromised(entry, kind)) return count <= FEW ? DEPTH_MAX : 50;
+		// The owner takes the problem for over, or may have missed a whole alarm. Neither can repeat as chatter does.
+		if (kind === "begin" ? entry.state === UNSENT && !entry.isCopy : entry.isHearsay && isRare(entry)) return 40;
+		const isFirm = count <= FEW || kind === "reminder" || nowMs >= statusMs + STEADY_MS;
+		// On a busy day, an alarm that returns may be about to chatter, and its quick ends would use up the last words.
+		if (!isFirm) return isRare(entry) && this.today <= MANY ? 20 : 8;
+		return isRare(entry) || nowMs >= statusMs + LASTING_MS ? 36 : 24;
+	}
+
 	/** @returns the earliest time at which the limit allows this post */
 	freeMs(entry: Entry, kind: Kind, tokens: number, nowMs: number): number {
 		if (this.isAllowed(entry, kind, tokens)) return 0;
-		return Math.max(stageMs(entry, nowMs), this.bucket.freeMs(depthOf(entry, kind, nowMs) + 1 - tokens));
+		return Math.max(stageMs(entry, nowMs), this.bucket.freeMs(this.depthOf(entry, kind, nowMs) + 1 - tokens));
 	}
 
 	/** Pays for a delivered post, also for that of another board, and also if the limit would not have allowed it. */

@@ -104,8 +104,8 @@ class Contact extends Follower {
  * the alarm is plain: it belongs to this board, is not written to flash, and ends with a restart.
  *
  * A plain alarm may be missed if it lasts less than a second. Up to 16 alarms can have the option `site`, and further
- * ones are plain. The 16 are kept in the store, or only in RAM while there is no majority or no room. If they flap, 16
- * end at once and then one every ten minutes, which spares the flash.
+ * ones are plain. The 16 are kept in the store, or only in RAM while there is no majority or no room. To spare the
+ * flash, an alarm that keeps returning may end late: by a minute at first, and by ten minutes or more once it chatters.
  * @param name a name of more than 32 bytes is shortened. A board lists 16 alarms, and counts further ones in one entry
  * @param text says what is wrong, in up to 120 bytes. `undefined` says that the cause is gone. For an alarm of the site,
  * `null` says that this board cannot judge: it no longer raises the alarm, and does not end it

@@ -36,6 +36,12 @@ const ENDS_AT_ONCE = 16;
 const END_PAUSE_MS = 600_000;
 const OWN_ENDS_AT_ONCE = 12;
 const OWN_END_PAUSE_MS = 7_200_000;
+/**
+ * After so many of its own ends, an alarm must stay cleared for QUIET_MS, so that quick chatter stays one occurrence.
+ * With the alerts' wait for an end, that is still less than two minutes.
+ */
+const QUICK_ENDS_AT_ONCE = 3;
+const QUIET_MS = 75_000;
 
 class SiteAlarm {
 	readonly name: string;
@@ -240,7 +246,8 @@ export class SiteAlarms {
 	private end(alarm: SiteAlarm, nowMs: number): void {
 		alarm.isUnstored = false;
 		if (alarm.revision === 0) return;
-		const ownMs = this.ownEndsOf(alarm.name, nowMs)?.freeMs(OWN_ENDS_AT_ONCE) ?? Infinity;
+		const burst = nowMs < alarm.clearedMs + QUIET_MS ? QUICK_ENDS_AT_ONCE : OWN_ENDS_AT_ONCE;
+		const ownMs = this.ownEndsOf(alarm.name, nowMs)?.freeMs(burst) ?? Infinity;
 		if (nowMs >= Math.min(ownMs, this.ends.freeMs(ENDS_AT_ONCE))) this.write(alarm, null);
 	}
 

@@ -75,6 +75,14 @@ describe("the pace of posts", () => {
 			assert.ok(most > 150 && most < 250, `${most}`);
 		});
 
+	it("posts the end of three alarms within six minutes after their chatter, beside new problems", () => {
+		const doors = returning("ALARM", 3, 2, 1);
+		const boards = returning("NO_ANSWER", 7, DAY, DAY);
+		const posts = postsOf(46, (minute) => [...(minute < 40 ? doors(minute) : []), ...(minute > 30 ? boards(0) : [])]);
+		const lastKinds = doors(0).map((door) => posts.filter(({ name }) => name === door.name).at(-1)?.kind);
+		assert.deepEqual(lastKinds, ["end", "end", "end"]);
+	});
+
 	it("keeps one copy of a short alarm that has waited among fifty others", () => {
 		const ledger = new Ledger();
 		const others = returning("ALARM", 50, 1, 1)(0);

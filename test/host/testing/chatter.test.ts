@@ -65,6 +65,23 @@ describe("each of ten floods is told within six minutes", () => {
 		await floodBeside(site, slam(site, 3, [1]));
 	});
 
+	it("beside ten alarms of the site that return every 70 s, which get few posts and writes", async () => {
+		const site = await start({ ...AT_LEVEL_7, boards: 1 }, { ofSite: true });
+		const doors = slam(site, 10, [1]);
+		let nextMs = 0;
+		const chatter = async () => {
+			const endMs = site.boards.nowMs + MINUTE_MS - 5000;
+			if (nextMs > endMs) return;
+			await site.boards.advance(Math.max(0, nextMs - site.boards.nowMs));
+			nextMs = site.boards.nowMs + 70_000;
+			await doors();
+		};
+		await floodBeside(site, chatter, [1]);
+		const begins = site.messages().filter((message) => message.startsWith("door"));
+		// Each has its first begin and three after ends of its own, and they share 20 further ends.
+		if (!HOURS) assert.ok(begins.length <= 10 * 4 + 20, `${begins.length} begins`);
+	});
+
 	it("by the last living board, beside three chattering alarms", async () => {
 		const site = await start({ ...AT_LEVEL_7, boards: 5 });
 		for (const board of site.boards.all) if (board.id !== 2) board.cutPower();
