@@ -5,6 +5,7 @@
  */
 
 import { crc32c } from "../../core/bytes";
+import { isVoting } from "../../core/configuration";
 import { identify } from "../../core/journal/identify";
 import type { Journal } from "../../core/journal/journal";
 import {
@@ -201,7 +202,8 @@ export class RotStrikes {
 				continue;
 			const { id, incarnation } = replica.member.journal;
 			const slot = configuration.slotOfIncarnation(id, incarnation);
-			if (slot < 0 || !configuration.isVoter(slot)) continue;
+			// A voter of only the outgoing half of a joint configuration is about to leave, and takes its copies with it.
+			if (slot < 0 || !isVoting(configuration.roles[slot])) continue;
 			const entries = readableEntries(recordsOf(replica.member.journal, other.flash));
 			others.push({ snapshot: snapshotIndexOf(other, replica.member.journal), entries });
 		}
