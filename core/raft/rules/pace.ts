@@ -203,11 +203,12 @@ export function holdsSnapshot(node: RaftState): boolean {
 	return false;
 }
 
-/** @returns true while the node sends its snapshot to a member that answers */
+/** @returns true while the node sends its snapshot to a member that answers, or that has had no chunk to answer yet */
 export function sendsSnapshot(node: RaftState): boolean {
 	if (node.role !== LEADER) return false;
 	for (let slot = 0; slot < node.slots.count; slot++)
-		if (node.peerKind[slot] !== NO_PEER && node.progress.state[slot] === SNAPSHOT && answers(node, slot)) return true;
+		if (node.peerKind[slot] !== NO_PEER && node.progress.state[slot] === SNAPSHOT)
+			if (answers(node, slot) || awaitsHash(node, slot)) return true;
 	return false;
 }
 

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { Command, DELETE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../../core/command";
+import { Configuration, ROLE_LEARNER } from "../../../core/configuration";
 import { SNAPSHOT_DAMAGED } from "../../../core/journal/status";
 import { type Limits, PROFILE_S } from "../../../core/limits";
 import { SNAPSHOTS } from "../../../core/lsm/runs";
@@ -11,7 +12,7 @@ import { treeEngineOf } from "../../../core/store/lsm/engine";
 import { cutsErase, TORN_FAULTS } from "../../../sim/flash/simulated-flash";
 import { CALM } from "../../../sim/options/links";
 import { Random } from "../../../sim/random";
-import { type SimulatedNode, World } from "../../../sim/world/world";
+import { PORT, type SimulatedNode, World } from "../../../sim/world/world";
 import { Machine } from "../store/machine";
 
 const SECTOR_BYTES = 1024;
@@ -342,6 +343,26 @@ describe("core/replica/lsm", () => {
 			assert.equal(memberOf(node).journal.snapshots.newestSlot, 1 - newestSlot);
 			cluster.check();
 		}
+	});
+
+	// Seed 616161979 with --engines.
+	it("replaces a rotten snapshot whose hash a new member waits for, while its log still has the first entry", () => {
+		const cluster = new Cluster(1, [1]);
+		const { world } = cluster;
+		const [leader] = world.nodes;
+		cluster.writes(150);
+		const { journal, raft, snapshots } = memberOf(leader);
+		cluster.until(() => snapshots.taken > 0 && !snapshots.writing && !snapshots.opening, "no snapshot");
+		assert.equal(raft.log.baseIndex, 0);
+		leader.flash.bytes[journal.snapshots.offsetOf(journal.snapshots.newestSlot) + 100] ^= 1;
+		const node = world.join();
+		world.boot(node);
+		const next = new Configuration(LIMITS.members);
+		next.copyFrom(raft.configuration);
+		next.add(node.id, 1, ROLE_LEARNER, node.address, PORT);
+		assert.ok(leader.replica!.changeConfiguration(next, raft.configuration.index) >= 0);
+		world.wake(leader, 0);
+		assert.ok(world.runUntil(() => memberOf(node).raft.appliedIndex >= 150, world.nowMs + 30_000));
 	});
 
 	it("finds a rotten table while it is idle, stops, and does not start with it", () => {
