@@ -31,7 +31,9 @@ export type { AlertOptions };
  *   board posts only its own problems, so nobody posts a dead board.
  * - An end is posted when the problem has been gone for 30 s, and there is a majority. The alarms of a silent board do not
  *   end. An alarm that came and went before it was posted gets only its end, with its text, or a late begin if the end
- *   cannot be posted yet. On a busy day, an alarm of the site that keeps returning within two minutes may stay one occurrence.
+ *   cannot be posted yet. Only a board that has seen the alarm since its boot has that text. Such boards go first, but one
+ *   without the text may succeed first after failed posts.
+ * - On a busy day, an alarm of the site that keeps returning within two minutes may stay one occurrence.
  * - An alarm of the site gets one message, with `board: 0`. A plain alarm gets one for each board, and its end says if it
  *   still stands on another board. The first promise covers only the first of those messages. A plain alarm that chatters
  *   on one board and later on another counts as two of the ten.

@@ -9,7 +9,7 @@ import { countUnproven, FITNESS_PROMISES, takeoverMsOf } from "./fitness";
 import { FALLING_MS } from "./garage";
 import type { SitePromise } from "./judge";
 import { OWNERS_PROMISES, PATIENCE_MS } from "./owner";
-import { isListed, mayBeSetAside, mayBeWarning, truthOf } from "./truth";
+import { endLagMsOf, isListed, mayBeSetAside, mayBeWarning, truthOf } from "./truth";
 import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, UNWIRED, type World } from "./world";
 
 const [SECOND, MINUTE] = [1000, 60_000];
@@ -111,7 +111,7 @@ const WORK_GETS_DONE: SitePromise = {
 
 const TRUE_WORDS: SitePromise = {
 	sentence:
-		'While a majority works, the page is true within 45 s. From level 5 on, "All is well" and a closed contact never outlast a problem by more than 45 s, except that a majority that returns needs 30 s to miss a dead board. Below level 7, each new leader does. A board that knows of its replacement is not heard.',
+		'While a majority works, the page is true within 45 s, or a minute later about the end of an alarm of the site that has returned quickly on a busy day. From level 5 on, "All is well" and a closed contact never outlast a problem by more than 45 s, except that a majority that returns needs 30 s to miss a dead board. Below level 7, each new leader does. A board that knows of its replacement is not heard.',
 	check(world, boards, judge) {
 		const { browser, health, nowMs, phone, plan } = world;
 		if (phone.words.has(UNWIRED) || browser.problems?.includes(UNWIRED)) judge.fail("a replaced board is heard");
@@ -126,8 +126,10 @@ const TRUE_WORDS: SitePromise = {
 			const isFault = stands && !mayBeWarning(world, subject);
 			if (isFault && plan.level >= PROBLEMS_LEVEL && judge.lasted(subject) > 45 * SECOND && content && !mayBeMissed)
 				judge.fail(`board ${content} shows that all is well, despite ${subject}`);
-			if (health.hasMajority && browser.problems?.includes(subject) === !stands && isListed(world, subject, stands))
-				judge.allow(isDeath && countsAgain ? Infinity : 45 * SECOND, `the page is wrong about ${subject}`);
+			if (!health.hasMajority || browser.problems?.includes(subject) !== !stands || !isListed(world, subject, stands))
+				continue;
+			const lagMs = stands ? 0 : endLagMsOf(world, subject);
+			judge.allow(isDeath && countsAgain ? Infinity : 45 * SECOND + lagMs, `the page is wrong about ${subject}`);
 		}
 	},
 };

@@ -31,6 +31,8 @@ interface Site {
 /** An alarm begins, however short the gap before. */
 interface Begin {
 	readonly atMs: number;
+	/** For how long no program had raised it before. */
+	readonly gapMs: number;
 	/** Those that have raised it; 0 for the site. */
 	readonly boards: Set<number>;
 }
@@ -87,6 +89,7 @@ export class Sensor {
 	#begin: Begin | undefined;
 	/** Its last post, until the sender has noted that. */
 	#post: Message | undefined;
+	#raisedMs = -Infinity;
 	#clearedMs = 0;
 	/** The last times at which a working majority was not raising it, and not clearing it. */
 	#unraisedMs = 0;
@@ -115,7 +118,9 @@ export class Sensor {
 			if (health.works(id)) this.#clearedMs = nowMs;
 			return;
 		}
-		if (!this.#begin) this.begins.push((this.#begin = { atMs: nowMs, boards: new Set() }));
+		if (!this.#begin)
+			this.begins.push((this.#begin = { atMs: nowMs, gapMs: nowMs - this.#raisedMs, boards: new Set() }));
+		this.#raisedMs = nowMs;
 		if (!this.current) this.occurrences.push((this.current = new Occurrence(this.#begin, this.chatters)));
 		this.#begin.boards.add(this.isSiteWide ? 0 : id);
 		this.raisers.set(id, { firstMs: this.raisers.get(id)?.firstMs ?? nowMs, lastMs: nowMs });

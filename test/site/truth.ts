@@ -54,6 +54,20 @@ export function isCrowded({ plan, sensors }: World): boolean {
 	return sensors.filter(({ isBad }) => isBad).length > (plan.alarms?.hasLongNames ? 6 : 15);
 }
 
+/** A site ends so many of its alarms at once, however they return. */
+const ENDS_AT_ONCE = 16;
+
+function endsOf({ sensors }: World): number {
+	return sensors.reduce((sum, { begins, isBad, isSiteWide }) => sum + (isSiteWide ? begins.length - +isBad : 0), 0);
+}
+
+/** @returns the minute by which the manual lets an alarm of the site end late if it has returned quickly, or 0 */
+export function endLagMsOf(world: World, subject: string): number {
+	const sensor = world.sensors.find((one) => one.isSiteWide && one.subject === subject);
+	// The end before it may have been that minute late too.
+	return (sensor?.begins.at(-1)?.gapMs ?? Infinity) < 3 * 60_000 && endsOf(world) > ENDS_AT_ONCE ? 60_000 : 0;
+}
+
 /**
  * False if the manual lets the list of problems lag behind the truth. To spare the flash, a chattering alarm of the site may
  * end late. With the last release, each alarm may once all of them have ended 16 times.
@@ -62,9 +76,8 @@ export function isListed(world: World, subject: string, stands: boolean): boolea
 	if (stands) return !isCrowded(world);
 	const ofSite = world.sensors.filter(({ isSiteWide }) => isSiteWide);
 	const sensor = ofSite.find((one) => one.subject === subject);
-	const ends = ofSite.reduce((sum, { begins, isBad }) => sum + begins.length - +isBad, 0);
 	const areAllOld = world.health.working.every((board) => world.isOld(board));
-	return !sensor || ends <= 16 || !(sensor.chatters || areAllOld || ofSite.length > 16);
+	return !sensor || endsOf(world) <= ENDS_AT_ONCE || !(sensor.chatters || areAllOld || ofSite.length > 16);
 }
 
 /** A crash or an outage may come between a dose and the end of its item, which fails that try. */

@@ -105,7 +105,7 @@ class Contact extends Follower {
  *
  * A plain alarm may be missed if it lasts less than a second. Up to 16 alarms can have the option `site`, and further
  * ones are plain. The 16 are kept in the store, or only in RAM while there is no majority or no room. To spare the
- * flash, an alarm that keeps returning may end late: by a minute at first, and by ten minutes or more once it chatters.
+ * flash, an alarm may end a minute late if it has returned quickly, and ten minutes or more once it chatters.
  * @param name a name of more than 32 bytes is shortened. A board lists 16 alarms, and counts further ones in one entry
  * @param text says what is wrong, in up to 120 bytes. `undefined` says that the cause is gone. For an alarm of the site,
  * `null` says that this board cannot judge: it no longer raises the alarm, and does not end it

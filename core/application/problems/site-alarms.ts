@@ -37,11 +37,17 @@ const END_PAUSE_MS = 600_000;
 const OWN_ENDS_AT_ONCE = 12;
 const OWN_END_PAUSE_MS = 7_200_000;
 /**
- * After so many of its own ends, an alarm must stay cleared for QUIET_MS, so that quick chatter stays one occurrence.
- * With the alerts' wait for an end, that is still less than two minutes.
+ * An alarm that has returned within this time must stay cleared for as long to use its own limit, so that quick chatter
+ * stays one occurrence. With the alerts' wait for an end, that is still less than two minutes.
  */
-const QUICK_ENDS_AT_ONCE = 3;
 const QUIET_MS = 75_000;
+
+/** The limit of one name, and when that alarm has last ended. */
+interface OwnEnds {
+	readonly name: string;
+	readonly ends: TokenBucket;
+	lastMs: number;
+}
 
 class SiteAlarm {
 	readonly name: string;
@@ -110,7 +116,7 @@ export class SiteAlarms {
 	private standing: readonly string[] = [];
 	private readonly ends = new TokenBucket(END_PAUSE_MS);
 	/** The limits of the names that have ended lately. */
-	private ownEnds: { name: string; ends: TokenBucket }[] = [];
+	private ownEnds: OwnEnds[] = [];
 	private writer: Writer | undefined = undefined;
 	/** The store's revision when the board last read the alarms' keys. */
 	private revision = NO_STATE;
@@ -246,19 +252,20 @@ export class SiteAlarms {
 	private end(alarm: SiteAlarm, nowMs: number): void {
 		alarm.isUnstored = false;
 		if (alarm.revision === 0) return;
-		const burst = nowMs < alarm.clearedMs + QUIET_MS ? QUICK_ENDS_AT_ONCE : OWN_ENDS_AT_ONCE;
-		const ownMs = this.ownEndsOf(alarm.name, nowMs)?.freeMs(burst) ?? Infinity;
+		const own = this.ownEndsOf(alarm.name, nowMs);
+		const waits = !own || (alarm.raisedMs < own.lastMs + QUIET_MS && nowMs < alarm.clearedMs + QUIET_MS);
+		const ownMs = waits ? Infinity : own.ends.freeMs(OWN_ENDS_AT_ONCE);
 		if (nowMs >= Math.min(ownMs, this.ends.freeMs(ENDS_AT_ONCE))) this.write(alarm, null);
 	}
 
 	/** @returns undefined if too many names have ended lately */
-	private ownEndsOf(name: string, nowMs: number): TokenBucket | undefined {
+	private ownEndsOf(name: string, nowMs: number): OwnEnds | undefined {
 		this.ownEnds = this.ownEnds.filter(({ ends }) => nowMs < ends.paidMs);
 		const known = this.ownEnds.find((one) => one.name === name);
-		if (known || this.ownEnds.length === ALARMS_MAX) return known?.ends;
-		const ends = new TokenBucket(OWN_END_PAUSE_MS);
-		this.ownEnds.push({ name, ends });
-		return ends;
+		if (known || this.ownEnds.length === ALARMS_MAX) return known;
+		const own = { name, ends: new TokenBucket(OWN_END_PAUSE_MS), lastMs: -Infinity };
+		this.ownEnds.push(own);
+		return own;
 	}
 
 	private write({ name, revision }: SiteAlarm, value: Uint8Array | null): void {
@@ -286,8 +293,11 @@ export class SiteAlarms {
 		for (const alarm of this.alarms) {
 			if (alarm.revision === 0 || stored.includes(alarm)) continue;
 			this.ends.spend(runtime.nowMs, 1, ENDS_AT_ONCE);
-			this.ownEndsOf(alarm.name, runtime.nowMs)?.spend(runtime.nowMs, 1, OWN_ENDS_AT_ONCE);
 			alarm.revision = 0;
+			const own = this.ownEndsOf(alarm.name, runtime.nowMs);
+			if (!own) continue;
+			own.ends.spend(runtime.nowMs, 1, OWN_ENDS_AT_ONCE);
+			own.lastMs = runtime.nowMs;
 		}
 	}
 

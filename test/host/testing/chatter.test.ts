@@ -32,14 +32,14 @@ async function floodBeside(site: Site, trouble: (minute: number) => unknown, rai
 	assert.ok(messages().length < 250, `${messages().length} posts`);
 }
 
-/** Opens each door on these boards for five seconds. */
-function slam({ alarm, boards }: Site, doors: number, ids: readonly number[]) {
+/** Opens each door on these boards for a moment. */
+function slam({ alarm, boards }: Site, doors: number, ids: readonly number[], openMs = 5000) {
 	const set = (text?: string) => {
 		for (let door = 1; door <= doors; door++) for (const id of ids) alarm(id, `door ${door}`, text);
 	};
 	return async () => {
 		set("open");
-		await boards.advance(5000);
+		await boards.advance(openMs);
 		set();
 	};
 }
@@ -67,10 +67,11 @@ describe("each of ten floods is told within six minutes", () => {
 
 	it("beside ten alarms of the site that return every 70 s, which get few posts and writes", async () => {
 		const site = await start({ ...AT_LEVEL_7, boards: 1 }, { ofSite: true });
-		const doors = slam(site, 10, [1]);
+		// A board stores one alarm a second.
+		const doors = slam(site, 10, [1], 12_000);
 		let nextMs = 0;
 		const chatter = async () => {
-			const endMs = site.boards.nowMs + MINUTE_MS - 5000;
+			const endMs = site.boards.nowMs + MINUTE_MS - 12_000;
 			if (nextMs > endMs) return;
 			await site.boards.advance(Math.max(0, nextMs - site.boards.nowMs));
 			nextMs = site.boards.nowMs + 70_000;
@@ -78,8 +79,31 @@ describe("each of ten floods is told within six minutes", () => {
 		};
 		await floodBeside(site, chatter, [1]);
 		const begins = site.messages().filter((message) => message.startsWith("door"));
-		// Each has its first begin and three after ends of its own, and they share 20 further ends.
-		if (!HOURS) assert.ok(begins.length <= 10 * 4 + 20, `${begins.length} begins`);
+		// Each has its first begin and one after an end of its own, and they share 20 further ends.
+		if (!HOURS) assert.ok(begins.length <= 10 * 2 + 20, `${begins.length} begins`);
+	});
+
+	it("beside chattering alarms of the site, which do not delay the pit's ends in the list", async () => {
+		const site = await start({ ...AT_LEVEL_7, boards: 1 }, { ofSite: true });
+		const doors = slam(site, 3, [1]);
+		const isListed = () =>
+			site.site.lists
+				.get(site.boards.all[0])
+				?.at(-1)
+				?.some(({ name }) => name === "pit");
+		let dryMinutes = 0;
+		await floodBeside(
+			site,
+			async (minute) => {
+				await doors();
+				await site.boards.advance(20_000);
+				if (HOURS || minute < 15 || (minute - 15) % 3 === 0) return;
+				assert.equal(isListed(), false, `minute ${minute}`);
+				dryMinutes++;
+			},
+			[1],
+		);
+		assert.ok(HOURS || dryMinutes === 20);
 	});
 
 	it("by the last living board, beside three chattering alarms", async () => {
