@@ -164,6 +164,7 @@ export class Sensor {
 
 	/**
 	 * An end tells the owner of an occurrence only if no member raises it any more, and only with the alarm's text.
+	 * After lost posts, a board that does not know the occurrence may succeed first, and then its name must do.
 	 * @returns true for the first post about an occurrence that is no chatter
 	 */
 	hear(post: Message, { health, nowMs, plan, remindMs }: Site, isAnswered: boolean): boolean {
@@ -171,8 +172,10 @@ export class Sensor {
 		const { current } = this;
 		const isOver = !health.members.some(({ id }) => this.raisers.has(id));
 		const mayBeCut = isOfOld || plan.alarms?.hasLongNames || (plan.alarms?.rooms ?? 0) > ROOMS_WITH_TEXTS;
-		const told = (mayBeCut || message.includes(ALARM_TEXT) ? this.occurrences : []).filter(
-			(one) => one.heardMs === Infinity && (state === "begun" || one !== current || isOver),
+		const isEnough = ({ knowers, needsRetry }: Occurrence) =>
+			mayBeCut || message.includes(ALARM_TEXT) || (needsRetry && !knowers.has(post.sender));
+		const told = this.occurrences.filter(
+			(one) => one.heardMs === Infinity && isEnough(one) && (state === "begun" || one !== current || isOver),
 		);
 		for (const one of told) one.heardMs = nowMs;
 		if (state === "begun" && isAnswered && !isOfOld && this.#isKept(plan)) this.#post = post;
