@@ -101,6 +101,8 @@ class Sender implements Activity, Reminders {
 	private lacksKey = false;
 	/** How long this board delays a post, so that boards with lower ids can send it first. */
 	private waitMs = 0;
+	/** When this board last delivered a post about a problem that it has seen itself. */
+	private postedMs = 0;
 	private lookMs = 0;
 	/** The callback for the result of the HTTP post that is under way. */
 	private onOutcome: ((outcome: number, nowMs: number) => void) | undefined = undefined;
@@ -211,7 +213,7 @@ class Sender implements Activity, Reminders {
 		const view = runtime.view(this.trialKey.key);
 		const hasCopy = view.revision !== NO_STATE;
 		this.followLevel();
-		if (this.poll(nowMs) || (hasCopy && shards.read(view, runtime.host, nowMs)) || this.gossip?.read(nowMs)) {
+		if (this.poll(nowMs) || (hasCopy && shards.read(view, writer, runtime.host, nowMs)) || this.gossip?.read(nowMs)) {
 			savedState.save(nowMs);
 			this.seen = null;
 			return true;
@@ -258,8 +260,7 @@ class Sender implements Activity, Reminders {
 		const { aliveUrl, problemsUrl, saved, writer } = this;
 		const { host } = this.runtime;
 		if (saved.look(nowMs)) {
-			problemsUrl.read(saved);
-			aliveUrl.read(saved);
+			for (const url of [problemsUrl, aliveUrl]) url.read(saved);
 			// Posts that have failed may succeed with the new URLs.
 			this.ledger.retryAll();
 			this.aliveMs = 0;
@@ -346,9 +347,9 @@ class Sender implements Activity, Reminders {
 		if (this.level < PROBLEMS_LEVEL) return readyMs;
 		const isOnlyHere = isOwn && status === "active" && !this.list.isShared(problem);
 		if (isOnlyHere) return readyMs + Math.min(this.waitMs, SHARING_MS);
-		// A board that lacks an alarm's text lets all others go first.
+		// A board that lacks an alarm's text lets all others go first. Each of its own posts has restarted their wait.
 		const roundMs = isHearsay ? memberIdsOf(this.runtime.host).length * TURN_MS : 0;
-		return Math.max(readyMs, this.ledger.othersMs) + roundMs + this.waitMs;
+		return Math.max(readyMs, this.ledger.othersMs, isHearsay ? this.postedMs : 0) + roundMs + this.waitMs;
 	}
 
 	/**
@@ -380,11 +381,10 @@ class Sender implements Activity, Reminders {
 	}
 
 	private postTrial(trial: Trial): void {
-		const board = this.runtime.host.id;
-		this.post(trial.url, this.wording.sign("A trial message", "trial", board), (outcome) => {
+		this.post(trial.url, this.wording.sign("A trial message", "trial", this.runtime.host.id), (outcome) => {
 			// Answer the request for a trial message with this board's id and the HTTP result. If the URL cannot be
 			// decrypted, answer NO_URL, because an emulated board reports success even without a URL.
-			trial.answer = bytesOf(`${board} ${trial.url.isUnreadable ? NO_URL : outcome}`);
+			trial.answer = bytesOf(`${this.runtime.host.id} ${trial.url.isUnreadable ? NO_URL : outcome}`);
 		});
 	}
 
@@ -399,6 +399,7 @@ class Sender implements Activity, Reminders {
 		const post = this.wording.post(kind, problem, ledger.copyOf(entry), ending);
 		this.post(this.problemsUrl, post, (outcome, nowMs) => {
 			ledger.settle(entry, kind, outcome, nowMs);
+			if (isDelivered(outcome) && !entry.isHearsay) this.postedMs = nowMs;
 			if (!entry.failed) this.tell(entry);
 			if (this.ledger.lacksMajority && isSent(entry.state)) entry.isSentAlone = true;
 			// This post announced an alarm that is already over. Mark the alarm as ended, so that the owner is

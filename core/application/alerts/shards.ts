@@ -59,14 +59,15 @@ export class Shards {
 	}
 
 	/**
-	 * Reads one changed shard, and only one, to keep the turn short.
+	 * Reads one changed shard, and only one, to keep the turn short. It reads this board's own write first, even if another
+	 * board has replaced it. Otherwise two boards that disagree could each repeat their write without end.
 	 * @returns false if none has changed
 	 */
-	read(view: View, host: Host, nowMs: number): boolean {
+	read(view: View, writer: Writer, host: Host, nowMs: number): boolean {
 		for (let at = 0; at < SHARDS && view.revision !== this.revision; at++) {
-			const revision = view.find(this.keyOf(at))?.modRevision ?? 0;
-			if (revision === this.shards[at].revision) continue;
-			const value = view.get(this.keyOf(at))?.value ?? new Uint8Array(0);
+			if ((view.find(this.keyOf(at))?.modRevision ?? 0) === this.shards[at].revision) continue;
+			const found = writer.successorOf(this.shards[at].revision) ?? view.get(this.keyOf(at));
+			const { modRevision: revision, value } = found ?? { modRevision: 0, value: new Uint8Array(0) };
 			const lines = new Map<string, State>();
 			// After a restore from a backup or a forced recovery, distrust the stored list of sent posts, because the
 			// old cluster may have sent more after writing it.

@@ -1,4 +1,5 @@
 /** Writes or deletes one key at a time by compare-and-swap, so it never overwrites another board's change. */
+import type { Call } from "../../client/call";
 import type { Client } from "../../client/client";
 import { TRANSACTION } from "../../command";
 import { TARGET_MOD_REVISION } from "../../program";
@@ -11,10 +12,18 @@ import { Draft } from "../transaction";
  */
 const REFUSED_MS = 10_000;
 
+/** A value that has replaced the one of the revision `replaced`. */
+interface Written {
+	readonly replaced: number;
+	readonly modRevision: number;
+	readonly value: Uint8Array;
+}
+
 export class Writer extends BackgroundRequest {
 	private key!: Uint8Array;
 	private revision = 0;
 	private value: Uint8Array | null = null;
+	declare private written?: Written;
 
 	protected get subject(): string {
 		return "the record of the alerts";
@@ -35,6 +44,11 @@ export class Writer extends BackgroundRequest {
 		this.attempt(this.runtime.nowMs);
 	}
 
+	/** @returns what the last successful write has put in place of the value of this modification revision, if anything */
+	successorOf(revision: number): Written | undefined {
+		return this.written?.replaced === revision ? this.written : undefined;
+	}
+
 	begin(client: Client, call: number): number {
 		const { key, revision, value } = this;
 		if (value) return client.compareAndPut(call, revision, key, 0, key.length, value, 0, value.length);
@@ -43,7 +57,10 @@ export class Writer extends BackgroundRequest {
 		return client.write(call, TRANSACTION, 0, program, 0, program.length, program, 0, 0);
 	}
 
-	override end(reason: number): void {
+	override end(reason: number, call: Call | null): void {
+		const { revision, value } = this;
+		if (reason === DONE && call && value && revision > 0)
+			this.written = { replaced: revision, modRevision: call.revision, value };
 		super.end(reason === CONFLICT ? DONE : reason, null);
 	}
 

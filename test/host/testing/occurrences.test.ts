@@ -1,6 +1,7 @@
 /** The owner hears of each occurrence of an alarm, whatever else has been posted or has failed. */
 import assert from "node:assert/strict";
 import { NO_CONNECTION, NO_STATUS } from "../../../core/application/alerts/post";
+import { POSTED } from "../../../core/application/alerts/records";
 import { AT_LEVEL_6, AT_LEVEL_7, MINUTE_MS, start } from "./alert-site";
 import type { Kit } from "./problem-site";
 
@@ -209,6 +210,43 @@ describe("an occurrence of an alarm", () => {
 			}
 			assert.ok(messages().length <= 6, `${messages()}`);
 		});
+
+	// Seed 938106749 of the sites.
+	it("has its text in its end, although the first board lacks that and keeps posting about others", async () => {
+		const { alarm, boards, messages } = await start(AT_LEVEL_7);
+		for (const text of ["full", undefined]) {
+			alarm(3, "pit", text);
+			if (text) boards.all[0].cutPower();
+			await boards.advance(2000);
+		}
+		boards.all[1].cutPower();
+		for (const board of boards.all.slice(0, 2)) board.powerOn();
+		for (const door of [1, 2, 3, 4]) {
+			await boards.advance(40_000);
+			alarm(1, `door ${door}`, "open");
+		}
+		await boards.advance(3 * MINUTE_MS);
+		assert.deepEqual(
+			messages().filter((message) => message.includes("pit")),
+			["Over: pit: full (board 3)"],
+		);
+	});
+
+	// Seed 938106276 of the sites, where two boards did that to each other once a second.
+	it("is not recorded again and again if each record is taken back before the sender has read it", async () => {
+		let records = 0;
+		const more = ({ cluster }: Kit) =>
+			cluster.watch(POSTED, (key, text) => {
+				if (text === "=1 ALARM pit" && ++records) void cluster.put(key, "+1 ALARM pit");
+			});
+		const site = await start({ ...AT_LEVEL_7, boards: 1 }, { ...WITH_REMINDERS, more });
+		site.alarm(1, "pit", "full");
+		await site.boards.advance(8000);
+		const [board] = site.boards.all;
+		await site.ask(board, "POST /seen", { seen: (await site.page(board)).uptimeMs });
+		await site.boards.advance(MINUTE_MS);
+		assert.equal(records, 1);
+	});
 
 	it("has its text in its end if it came and went without the internet", async () => {
 		const { alarm, boards, posted } = await start({ ...AT_LEVEL_7, boards: 1 });
