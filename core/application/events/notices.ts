@@ -47,7 +47,7 @@ export class Notice implements Cause {
 	readonly name: string;
 	readonly text: string;
 	readonly isShared: boolean;
-	readonly beganMs: number;
+	beganMs: number;
 	/** When the problem disappeared from the list of problems; Infinity while it is active. */
 	goneMs = Infinity;
 	/** True once the start of the problem is in the stored list of events. */
@@ -142,6 +142,8 @@ export class Notices {
 			this.endSerial = Math.max(this.endSerial, serial);
 			const notice = serial > known && nowMs < steadyMs + END_MS ? this.find(line) : undefined;
 			if (notice?.goneMs !== Infinity) continue;
+			// The begin that this board knows is in the list already, and has ended.
+			if (notice.isListed) notice.beganMs = nowMs;
 			notice.isListed = false;
 			notice.heldMs = nowMs + END_MS;
 		}

@@ -19,6 +19,19 @@ describe("a board's notices for the list of events", () => {
 		assert.deepEqual(namesWith([1, 2, 3]), ["", "pit"]);
 	});
 
+	// Seed 442026180 of the sites.
+	it("begin an alarm of the site again after its recorded end, if it still stands when this board is back", () => {
+		const line = standing("ALARM", THE_SITE, "pit");
+		const notices = new Notices(2);
+		notices.readEnds([line], 0, 1000);
+		notices.readLines([line], [1, 2, 3], 1000);
+		notices.readEnds([{ ...line, end: stampOf(2, 0) }], 600_000, 601_000);
+		assert.deepEqual(
+			notices.all.map((notice) => [notice.isListed, notice.eventMs(600_000)]),
+			[[false, 601_000]],
+		);
+	});
+
 	it("leave it to that member also if its line was evicted, so that they cannot end the member's own alarm", () => {
 		const line = standing("ALARM", 1, "cold");
 		const notices = new Notices(2);
