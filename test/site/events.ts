@@ -171,7 +171,10 @@ class History {
 		if (last.kind === kind || (kind === "begun" && !hasBegun)) return false;
 		// The world has a model only of these problems.
 		if (!/^(room|smoke|NO_ANSWER)/.test(subject)) return true;
-		if (kind === "begun") return this.#held(`${subject} may stand`, last.fromMs - NOTICE_MS, toMs);
+		// A board of 0.7.0 that has missed the end of an alarm of the site gives its next begin the time of the earlier one.
+		const isBackdated = board === 0 && this.#held("an old board is away", toMs, Infinity) && toMs < last.fromMs;
+		if (kind === "begun")
+			return this.#held(`${subject} may stand`, last.fromMs - NOTICE_MS, isBackdated ? Infinity : toMs);
 		const reasons = [`${subject} may end`, ...(code === "ALARM" ? [`${board} may forget`] : [])];
 		return reasons.some((fact) => this.#held(fact, last.fromMs - NOTICE_MS, toMs + NOTICE_MS));
 	}
@@ -185,6 +188,7 @@ function* factsOf({ browser, health, plan, replaced, sensors }: World, { all, ne
 	for (const board of all) {
 		const { id } = board;
 		if (!health.reachable.includes(board)) yield `NO_ANSWER ${id} may stand`;
+		if (!health.reachable.includes(board) && plan.old?.ids.includes(id)) yield "an old board is away";
 		if (board.isOn) yield `${id} has power`;
 		if (board.isOn || !network.members.includes(board)) yield `NO_ANSWER ${id} may end`;
 		if (!health.works(id) || plan.alarms?.areOfHolder || sensors.length > 16) yield `${id} may forget`;

@@ -13,6 +13,8 @@ export async function newRouter(stage: Stage, { seed, spareChannel }: Plan): Pro
 	const dice = new Dice(seed, "the router's day");
 	const ssid = dice.pick(NEW.ssid, NEW.ssid, boards.network.name);
 	const byCable = spareChannel !== undefined && dice.chance(500);
+	// A crash may have restarted a board just now, and the owner waits until it takes the order.
+	await stage.pass(JOIN_MS, () => boards.all.every(({ member }) => member));
 	if (!byCable) for (const board of boards.all) assert.equal(give(board, [ssid, NEW.password]), DONE);
 	stage.record(`the router is replaced by "${ssid}", which the boards learn ${byCable ? "by one cable" : "before"}`);
 	replaceRouter(boards, dice.between(1, 13), ssid);

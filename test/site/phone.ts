@@ -88,11 +88,12 @@ export class Phone {
 		const boards = this.words.get(post.subject) ?? new Set();
 		this.words.set(post.subject, boards);
 		this.messages.push(post);
-		if (post.state === "begun") this.forgotten.delete(post.subject);
 		// Below level 6, the owner must keep an account for each board.
 		if (this.#plan.causes.includes("alarm that moves")) boards.clear();
 		boards.delete(post.board);
 		if (post.state === "begun") boards.add(post.board);
 		else if (post.message.includes("still stands") && this.#plan.causes.includes("alarm that moves")) boards.add(0);
+		// A new begin makes the members know of that board's alarm, but not of another board's.
+		if (post.state === "begun" && boards.size === 1) this.forgotten.delete(post.subject);
 	}
 }
