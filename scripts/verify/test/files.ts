@@ -77,10 +77,20 @@ export function wholeInQuick(): string[] {
  * tests cover most of the same code in every run.
  */
 export const TURNS: readonly (readonly string[])[] = [
-	[...below("boards", "addresses application chaos update"), "host/page/screenshots", "scripts/verify/sim/command"],
-	[...below("boards", "amnesia bounds hardware night owner"), "host/page/page"],
-	[...below("boards", "aged install monitoring restored"), "firmware/board/recovery", "scripts/verify/sim-xs/"],
-	[...below("boards", "adopt counter demo meter page programs rolling"), "host/mqtt/bridge-unattended"],
+	[
+		...below("boards", "addresses application chaos update"),
+		"host/page/screenshots",
+		"scripts/verify/sim/command",
+		"sim/members",
+	],
+	[...below("boards", "amnesia bounds hardware night owner"), "host/page/page", "sim/aged"],
+	[
+		...below("boards", "aged install monitoring restored"),
+		"firmware/board/recovery",
+		"scripts/verify/sim-xs/",
+		"sim/levels",
+	],
+	[...below("boards", "adopt counter demo meter page programs rolling"), "host/mqtt/bridge-unattended", "sim/services"],
 ];
 
 /** @returns the files that wait for another turn */
