@@ -228,7 +228,7 @@ export class Ledger {
 			if (rank <= bestRank) continue;
 			// Once posts keep failing, retries are exempt from the limit, so that one of them can clear the board's alarm.
 			const isExempt = entry.failed && backoff.isFailing;
-			const freeMs = isExempt ? 0 : pace.freeMs(entry, kind, this.tokensOf(entry, kind), nowMs);
+			const freeMs = isExempt ? 0 : pace.freeMs(entry, kind, this.tokensOf(entry, kind));
 			if (nowMs < turns.turnMs(entry, Math.max(readyMs, freeMs))) continue;
 			best = entry;
 			bestRank = rank;

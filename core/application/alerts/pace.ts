@@ -34,11 +34,6 @@ export function isPromised(entry: Entry, kind: Kind): boolean {
 	return isRare(entry) && !entry.isCopy && (kind === "begin" || entry.isMissed === true);
 }
 
-/** @returns when the problem's present state began, became steady or became lasting, whichever is the latest */
-function stageMs({ statusMs }: Entry, nowMs: number): number {
-	return statusMs + (nowMs >= statusMs + LASTING_MS ? LASTING_MS : nowMs >= statusMs + STEADY_MS ? STEADY_MS : 0);
-}
-
 export class Pace {
 	private readonly bucket = new TokenBucket(PAUSE_MS);
 	/** When the present day of counting began. */
@@ -94,10 +89,11 @@ export class Pace {
 		return isRare(entry) || nowMs >= statusMs + LASTING_MS ? 36 : 24;
 	}
 
-	/** @returns the earliest time at which the limit allows this post */
-	freeMs(entry: Entry, kind: Kind, tokens: number, nowMs: number): number {
+	/** @returns the earliest time at which the limit allows this post, which may reach deeper as its state lasts */
+	freeMs(entry: Entry, kind: Kind, tokens: number): number {
 		if (this.isAllowed(entry, kind, tokens)) return 0;
-		return Math.max(stageMs(entry, nowMs), this.bucket.freeMs(this.depthOf(entry, kind, nowMs) + 1 - tokens));
+		const from = (atMs: number) => Math.max(atMs, this.bucket.freeMs(this.depthOf(entry, kind, atMs) + 1 - tokens));
+		return Math.min(from(entry.statusMs), from(entry.statusMs + STEADY_MS), from(entry.statusMs + LASTING_MS));
 	}
 
 	/** Pays for a delivered post, also for that of another board, and also if the limit would not have allowed it. */

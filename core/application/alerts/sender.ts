@@ -102,7 +102,7 @@ class Sender implements Activity, Reminders {
 	/** How long this board delays a post, so that boards with lower ids can send it first. */
 	private waitMs = 0;
 	/** When this board last delivered a post about a problem that it has seen itself. */
-	private postedMs = 0;
+	private ownMs = 0;
 	private lookMs = 0;
 	/** The callback for the result of the HTTP post that is under way. */
 	private onOutcome: ((outcome: number, nowMs: number) => void) | undefined = undefined;
@@ -348,8 +348,9 @@ class Sender implements Activity, Reminders {
 		const isOnlyHere = isOwn && status === "active" && !this.list.isShared(problem);
 		if (isOnlyHere) return readyMs + Math.min(this.waitMs, SHARING_MS);
 		// A board that lacks an alarm's text lets all others go first. Each of its own posts has restarted their wait.
-		const roundMs = isHearsay ? memberIdsOf(this.runtime.host).length * TURN_MS : 0;
-		return Math.max(readyMs, this.ledger.othersMs, isHearsay ? this.postedMs : 0) + roundMs + this.waitMs;
+		// It allows three turns for that, because the end must come within six minutes even if all seven boards lack the text.
+		const fromMs = Math.max(readyMs, this.ledger.othersMs, isHearsay ? Math.min(this.ownMs, readyMs + 3 * TURN_MS) : 0);
+		return fromMs + this.waitMs + (isHearsay ? memberIdsOf(this.runtime.host).length * TURN_MS : 0);
 	}
 
 	/**
@@ -399,7 +400,7 @@ class Sender implements Activity, Reminders {
 		const post = this.wording.post(kind, problem, ledger.copyOf(entry), ending);
 		this.post(this.problemsUrl, post, (outcome, nowMs) => {
 			ledger.settle(entry, kind, outcome, nowMs);
-			if (isDelivered(outcome) && !entry.isHearsay) this.postedMs = nowMs;
+			if (isDelivered(outcome) && !entry.isHearsay) this.ownMs = nowMs;
 			if (!entry.failed) this.tell(entry);
 			if (this.ledger.lacksMajority && isSent(entry.state)) entry.isSentAlone = true;
 			// This post announced an alarm that is already over. Mark the alarm as ended, so that the owner is

@@ -221,7 +221,7 @@ describe("an occurrence of an alarm", () => {
 		}
 		boards.all[1].cutPower();
 		for (const board of boards.all.slice(0, 2)) board.powerOn();
-		for (const door of [1, 2, 3, 4]) {
+		for (const door of [1, 2, 3]) {
 			await boards.advance(40_000);
 			alarm(1, `door ${door}`, "open");
 		}
@@ -230,6 +230,23 @@ describe("an occurrence of an alarm", () => {
 			messages().filter((message) => message.includes("pit")),
 			["Over: pit: full (board 3)"],
 		);
+	});
+
+	// Seed 442027293 of the sites.
+	it("gets its end within six minutes if all of seven boards lack its text, and the first keeps posting", async () => {
+		const { alarm, boards, messages, server } = await start({ ...AT_LEVEL_7, boards: 7 });
+		server.answer = () => 503;
+		for (const text of ["full", undefined]) {
+			alarm(2, "pit", text);
+			await boards.advance(25_000);
+		}
+		for (const board of boards.all) board.powerOn();
+		server.answer = () => 200;
+		for (let minute = 0; minute < 6; minute++) {
+			alarm(1, `door ${minute}`, "open");
+			await boards.advance(MINUTE_MS);
+		}
+		assert.ok(messages().includes("Over: pit (board 2)"), `${messages()}`);
 	});
 
 	// Seed 938106276 of the sites, where two boards did that to each other once a second.
