@@ -54,11 +54,11 @@ export class Health {
 	readonly restarts = new Map<number, { readonly powerCuts: number; readonly lastMs: number }>();
 	/** By id: what the program runs into. */
 	readonly traps = new Map<number, (place: Place, timer: Delays) => void>();
+	/** By id: when the board was last reachable. */
+	readonly reachableMs: number[] = [];
 	readonly #boots = new Map<Board, number>();
 	/** By id: since when the board has worked. */
 	readonly #sinceMs: number[] = [];
-	/** By id: when the board was last reachable. */
-	readonly #reachableMs: number[] = [];
 	/** By id: when the board was last online, unless a fault has taken its internet since. */
 	readonly #onlineMs: number[] = [];
 	/** By id: where the board's log has ended when it last ran. */
@@ -104,7 +104,7 @@ export class Health {
 
 	/** True if the board has been reachable within that time. */
 	wasReachable(id: number, withinMs: number): boolean {
-		return this.#nowMs <= this.#reachableMs[id] + withinMs;
+		return this.#nowMs <= this.reachableMs[id] + withinMs;
 	}
 
 	/** True if the board can reach the server. It is no excuse that it has left the router by itself for a moment. */
@@ -154,7 +154,7 @@ export class Health {
 		for (const { chip, id } of members)
 			if (chip.isOn && chip.busyUntilMs > nowMs + 10 * HANG_MS) this.failedMs.set(id, nowMs);
 		this.#nowMs = nowMs;
-		for (const { id } of reachable) this.#reachableMs[id] = nowMs;
+		for (const { id } of reachable) this.reachableMs[id] = nowMs;
 		for (const { id } of working) if (!this.works(id)) this.#sinceMs[id] = nowMs;
 		[this.members, this.reachable, this.working] = [members, reachable, working];
 		for (const board of members) this.#boots.set(board, board.boots);

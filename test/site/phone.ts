@@ -64,11 +64,12 @@ export class Phone {
 		for (const { atMs, subject } of this.messages) if (atMs >= keptMs) this.forgotten.add(subject);
 	}
 
-	/** A full store records no post, so a board that leaves takes its own with it. */
-	loseSender(id: number): void {
-		if (this.#plan.freeKeys === undefined) return;
-		const senders = new Map(this.messages.map(({ sender, subject }) => [subject, sender]));
-		for (const [subject, sender] of senders) if (sender === id && this.says(subject)) this.forgotten.add(subject);
+	/** A board that leaves takes with it the posts that the store lacks: those from that time on, or all if it is full. */
+	loseSender(id: number, keptMs: number): void {
+		const lastPosts = new Map(this.messages.map((post) => [`${post.board} ${post.subject}`, post]));
+		for (const { atMs, sender, state, subject } of lastPosts.values())
+			if (sender === id && state === "begun" && (atMs >= keptMs || this.#plan.freeKeys !== undefined))
+				this.forgotten.add(subject);
 	}
 
 	/** @returns the outcome for the board */

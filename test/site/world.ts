@@ -193,7 +193,7 @@ export class World {
 
 	/** A board leaves the site for good, with what only its flash knows. */
 	loseBoard(id: number): void {
-		this.phone.loseSender(id);
+		this.phone.loseSender(id, this.health.reachableMs[id] - RECORDING_MS);
 		for (const { posters } of this.sensors) posters.delete(id);
 	}
 
