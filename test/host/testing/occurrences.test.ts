@@ -341,6 +341,19 @@ describe("Balsa's own problems at level 7", () => {
 		}
 		assert.deepEqual(told, [false, false, true, true]);
 	});
+
+	it("do not say that a job may run twice, since only one board may ask for it", async () => {
+		function more({ cluster }: Kit): void {
+			if (cluster.id === 1) cluster.lead("fan", { allowManyHoldersAfterMs: 4000 });
+		}
+		const { boards, messages } = await start(AT_LEVEL_7, { alerts: { site: "Barn" }, more });
+		boards.split(boards.all[0]);
+		await boards.advance(MINUTE_MS);
+		assert.deepEqual(
+			messages().filter((message) => message.includes("fan")),
+			["Barn: fan runs on a board that is cut off from the others (board 1)"],
+		);
+	});
 });
 
 describe("posts that fail", () => {
