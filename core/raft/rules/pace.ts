@@ -203,12 +203,13 @@ export function holdsSnapshot(node: RaftState): boolean {
 	return false;
 }
 
-/** @returns true while the node sends its snapshot to a member that answers, or that has had no chunk to answer yet */
+/** @returns true while the node sends its snapshot to a member that answers, or that gets nothing to answer yet */
 export function sendsSnapshot(node: RaftState): boolean {
 	if (node.role !== LEADER) return false;
 	for (let slot = 0; slot < node.slots.count; slot++)
 		if (node.peerKind[slot] !== NO_PEER && node.progress.state[slot] === SNAPSHOT)
-			if (answers(node, slot) || awaitsHash(node, slot)) return true;
+			if (answers(node, slot) || (awaitsHash(node, slot) && node.progress.match[slot] >= node.log.baseIndex))
+				return true;
 	return false;
 }
 

@@ -5,6 +5,7 @@ import { ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
 import { OPENINGS_LEVEL } from "../../../core/level";
 import { PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../core/limits";
 import { MOVING_SLOTS_LEVEL } from "../../../core/raft/data/levels";
+import { SNAPSHOT } from "../../../core/raft/data/progress";
 import { NO_CALL } from "../../../core/raft/data/proposals";
 import { transferLeadership } from "../../../core/raft/rules/transfer";
 import { BUSY, DONE } from "../../../core/reasons";
@@ -12,7 +13,7 @@ import type { Member } from "../../../core/replica/member";
 import { WORK_PER_TURN } from "../../../core/work";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { formatted } from "../../../sim/bench/node";
-import { keyOf, Rig, type RigNode } from "../../../sim/bench/rig";
+import { fullValue, keyOf, Rig, type RigNode } from "../../../sim/bench/rig";
 import { MemoryFlash } from "../../../sim/flash/memory-flash";
 import { SECRET } from "../../../sim/world/sealing";
 import { World } from "../../../sim/world/world";
@@ -64,7 +65,7 @@ class Leases {
 		};
 	}
 
-	private grant(keys: number): void {
+	grant(keys: number): void {
 		const { ids, rig } = this;
 		rig.command.number = SECONDS;
 		rig.run(GRANT, NOTHING);
@@ -181,6 +182,24 @@ describe("the ends of large leases in a tree", () => {
 		leases.revoke(leases.ids[0]);
 		assert.ok(raft.snapshot.index >= lastIndex);
 		assert.equal(snapshots.taken, taken + 2);
+	});
+
+	it("come right behind a snapshot also while a member that needs one is away", () => {
+		const leases = new Leases([]);
+		const { applier, raft, snapshots } = leases.leader;
+		const { rig } = leases;
+		rig.learner = null;
+		// The tree becomes so large that its hash is not ready before the next snapshot is due.
+		for (let key = 5000; key < 14_500; key++) rig.run(PUT, keyOf(key), fullValue(PROFILE_F));
+		leases.grant(LARGE);
+		const { taken } = snapshots;
+		while (snapshots.taken === taken || applier.replayWork < 8000) rig.run(PUT, keyOf(5000));
+		assert.deepEqual([raft.progress.state.includes(SNAPSHOT), raft.snapshot.hash], [true, 0]);
+		const { lastIndex } = raft.log;
+		assert.ok(leases.propose(REVOKE, leases.ids[0]) > 0);
+		rig.until(() => leases.ends.length > 0);
+		assert.deepEqual(leases.ends, [lastIndex + 1]);
+		assert.equal(raft.snapshot.index, lastIndex);
 	});
 
 	it("wait two election timeouts in all if no snapshot can be taken", () => {
