@@ -8,10 +8,16 @@ import { outOfTurn, wholeInQuick } from "./test/files";
 import { runSteps, stepsOf } from "./test/schedule";
 import { allPhases, QUICK } from "./test/steps";
 
+/** By option of the set-up: the steps that need what it installs. */
+const EXTRAS = {
+	"--browser": ["browser", "host", "boards"],
+	"--riscv": ["riscv", "host", "boards", "check-riscv"],
+};
+
 /** Installs what only `--all` needs. That happens before the steps, which have no terminal for sudo's question. */
 function setUpFor(names: readonly string[]): void {
-	const extras = ["browser", "riscv"].filter((name) => names.includes(name));
-	for (const words of [[], ...extras.map((name) => [`--${name}`])]) {
+	const extras = Object.entries(EXTRAS).filter(([, users]) => users.some((name) => names.includes(name)));
+	for (const words of [[], ...extras.map(([option]) => [option])]) {
 		const { status } = spawnSync(process.execPath, ["host/build/setup.mjs", ...words], { stdio: "inherit" });
 		if (status !== 0) process.exit(status ?? 1);
 	}
@@ -20,7 +26,8 @@ function setUpFor(names: readonly string[]): void {
 /** @returns the files that the step "quick" runs whole, and the slow ones whose turn it is not */
 function leftOutOfAll(): string[] {
 	const waiting = outOfTurn(firstSeedOf([...SIMULATED_BOARDS, "host"]));
-	console.log(`${waiting.length} slow files wait for their turn. \`npm test -- --only host boards\` includes them.`);
+	const command = "npm test -- --only host boards simulator";
+	console.log(`${waiting.length} slow files wait for their turn. \`${command}\` includes them.`);
 	return [...wholeInQuick(), ...waiting];
 }
 
