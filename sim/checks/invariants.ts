@@ -308,6 +308,9 @@ export class Invariants {
 			const member = node.replica?.member;
 			if (isNow && member?.raft === leader)
 				return Math.min(leader.persistence.durableIndex, member.journal.lastIndex) >= index;
+			// A node with an old image is not followed in `seen`, but stores entries until it learns what it is.
+			const isStored = member && member.journal.lastIndex >= index && member.raft.log.agreesAt(index, term);
+			if (isNow && node.isOldImage && isStored) return true;
 			if (seen === undefined) return false;
 			return seen.snapshotIndex >= index || (seen.durableIndex >= index && seen.terms[at] === term);
 		};
