@@ -2,6 +2,7 @@
  * Checks the rules of core/replica/placement in a healed cluster. Whatever the hints are, the leadership must come to
  * rest. Then one rule gets a situation in which it must act.
  */
+import { NOBODY } from "../../core/configuration";
 import { REPLICATE } from "../../core/raft/data/progress";
 import { PRE_CANDIDATE } from "../../core/raft/data/role";
 import type { Raft } from "../../core/raft/raft";
@@ -30,7 +31,8 @@ export function tryPlacement(world: World, { hasJobs, hasSpare, priorities, quie
 	// Priorities outrank some rules, and a quiescent cluster has no heartbeats.
 	const trial = priorities.length > 0 || quietAfterMs > 0 ? null : trialIn(world);
 	if (trial === null) return false;
-	const rules = [...(hasJobs ? [tryVotes, tryBadLink, tryJob] : []), ...(hasSpare ? [tryRouter] : [])];
+	const jobRules = knowEachOther(world.nodes) ? [tryVotes, tryBadLink, tryJob] : [tryBadLink, tryJob];
+	const rules = [...(hasJobs ? jobRules : []), ...(hasSpare ? [tryRouter] : [])];
 	for (const node of world.nodes) {
 		node.holdsJob = false;
 		node.hasRouter = true;
@@ -71,6 +73,20 @@ function trialIn(world: World): Trial | null {
 	const isWell = (one: Raft | undefined) => one !== undefined && !one.isDraining && one.refusal.reason === 0;
 	const areWell = world.nodes.every((node) => isWell(raftOf(node)));
 	return others.length >= 2 && areWell ? { world, leader, raft, others } : null;
+}
+
+/**
+ * Followers do not talk to each other, so one may keep a wrong address of another until an election. It then searches,
+ * which takes longer than a repeated request (docs/internals/design.md#addresses).
+ */
+function knowEachOther(nodes: readonly SimulatedNode[]): boolean {
+	return nodes.every((node) =>
+		nodes.every((other) => {
+			const member = node.replica?.member;
+			const slot = member?.raft.configuration.slotOfIncarnation(other.id, other.incarnation) ?? NOBODY;
+			return other === node || slot === NOBODY || member?.addresses.addresses[slot] === other.address;
+		}),
+	);
 }
 
 /** Loses everything until all voters have asked for pre-votes. Their next election timeout is still far away then. */
