@@ -77,8 +77,8 @@ export const WORST_CASES: readonly WorstCase[] = Object.freeze([
 	{ profile: "M", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
 	{ profile: "F", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
 	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
-	// These two miss the bound (docs/internals/design.md#a-boot).
 	{ profile: "F", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL, isSaturated: true },
+	// This one misses the bound (docs/internals/design.md#a-boot).
 	{ profile: "F", load: "10,000 tombstones", level: MOVING_SLOTS_LEVEL, isSaturated: true },
 	// Here a node takes its snapshots by the count of entries alone.
 	{ profile: "M", load: "single writes", level: FIRST_LEVEL },

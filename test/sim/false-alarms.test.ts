@@ -6,11 +6,11 @@ import { drawOptions } from "../../sim/options/options";
 import { tryPlacement } from "../../sim/run/placement-trial";
 import { World } from "../../sim/world/world";
 
-function threeNodes(seed, hasJobs = false) {
+function threeNodes(seed: number, hasJobs = false) {
 	return new World({ seed, nodes: 3, limits: PROFILE_M, flashBytes: 512 * 1024, network: CALM, hasJobs });
 }
 
-function awaitLeader(world) {
+function awaitLeader(world: World) {
 	assert.ok(
 		world.runUntil(() => world.leader() !== undefined, world.nowMs + 10_000),
 		"no leader",
@@ -31,7 +31,7 @@ describe("the checks of the simulator", () => {
 			// Each follower goes back to the other one's first address, as after a late copy of its own datagram.
 			const followers = world.nodes.filter((node) => node !== leader);
 			for (const [at, node] of followers.entries()) {
-				const { addresses, raft } = node.replica.member;
+				const { addresses, raft } = node.replica?.member ?? assert.fail("a follower does not run");
 				addresses.fallBack(raft.configuration.slotOfIncarnation(followers[1 - at].id, 1));
 			}
 			assert.ok(tryPlacement(world, options), `seed ${seed} tried no rule`);
