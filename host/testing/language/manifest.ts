@@ -6,7 +6,7 @@ import { findLowLevel } from "../../build/needed-level";
 import { clusterLevelIn, manifestIn } from "../../build/project";
 
 /** esbuild names each file of a bundle in a comment. These stand in for the modules that manifest-io.json brings. */
-const OF_IO = /^\s*\/\/ .*simulated\/modules\/(analog|i2c|provider|pulsecount|pwm|serial|smbus|sntp)\.ts$/m;
+const OF_IO = /^\s*\/\/ .*simulated\/modules\/(analog|i2c|provider|pulsecount|pwm|serial|smbus|sntp)\.ts$/gm;
 
 /** The settings that Balsa reads from a manifest, each with the form of its value. */
 const SETTINGS = [
@@ -75,9 +75,10 @@ export function checkingIncludes(mainFile: string): Plugin {
 					outputFiles.some(({ text }) => text.includes(`// board:${module}\n`)),
 				);
 				if (extra) return { errors: [{ text: lackOf(extra) }] };
-				const [, name] = (lacksIo && outputFiles.map(({ text }) => OF_IO.exec(text)).find(Boolean)) || [];
-				if (name === undefined) return;
-				const text = `a chip would lack ${name === "provider" ? "device" : name}: add "./node_modules/balsa/manifest-io.json" to the include of manifest.json`;
+				const names = outputFiles.flatMap(({ text }) => [...text.matchAll(OF_IO)].map(([, name]) => name));
+				if (!lacksIo || names.length === 0) return;
+				// The provider imports most of the others, which the program may never use.
+				const text = `a chip would lack ${names.includes("provider") ? "device" : names[0]}: add "./node_modules/balsa/manifest-io.json" to the include of manifest.json`;
 				return { errors: [{ text }] };
 			}),
 	};

@@ -84,7 +84,7 @@ describe("a simulated board", () => {
 			start({ "main.js": text, "manifest.json": JSON.stringify({ include: names.map((name) => `./balsa/${name}`) }) });
 		const analog = 'import Analog from "embedded:io/analog"; new Analog({ pin: 1 });';
 		await assert.rejects(withIncludes(analog, "manifest-application.json"), /would lack analog: add .*manifest-io/);
-		await assert.rejects(withIncludes("trace(device.pin)", "manifest-application-m.json"), /add .*manifest-io/);
+		await assert.rejects(withIncludes("trace(device.pin)", "manifest-application-m.json"), /lack device: add .*-io/);
 		await withIncludes(analog, "manifest-application.json", "manifest-io.json");
 		await withIncludes(`${IDLE} new Digital(4, Digital.Output).write(Time.ticks);`, "manifest-application.json");
 		const digital = 'import Pin from "embedded:io/digital"; new Pin({ pin: 4, mode: Pin.Output });';
