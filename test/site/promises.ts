@@ -71,7 +71,7 @@ function isOwnerWarned({ browser, health, phone, plan }: World, boards: Boards, 
 
 const WORK_GETS_DONE: SitePromise = {
 	sentence:
-		"While a majority works and the store has room, a job starts within its lease, three elections and its rest, a dose within two minutes, and a car that fits within three. A sick board may lose the job before it has written its record, which costs one more takeover. After many crashes, the leases of fair shares may fill the store until their loads have had 11 s to fall. A job for many holders needs no majority. If work stays undone for longer, the owner is told within ten minutes and three rests.",
+		"While a majority works and the store has room, a job starts within its lease, three elections and its rest, a dose within two minutes, and a car that fits within three. A sick board may lose the job before it has written its record, which costs one more takeover. After crashes or restarts, the leases of fair shares may fill the store until their loads have had 11 s to fall. A job for many holders needs no majority. If work stays undone for longer, the owner is told within ten minutes and three rests.",
 	check(world, boards, judge) {
 		const { garage, health, needsWater, nowMs, orders, plan, whimMs } = world;
 		const { pump, sump } = plan;
@@ -80,8 +80,8 @@ const WORK_GETS_DONE: SitePromise = {
 		const areFit = countUnproven(world) === 0;
 		const lacks = (pin: number) => needsWater && boards.high(pin).length === 0;
 		const takeovers = judge.latch("sick recorder", plan.hasRecords && health.sick.size > 0, !lacks(PINS.pump)) ? 2 : 1;
-		const isRefused =
-			garage && health.hasFailed && boards.all.some(({ lines }) => lines.at(-1)?.includes("a lease waits for room"));
+		const hasOldLeases = garage && (health.hasFailed || boards.all.some(({ boots }) => boots > 1));
+		const isRefused = hasOldLeases && boards.all.some(({ lines }) => lines.at(-1)?.includes("a lease waits for room"));
 		const fullMs = judge.latch("no room for a lease", Boolean(isRefused), !lacks(PINS.pump)) ? FALLING_MS : 0;
 		if (lacks(PINS.pump)) {
 			if (isSteady && areFit && health.isCalm)
