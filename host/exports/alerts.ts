@@ -35,8 +35,8 @@ export type { AlertOptions };
  *   without the text may succeed first after failed posts.
  * - On a busy day, an alarm of the site that keeps returning within two minutes may stay one occurrence.
  * - An alarm of the site gets one message, with `board: 0`. A plain alarm gets one for each board, and its end says if it
- *   still stands on another board. The first promise covers only the first of those messages. A plain alarm that chatters
- *   on one board and later on another counts as two of the ten.
+ *   still stands on another board. If it begins on several boards within six minutes, the first promise covers only the
+ *   first message. A plain alarm that chatters on one board and later on another counts as two of the ten.
  * - "Seen" ends the reminders of one occurrence, while the problem stays listed and the
  *   contacts stay open. It covers only the problems on the page, so a board that returns can still remind of its own alarm.
  * - After 15 s without a majority, each board posts `NO_MAJORITY` and its own problems. A removed member posts nothing,

@@ -22,6 +22,8 @@ const ADDED_MAX = 16;
  * send the other pending posts.
  */
 const HANDOVER_MS = 15_000;
+/** An alarm that has stood on another board for longer may have another cause, so a new one needs its own post. */
+const COPY_MS = 360_000;
 
 export class Ledger {
 	entries: Entry[] = [];
@@ -168,8 +170,9 @@ export class Ledger {
 		if (kind === "end") entry.isPast = true;
 		if (kind !== "begin") return true;
 		delete entry.isPast;
+		const fresh = this.namesakesOf(entry).filter((one) => !one.problem.isLastKnown && nowMs < one.statusMs + COPY_MS);
 		const isTold = (one: Entry) => one.status === "active" && isSent(one.state) && isPromised(one, "begin");
-		if (this.namesakesOf(entry).some(isTold)) entry.isCopy = true;
+		if (fresh.some(isTold)) entry.isCopy = true;
 		else delete entry.isCopy;
 		return true;
 	}

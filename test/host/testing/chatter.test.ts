@@ -60,6 +60,18 @@ describe("each of ten floods is told within six minutes", () => {
 		await floodBeside(site, slam(site, 10, [1, 2, 3]), [1, 2, 3]);
 	});
 
+	for (const isDead of [false, true])
+		it(`beside ten chattering alarms, while the pit's alarm stands on a ${isDead ? "dead" : "living"} board`, async () => {
+			const site = await start(AT_LEVEL_7);
+			const doors = slam(site, 10, [1]);
+			await floodBeside(site, async (minute) => {
+				// The dead board's alarm is new at the first flood.
+				if (minute === (isDead ? 13 : 0)) site.alarm(3, "pit", "stuck");
+				if (minute === 14 && isDead) site.boards.all[2].cutPower();
+				await doors();
+			});
+		});
+
 	it("beside three chattering alarms of the site, which do not keep the pit from ending", async () => {
 		const site = await start({ ...AT_LEVEL_7, boards: 2 }, { ofSite: true });
 		await floodBeside(site, slam(site, 3, [1]));
