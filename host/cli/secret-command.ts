@@ -43,7 +43,8 @@ const SILENT =
 
 /** @returns the ids of all members but those in `without`, in ascending order; the client then knows their addresses */
 async function membersOf(client: BalsaClient, options: RotateOptions): Promise<number[]> {
-	return (await meetMembers(client, options)).filter((id) => !options.without?.includes(id));
+	const isMeant = (id: number) => !options.without?.includes(id);
+	return (await meetMembers(client, options, isMeant)).filter(isMeant);
 }
 
 function failureAt(id: number, reason: number): CommandFailure {

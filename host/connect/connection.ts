@@ -1,9 +1,13 @@
 /** Options of every command that connects to a cluster, and the client that they describe. */
 import { type Command, Option } from "commander";
 import { BalsaClient } from "../../platform/node/client/client";
-import { failureOf } from "../terminal/exit";
+import type { MemberRow } from "../../platform/node/client/membership";
+import { failureOf, refused } from "../terminal/exit";
 import { clusterAddresses, clusterId, milliseconds } from "../terminal/parse";
 import { awaitTarget, type Target, type TargetOptions, targetOf } from "./target";
+
+/** How long a member may take to say which incarnation it is. */
+const STATUS_MS = 3000;
 
 export interface ConnectionOptions extends TargetOptions {
 	timeout: number;
@@ -76,10 +80,30 @@ async function withTarget<Result>(
 	}
 }
 
-/** @returns the ids of all members, in ascending order; the client then knows their addresses @throws CommandFailure */
-export async function meetMembers(client: BalsaClient, options: Pick<ConnectionOptions, "timeout">): Promise<number[]> {
+/**
+ * @param getsOrders true for each member to which the command will send something that only this member may get
+ * @returns the ids of all members, in ascending order; the client then knows their addresses
+ * @throws CommandFailure
+ */
+export async function meetMembers(
+	client: BalsaClient,
+	options: Pick<ConnectionOptions, "timeout">,
+	getsOrders: (id: number) => boolean = () => false,
+): Promise<number[]> {
 	const answer = await client.members(options.timeout);
-	if (answer.membership === undefined) throw failureOf(answer.reason);
+	const { membership } = answer;
+	if (membership === undefined) throw failureOf(answer.reason);
 	client.connection.introduce(answer);
-	return [...new Set(answer.membership.rows.map(({ id }) => id))];
+	const ids = [...new Set(membership.rows.map(({ id }) => id))];
+	await Promise.all(ids.filter(getsOrders).map((id) => refuseReplaced(client, membership.incarnationsOf(id)[0])));
+	return ids;
+}
+
+/** A request names only the id of its receiver. So a replaced node that still runs may take its successor's orders. */
+async function refuseReplaced(client: BalsaClient, { id, incarnation }: MemberRow): Promise<void> {
+	const answering = incarnation > 1 ? (await client.status(id, STATUS_MS)).status?.incarnation : undefined;
+	if (answering === undefined || answering >= incarnation) return;
+	throw refused(
+		`CONFLICT: ${id}.${answering} answers in place of ${id}.${incarnation}, which has replaced it. Nothing was changed. Switch it off, and repeat the command`,
+	);
 }

@@ -57,7 +57,8 @@ export class Operator {
 	}
 
 	/**
-	 * Runs a command, and types it again if a fault has interrupted it, as the manual advises. It must not fail otherwise.
+	 * Runs a command, and types it again if a fault has interrupted it, as the manual advises, or after switching off a
+	 * replaced board that the command names. It must not fail otherwise.
 	 * @param doneBefore the refusal which says that an interrupted command has done its work
 	 * @returns its output
 	 */
@@ -74,7 +75,9 @@ export class Operator {
 				return call.exitCode !== undefined;
 			});
 			if (call.exitCode === 0 || (tries > 1 && doneBefore?.test(call.errors))) return call.out;
-			if (!isStruck) throw new Error(`${line} ends with ${call.exitCode}:\n${call.errors}`);
+			const replaced = world.replaced?.board;
+			if (replaced?.isOn && call.errors.includes("answers in place of")) replaced.cutPower();
+			else if (!isStruck) throw new Error(`${line} ends with ${call.exitCode}:\n${call.errors}`);
 			await this.awaitNetwork(stage.boards.network.members.filter(({ id }) => !world.health.sick.has(id)));
 			await stage.pass(8000);
 		}

@@ -89,7 +89,7 @@ function withWayBack(error: unknown, updated: readonly number[]): unknown {
 
 async function update(client: BalsaClient, image: Image, options: Options, output: Output): Promise<void> {
 	const timeout = Math.min(options.timeout, FIRST_MS);
-	const members = await meetMembers(client, { ...options, timeout });
+	const members = await meetMembers(client, { ...options, timeout }, (id) => options.only?.includes(id) ?? true);
 	const boards: number[] = [];
 	for (const id of new Set(options.only ?? members)) {
 		if (!members.includes(id))

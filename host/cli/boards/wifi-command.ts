@@ -82,7 +82,7 @@ function order(
 	return withClient(options, async (client, target) => {
 		const none = new Uint8Array(0);
 		const sealed = words.length > 0 ? sealOrder(clusterKey(target), ...words) : none;
-		const ids = await meetMembers(client, options);
+		const ids = await meetMembers(client, options, () => true);
 		const timeoutMs = Math.min(options.timeout, MEMBER_MS);
 		const send = (bytes: Uint8Array) => Promise.all(ids.map((id) => sendOrder(client, id, bytes, timeoutMs)));
 		const before = check ? await send(none) : [];

@@ -127,9 +127,10 @@ export class HostCluster {
 	}
 
 	/** Boots the second incarnation of a member beside the first one, at the address of a spare id. */
-	async joinBeside(id: number, spare: number): Promise<void> {
+	async joinBeside(id: number, spare: number, ...more: readonly string[]): Promise<void> {
 		const data = join(this.folder, `${spare}`);
-		await runCommand(["format", "--join", `--id=${id}`, "--incarnation=2", "--data", data, "--cluster-id", CLUSTER_ID]);
+		const words = ["format", "--join", `--id=${id}`, "--incarnation=2", ...more];
+		await runCommand([...words, "--data", data, "--cluster-id", CLUSTER_ID]);
 		const peers = [{ id, address: "127.0.0.1", port: this.port(spare) }];
 		this.members.set(spare, await BalsaMember.open({ id, peers, data }));
 	}

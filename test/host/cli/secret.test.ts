@@ -195,6 +195,33 @@ describe("a cluster with a key", () => {
 	});
 });
 
+describe("a replaced member that still runs at the address in --cluster", () => {
+	let cluster: HostCluster;
+	after(() => cluster.stop());
+
+	it("gets neither a key nor an order that is meant for its successor", async () => {
+		cluster = await HostCluster.start(3, 1, undefined, [{ id: 1, bytes: new Uint8Array(32).fill(0xa5) }]);
+		const [old, next] = ["old", "next"].map((name) => join(cluster.folder, name));
+		writeFileSync(old, "a5".repeat(32));
+		const balsa = (...words: string[]) => cluster.balsa(...words, "--secret-file", old);
+		await cluster.joinBeside(2, 4, "--secret-file", old);
+		const replaced = await balsa("member", "replace", "2", "2", "--address", cluster.address(4), "--timeout", "15000");
+		assert.equal(replaced.code, 0, replaced.error);
+		for (const words of [
+			["secret", "rotate", next],
+			["secret", "retire"],
+			["wifi", "list"],
+		]) {
+			const { code, error } = await balsa(...words);
+			assert.equal(code, 1, words.join(" "));
+			assert.match(error, /^balsa: CONFLICT: 2\.1 answers in place of 2\.2.* Switch it off/);
+		}
+		assert.match((await balsa("secret", "retire", "--without", "2")).out, /only one key/);
+		cluster.crash(2);
+		assert.match((await balsa("secret", "rotate", next)).out, /key 2 is in use/);
+	});
+});
+
 describe("the retirement of a key", () => {
 	let cluster: HostCluster;
 	afterEach(() => {
