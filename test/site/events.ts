@@ -123,6 +123,8 @@ class History {
 		}
 		this.#followActive(listed);
 		const found = listed.filter(({ serial }) => serial > this.#serial);
+		// A crowded list may get and drop an event within one step, and that may have been a boot.
+		if (found.some(({ serial }) => serial > this.#serial + found.length)) this.unlisted.clear();
 		this.#serial = found.at(-1)?.serial ?? this.#serial;
 		for (const { serial } of found) this.#listedMs.set(serial, nowMs);
 		this.#noteActive(found);

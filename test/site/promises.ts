@@ -113,7 +113,7 @@ const TRUE_WORDS: SitePromise = {
 	sentence:
 		'While a majority works, the page is true within 45 s, or a minute later about the end of an alarm of the site that has returned quickly on a busy day. From level 5 on, "All is well" and a closed contact never outlast a problem by more than 45 s, except that a majority that returns needs 30 s to miss a dead board. Below level 7, each new leader does. A board that knows of its replacement is not heard.',
 	check(world, boards, judge) {
-		const { browser, health, nowMs, phone, plan } = world;
+		const { browser, health, nowMs, phone, plan, sensors } = world;
 		if (phone.words.has(UNWIRED) || browser.problems?.includes(UNWIRED)) judge.fail("a replaced board is heard");
 		const content = nowMs <= phone.alive.atMs + STEP_MS ? phone.alive.sender : boards.high(PINS.contact)[0]?.id;
 		const term = Math.max(...health.reachable.map(({ member }) => member?.raft.term ?? 0));
@@ -124,7 +124,11 @@ const TRUE_WORDS: SitePromise = {
 			const isDeath = stands && subject.startsWith("NO_ANSWER");
 			const mayBeMissed = isDeath && (isMajorityNew || countsAgain);
 			const isFault = stands && !mayBeWarning(world, subject);
-			if (isFault && plan.level >= PROBLEMS_LEVEL && judge.lasted(subject) > 45 * SECOND && content && !mayBeMissed)
+			// A plain alarm that moves with a job is a new problem, also if it moves within one step.
+			const moving = sensors.find((one) => one.subject === subject && !one.isSiteWide && plan.alarms?.areOfHolder);
+			const holder = moving && [...moving.raisers.keys()].at(-1);
+			const isStale = isFault && judge.lasted(`${subject} ${holder}`) > 45 * SECOND;
+			if (isStale && plan.level >= PROBLEMS_LEVEL && content && !mayBeMissed)
 				judge.fail(`board ${content} shows that all is well, despite ${subject}`);
 			if (!health.hasMajority || browser.problems?.includes(subject) !== !stands || !isListed(world, subject, stands))
 				continue;
