@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { measureMemory } from "../../host/build/chip/memory";
 import { driversOf, needsC } from "../../host/build/drivers";
+import { setUpBoards } from "../../host/build/emulated/set-up";
 import { Boards, tryFaults } from "../../host/exports/testing";
 import { ROOT } from "../../host/paths";
 import { readingsOf, writeSensorProject } from "./sensors-page";
@@ -58,6 +59,7 @@ export function testExamples(folder: string): Promise<string[]> {
 
 /** Runs them in XS, as `balsa esp32 memory` does. */
 export async function measureExamples(folder: string): Promise<string[]> {
+	setUpBoards(process.stderr);
 	writeSensorProject(folder, ["celsius", "humidity", "watts"]);
 	mkdirSync(join(folder, "node_modules"));
 	symlinkSync(ROOT, join(folder, "node_modules/balsa"));
