@@ -177,9 +177,9 @@ describe("clients of members that move", () => {
 				await script.put("mode", "begun");
 				return watch.output.includes("begun");
 			});
-			// Each client knows only member 1 until it has refreshed its addresses.
-			await sleep(3000);
 			for (const id of IDS) {
+				// A client that knows only member 1, or has missed the last move, must first refresh its addresses.
+				await sleep(3000);
 				await move(id);
 				await makeLeader(id);
 				await script.put("mode", `moved${id}`);
