@@ -14,7 +14,7 @@ import { profileNamed } from "../../../platform/node/member/profile";
 import { freePorts } from "../../../scripts/harness/ports";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
 import { until } from "../emulator/wait";
-import { describeEtcdctl, spawnEtcdctl } from "./etcdctl";
+import { describeEtcdctl, etcdctl, spawnEtcdctl } from "./etcdctl";
 import { Running } from "./running";
 import { ServedCluster } from "./served-cluster";
 
@@ -93,7 +93,10 @@ describeEtcdctl("etcdctl, `balsa lock` and a Lock on Node.js", () => {
 	const children: ChildProcess[] = [];
 	/** The attempts that have the lock now, each with the way to release it. */
 	const holders = new Map<number, () => void>();
+	/** By attempt: what its process has written to stderr. */
+	const logs: string[] = [];
 	const faults: string[] = [];
+	const isEtcdctl = (attempt: number) => attempt % 3 === 0;
 
 	before(async () => {
 		cluster = await HostCluster.start(3, 0, [profileNamed("L")]);
@@ -103,7 +106,7 @@ describeEtcdctl("etcdctl, `balsa lock` and a Lock on Node.js", () => {
 		await startGateway();
 	});
 	after(() => {
-		for (const release of holders.values()) release();
+		for (const holder of holders.keys()) release(holder);
 		for (const child of children) child.kill("SIGKILL");
 		client.destroy();
 		cluster.stop();
@@ -121,41 +124,53 @@ describeEtcdctl("etcdctl, `balsa lock` and a Lock on Node.js", () => {
 		await once(gateway.stdout ?? assert.fail(), "data");
 	}
 
-	function enter(attempt: number, release: () => void): void {
+	function enter(attempt: number, leave: () => void): void {
 		if (holders.size > 0) faults.push(`attempt ${attempt} holds the lock beside attempt ${[...holders.keys()]}`);
-		holders.set(attempt, release);
+		holders.set(attempt, leave);
 	}
 
 	async function inProcess(attempt: number, child: ChildProcess): Promise<void> {
 		children.push(child);
-		let errors = "";
-		child.stderr?.on("data", (data) => (errors += data));
+		logs[attempt] = "";
+		child.stderr?.on("data", (data) => (logs[attempt] += data));
 		child.stdout?.on("data", (data) => {
 			const [, pid] = /held by (\d+)/.exec(data) ?? [];
 			if (pid !== undefined) enter(attempt, () => process.kill(Number(pid), "SIGUSR1"));
 		});
 		const [code] = await once(child, "close");
-		if (code !== 0) faults.push(`attempt ${attempt} has exited with ${code}: ${errors}`);
+		if (code !== 0) faults.push(`attempt ${attempt} has exited with ${code}: ${logs[attempt]}`);
 	}
 
 	async function compete(attempt: number): Promise<void> {
 		const words = ["backup", "--ttl", `${LEASE_SECONDS}`, "--", ...HOLD];
-		if (attempt % 3 === 0) return inProcess(attempt, spawnEtcdctl(address, ["lock", ...words]));
+		if (isEtcdctl(attempt)) return inProcess(attempt, spawnEtcdctl(address, ["--debug", "lock", ...words]));
 		if (attempt % 3 === 1) return inProcess(attempt, balsa("lock", ...words));
 		const held = await new Lock(client.driver, "backup").acquire({ seconds: LEASE_SECONDS });
 		await new Promise<void>((resolve) => enter(attempt, resolve));
 		await held?.release();
 	}
 
-	/** Lets the holder release the lock while the gateway and the leader are down, and the history is gone. */
-	async function restartAround(release: () => void, signal: NodeJS.Signals): Promise<void> {
-		await client.put("other", "1");
+	function release(holder: number): void {
+		holders.get(holder)?.();
+		holders.delete(holder);
+	}
+
+	/**
+	 * Lets the holder release the lock while the gateway and the leader are down, and the history is gone.
+	 *
+	 * etcdctl exits if a write is in a connection that dies, also with etcd as its server. So a write through the gateway
+	 * first follows that of the newest waiter, and the holder releases only when it knows that the gateway is down.
+	 */
+	async function restartAround(holder: number, signal: NodeJS.Signals): Promise<void> {
+		assert.equal(await etcdctl(address, ["put", "other", "1"]), "OK\n");
 		const { leader, revision } = await client.put("other", "2");
 		await client.compact(revision);
+		const logged = logs[holder]?.length;
 		gateway.kill(signal);
 		await once(gateway, "close");
+		if (isEtcdctl(holder)) await until("etcdctl is refused", () => logs[holder].includes("connection refused", logged));
 		cluster.crash(leader);
-		release();
+		release(holder);
 		await Promise.all([cluster.boot(leader), startGateway()]);
 		await cluster.settle();
 	}
@@ -173,12 +188,8 @@ describeEtcdctl("etcdctl, `balsa lock` and a Lock on Node.js", () => {
 				await untilFault("a new waiter", async () => (await client.count(...withPrefix("backup/"))).count === queued);
 			}
 			await untilFault(`the turn of attempt ${turn}`, () => holders.has(turn));
-			const release = () => {
-				holders.get(turn)?.();
-				holders.delete(turn);
-			};
-			if (turn % TURNS_PER_RESTART !== 0) release();
-			else await restartAround(release, turn % (2 * TURNS_PER_RESTART) === 0 ? "SIGKILL" : "SIGTERM");
+			if (turn % TURNS_PER_RESTART !== 0) release(turn);
+			else await restartAround(turn, turn % (2 * TURNS_PER_RESTART) === 0 ? "SIGKILL" : "SIGTERM");
 			await attempts[turn];
 		}
 		assert.deepEqual(faults, []);
