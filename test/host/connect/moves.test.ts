@@ -178,7 +178,7 @@ describe("clients of members that move", () => {
 				return watch.output.includes("begun");
 			});
 			for (const id of IDS) {
-				// A client that knows only member 1, or has missed the last move, must first refresh its addresses.
+				// Each client knows only member 1 at first. And without mDNS, it loses members that all move within two refreshes.
 				await sleep(3000);
 				await move(id);
 				await makeLeader(id);
