@@ -5,6 +5,7 @@ import { mock } from "node:test";
 import { readBackup } from "../../../host/admin/backup/file";
 import { BalsaClient } from "../../../platform/node/client/client";
 import { readSecretFile } from "../../../platform/node/files/secret-file";
+import { esp32Image } from "../update/esp32-image";
 import { HostCluster } from "./host-cluster";
 import { runCommand } from "./in-process";
 
@@ -199,10 +200,11 @@ describe("a replaced member that still runs at the address in --cluster", () => 
 	let cluster: HostCluster;
 	after(() => cluster.stop());
 
-	it("gets neither a key nor an order that is meant for its successor", async () => {
+	it("gets no key, order or image that is meant for its successor", async () => {
 		cluster = await HostCluster.start(3, 1, undefined, [{ id: 1, bytes: new Uint8Array(32).fill(0xa5) }]);
-		const [old, next] = ["old", "next"].map((name) => join(cluster.folder, name));
+		const [old, next, image] = ["old", "next", "image"].map((name) => join(cluster.folder, name));
 		writeFileSync(old, "a5".repeat(32));
+		writeFileSync(image, esp32Image(4096));
 		const balsa = (...words: string[]) => cluster.balsa(...words, "--secret-file", old);
 		await cluster.joinBeside(2, 4, "--secret-file", old);
 		const replaced = await balsa("member", "replace", "2", "2", "--address", cluster.address(4), "--timeout", "15000");
@@ -211,12 +213,14 @@ describe("a replaced member that still runs at the address in --cluster", () => 
 			["secret", "rotate", next],
 			["secret", "retire"],
 			["wifi", "list"],
+			["update", image],
 		]) {
 			const { code, error } = await balsa(...words);
 			assert.equal(code, 1, words.join(" "));
 			assert.match(error, /^balsa: CONFLICT: 2\.1 answers in place of 2\.2.* Switch it off/);
 		}
 		assert.match((await balsa("secret", "retire", "--without", "2")).out, /only one key/);
+		assert.match((await balsa("update", image, "--check", "--only", "1")).out, /^member 1 has no slots/);
 		cluster.crash(2);
 		assert.match((await balsa("secret", "rotate", next)).out, /key 2 is in use/);
 	});
