@@ -10,7 +10,7 @@ const afterSetup = (option, command) => `node host/build/setup.mjs ${option} && 
 const onBoards = (program) => afterSetup("--boards", tsx(program));
 
 /**
- * The program of each check is also among the entries of .knip.json. Some checks were released as npm scripts, which lead here.
+ * The program of each check is also among the entries of .knip.json.
  * @type {Record<string, [name: string, command: string, summary: string][]>}
  */
 const GROUPS = {

@@ -165,7 +165,7 @@ describe("the package", () => {
 
 	it("has the page of balsa view", async () => {
 		const words = ["view", "--cluster", "127.0.0.1:7401", "--cluster-id", CLUSTER_ID];
-		const child = spawn("node", ["node_modules/balsa/scripts/cli/balsa.mjs", ...words], { cwd: folder });
+		const child = spawn("node", ["node_modules/balsa/host/cli/balsa.mjs", ...words], { cwd: folder });
 		const ended = once(child, "exit");
 		try {
 			const [line] = await Promise.race([once(child.stdout, "data"), once(child.stderr, "data")]);
@@ -188,7 +188,7 @@ describe("the package", () => {
 			"--listen-metrics",
 			"127.0.0.1:0",
 		];
-		const child = spawn("node", ["node_modules/balsa/scripts/cli/balsa.mjs", "gateway", ...words], { cwd: folder });
+		const child = spawn("node", ["node_modules/balsa/host/cli/balsa.mjs", "gateway", ...words], { cwd: folder });
 		const [line] = await Promise.race([once(child.stdout, "data"), once(child.stderr, "data")]);
 		assert.match(String(line), /^etcd's API at port \d+, metrics and health at port \d+\n$/);
 		const ended = once(child, "exit");

@@ -1,4 +1,4 @@
-/** The cases of `npm run check:moddable` that run the SDK's drivers of sensors. Each returns what is wrong. */
+/** The cases of `npm run check -- moddable` that run the SDK's drivers of sensors. Each returns what is wrong. */
 import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { measureMemory } from "../../host/build/chip/memory";

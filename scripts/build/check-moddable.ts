@@ -1,5 +1,5 @@
 /**
- * `npm run check:moddable`: checks the firmware and all projects against a real Moddable SDK, as far as that works without
+ * `npm run check -- moddable`: checks the firmware and all projects against a real Moddable SDK, as far as that works without
  * ESP-IDF: manifest, settings, types, bytecode, preload. The projects use the command of the installed package, as a user
  * does. It ends with 1 after a problem, and with 3 without an SDK.
  */
@@ -206,7 +206,7 @@ async function check(sdk: string, scratch: string, applications: boolean, only =
 	return problems.length === 0 ? 0 : 1;
 }
 
-const options = npmCommand("check:moddable", "Checks the firmware with the tools of the Moddable SDK.")
+const options = npmCommand("check -- moddable", "Checks the firmware with the tools of the Moddable SDK.")
 	.option("--no-applications", "leave out the firmware of profile F, the new projects and the examples")
 	.option(
 		"--only <pattern>",

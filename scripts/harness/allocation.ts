@@ -1,5 +1,5 @@
 /**
- * `npm run allocation`: measures what five emulated boards allocate while they work. In steady state that must be
+ * `npm run check -- allocation`: measures what five emulated boards allocate while they work. In steady state that must be
  * nothing, neither for an entry nor for a message, so that there is never any garbage to collect.
  */
 import { PROFILE_M } from "../../core/limits";
@@ -81,7 +81,7 @@ export async function expectNothingAllocated(boards: Boards, entries: number) {
 
 if (isProgram(import.meta.filename)) {
 	const command = npmCommand(
-		"allocation",
+		"check -- allocation",
 		"Commits entries on five emulated boards, with some reads, and checks that nothing is allocated.",
 	).option("--entries <n>", "number of entries between two readings of the counters", integer(1, 10_000_000), ENTRIES);
 	await runProgram<{ readonly entries: number }>(command, async ({ entries }, say) => {

@@ -1,5 +1,5 @@
 /**
- * `npm run flood`: measures the clients' throughput while each of five emulated boards is flooded with datagrams that
+ * `npm run check -- flood`: measures the clients' throughput while each of five emulated boards is flooded with datagrams that
  * it must drop. Slices of time with and without the flood alternate, so that both are measured on the same machine in
  * the same run. The exit code is 0 only if each kind of flood leaves clients enough.
  */
@@ -127,7 +127,7 @@ function median(values: readonly number[]): number {
 
 if (isProgram(import.meta.filename)) {
 	const command = npmCommand(
-		"flood",
+		"check -- flood",
 		"Floods five emulated boards with datagrams that they must drop, and measures the throughput of clients.",
 	)
 		.option("--rate <n>", "datagrams per second to each board", integer(1, 100_000), 2000)

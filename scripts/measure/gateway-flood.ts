@@ -1,5 +1,5 @@
 /**
- * `npm run gateway-flood`: one client after the other asks too much of a gateway that this program has started, in front
+ * `npm run check -- gateway-flood`: one client after the other asks too much of a gateway that this program has started, in front
  * of five boards. The gateway must stay below 300 MB, and go on serving two other clients. It needs Linux.
  */
 import { type ChildProcess, execFileSync } from "node:child_process";
@@ -111,7 +111,10 @@ async function flood(boards: Boards, { only, patience, seconds, tls = false }: O
 }
 
 const names = Object.keys(FLOODS);
-const command = npmCommand("gateway-flood", "Floods a gateway of its own, and checks its memory and its other clients.")
+const command = npmCommand(
+	"check -- gateway-flood",
+	"Floods a gateway of its own, and checks its memory and its other clients.",
+)
 	.addOption(new Option("--only <flood...>", "some of the floods").choices(names).default(names, "all"))
 	.option("--seconds <n>", "how long each flood lasts", integer(1, 600), 10)
 	.option("--patience <seconds>", "how long the other clients wait; etcdctl has the default", integer(1, 600), 5)

@@ -1,5 +1,5 @@
 /**
- * `npm run gateway-load`: many clients of etcd write to five boards through `balsa gateway`. No write may be lost or
+ * `npm run check -- gateway-load`: many clients of etcd write to five boards through `balsa gateway`. No write may be lost or
  * doubled, and the gateway's memory must not grow. Native clients then do the same, for comparison.
  */
 import { once } from "node:events";
@@ -131,7 +131,10 @@ async function load(boards: Boards, { clients, minutes }: Options, say: Say) {
 	};
 }
 
-const command = npmCommand("gateway-load", "Lets many clients of etcd write to five boards, and checks every write.")
+const command = npmCommand(
+	"check -- gateway-load",
+	"Lets many clients of etcd write to five boards, and checks every write.",
+)
 	.option("--clients <n>", "each has its own connection and its own key", integer(1, PROFILE_M.keys), 200)
 	.option("--minutes <n>", "how long", integer(1, 10_000), 10);
 await runProgram<Options>(command, async (options, say) => {

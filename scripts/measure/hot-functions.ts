@@ -1,4 +1,4 @@
-/** `npm run hot-functions`: prints where the default image spends its instructions on RV32IMC. */
+/** `npm run check -- hot-functions`: prints where the default image spends its instructions on RV32IMC. */
 import { Option } from "commander";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { IMAGES, measureImage, type Share } from "./chip/measure";
@@ -13,7 +13,7 @@ function printTable(title: string, shares: readonly Share[]): void {
 }
 
 const { program } = npmCommand(
-	"hot-functions",
+	"check -- hot-functions",
 	"Prints where five nodes with a key spend their instructions on RV32IMC, and the cache misses of an ESP32-C3.",
 )
 	.addOption(

@@ -1,8 +1,8 @@
-/** `npm run sensors`: sensors wake each minute and write to three members. It fails if a write does, or a member loses its session. */
+/** `npm run check -- sensors`: sensors wake each minute and write to three members. It fails if a write does, or a member loses its session. */
 import { npmCommand } from "../../host/terminal/npm-command";
 import { runSensors } from "./sleeping-sensors";
 
-const { minutes, scan, sensors } = npmCommand("sensors", "Measures sleeping sensors on simulated boards.")
+const { minutes, scan, sensors } = npmCommand("check -- sensors", "Measures sleeping sensors on simulated boards.")
 	.option("--sensors <count>", "how many boards are only clients", Number, 30)
 	.option("--minutes <count>", "of simulated time", Number, 24 * 60)
 	.option("--scan", "scan all channels and check the address at each waking, as 0.3.0 does")

@@ -1,11 +1,11 @@
-/** `npm run adoptions`: many runs of `balsa adopt` under faults (esp32/set-up.ts). */
+/** `npm run check -- adoptions`: many runs of `balsa adopt` under faults (esp32/set-up.ts). */
 import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { buildPtyTool } from "../harness/esp32/cable";
 import { setUp } from "../harness/esp32/set-up";
 
 const { count, first, jobs } = npmCommand(
-	"adoptions",
+	"check -- adoptions",
 	"Adopts five simulated ESP32 boards over pseudo-terminals that damage bytes and are unplugged, many times.",
 )
 	.option("--count <n>", "number of set-ups", integer(1, 1e6), 1000)

@@ -1,5 +1,5 @@
 /**
- * `npm run attack`: five emulated boards with a key, and an attacker in their network who has none. He hears everything,
+ * `npm run check -- attack`: five emulated boards with a key, and an attacker in their network who has none. He hears everything,
  * also what came before a restart, and sends it again, altered, cut or sent back, and what he makes up. The exit code is 0
  * only if no board obeys or restarts, no election begins, he gets no answer but tickets and handshakes, and clients keep their
  * share of the throughput.
@@ -250,7 +250,7 @@ export async function attack(boards: Boards, options: AttackOptions, say: Say) {
 }
 
 if (isProgram(import.meta.filename)) {
-	const command = npmCommand("attack", "Attacks five emulated boards that have a key, from their own network.")
+	const command = npmCommand("check -- attack", "Attacks five emulated boards that have a key, from their own network.")
 		.option("--count <n>", "datagrams of each kind to each board, in each round", integer(1, 10_000_000), 20_000)
 		.option("--rounds <n>", "how often all kinds are sent; each round records new datagrams", integer(1, 1000), 1)
 		.option("--keep <percent>", "share of their throughput that clients must keep", integer(0, 100), 50)

@@ -1,5 +1,5 @@
 /**
- * `npm run chaos`: cuts the power of leaders and followers at random moments under load, with up to two boards dead at
+ * `npm run check -- chaos`: cuts the power of leaders and followers at random moments under load, with up to two boards dead at
  * once. Further rounds damage the flash of a dead board. Every acknowledged write must be there afterwards, and each
  * write exactly once.
  */
@@ -171,7 +171,7 @@ export async function chaos(boards: Boards, options: Options, say: Say) {
 
 if (isProgram(import.meta.filename)) {
 	const command = npmCommand(
-		"chaos",
+		"check -- chaos",
 		"Kills boards at random moments under load, restarts them, and checks that no acknowledged write is lost.",
 	)
 		.option("--rounds <n>", "kills", integer(0, 100_000), 50)

@@ -1,5 +1,5 @@
 /**
- * `npm run coverage`: measures the branch coverage of a folder of the core by its own tests only, on the TypeScript
+ * `npm run check -- coverage`: measures the branch coverage of a folder of the core by its own tests only, on the TypeScript
  * source. Branches are both ways of an `if`, with or without an `else`, each operand of `&&` and `||`, and each case of
  * a `switch`.
  */
@@ -72,7 +72,7 @@ function uncovered(map: coverage.CoverageMap): string[] {
 
 function main(): number {
 	const program = npmCommand(
-		"coverage",
+		"check -- coverage",
 		"Branch coverage of a folder of the core by its own tests, on the TypeScript source.",
 	)
 		.argument("[folder]", "folder in the repository", "core/raft")

@@ -1,5 +1,5 @@
 /**
- * `npm run demo`: tests five boards step by step. They elect a leader, commit, lose the leader and continue. The leader
+ * `npm run check -- demo`: tests five boards step by step. They elect a leader, commit, lose the leader and continue. The leader
  * returns, the network splits and heals, a slow erase happens, and one board moves to the host. Each step prints its
  * duration. The exit code is 0 only if all steps passed.
  */
@@ -280,7 +280,7 @@ interface Options {
 }
 
 const command = npmCommand(
-	"demo",
+	"check -- demo",
 	"Boots five emulated boards and tests them step by step: an election, writes, the death and return of the leader, a split network, a slow erase, and a move to the host.",
 )
 	.option("--small", `write ${WRITES_SMALL} times instead of ${WRITES}`)

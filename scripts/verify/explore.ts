@@ -1,5 +1,5 @@
 /**
- * `npm run explore`: visits every state that a small cluster of real Raft nodes can reach within bounds, and checks the
+ * `npm run check -- explore`: visits every state that a small cluster of real Raft nodes can reach within bounds, and checks the
  * invariants in each. The scopes "sessions…" do the same for clients and their sessions. Exit code 0 if the invariants
  * hold, 1 for a violation, 3 if the search stopped before its end.
  */
@@ -97,7 +97,7 @@ function wordsOf(bounds: Bounds): string {
 }
 
 const program = npmCommand(
-	"explore",
+	"check -- explore",
 	"Visits every state of a small cluster of real Raft nodes within bounds, nearest first, and checks the invariants in each.",
 )
 	.option("--nodes <n>", "voters", integer(1, 5))

@@ -1,5 +1,5 @@
 /**
- * `npm run histories`: judges small random histories with the linearizability checker and with its brute-force twin.
+ * `npm run check -- histories`: judges small random histories with the linearizability checker and with its brute-force twin.
  * Exit code 0 only if they agree on every history.
  */
 
@@ -19,7 +19,7 @@ const SEED_MAX = 0xffffffff;
 const SHOWN_MAX = 3;
 
 const program = npmCommand(
-	"histories",
+	"check -- histories",
 	"Compares the linearizability checker with its brute-force twin on small random histories.",
 )
 	.option("--count <n>", "histories", integer(1, 100_000_000), 100_000)

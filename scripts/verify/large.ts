@@ -1,5 +1,5 @@
 /**
- * `npm run large`: five emulated boards of profile F take 10,000 keys. The leader loses its power in the middle of a merge,
+ * `npm run check -- large`: five emulated boards of profile F take 10,000 keys. The leader loses its power in the middle of a merge,
  * a board is replaced by an empty one, and all keys are read back. Then it compares how long commits take with profile M.
  */
 import { PROFILE_F } from "../../core/limits";
@@ -136,7 +136,7 @@ async function large(boards: Boards, { commits, keys }: LargeOptions, say: Say) 
 }
 
 const command = npmCommand(
-	"large",
+	"check -- large",
 	"Fills five emulated boards that keep their keys on flash, cuts the leader's power in a merge, replaces a board, and reads every key back. Prints the longest turn and the time of a commit beside those of profile M. Times depend on the host's load, so they decide nothing.",
 )
 	.option("--keys <n>", "number of keys", integer(2500, PROFILE_F.keys), PROFILE_F.keys)

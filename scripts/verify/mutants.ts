@@ -1,5 +1,5 @@
 /**
- * `npm run mutants`: measures how well the tests, the exploration and the simulator find mistakes that real
+ * `npm run check -- mutants`: measures how well the tests, the exploration and the simulator find mistakes that real
  * implementations shipped. Each mistake is put into the source while a program is bundled. Then the programs run until
  * one of them notices it.
  */
@@ -44,7 +44,7 @@ function stages(text: string): Stage[] {
 }
 
 function parse(): Options {
-	const options = new Command("npm run mutants --")
+	const options = new Command("npm run check -- mutants")
 		.description("Puts known mistakes into the source, and shows which test notices each one.")
 		.option("--only <ids>", "only these mutants, or all of a pitfall: 15,17b", (text) => text.split(","))
 		.option("--folder <path>", "only mutants that change a file in this folder: core/raft")

@@ -1,5 +1,5 @@
 /**
- * `npm run oracle` gives a real etcd, `core/store` and the model of both the same random commands. It ends with exit code
+ * `npm run check -- oracle` gives a real etcd, `core/store` and the model of both the same random commands. It ends with exit code
  * 0 if all answers were equal. Otherwise it prints the command that shows a difference and ends with 1. With `--gateway`,
  * it gives etcd and a gateway the same calls of etcd's API.
  */
@@ -27,7 +27,7 @@ interface Options {
 }
 
 const program = npmCommand(
-	"oracle",
+	"check -- oracle",
 	"Gives a real etcd, the store and its model the same random commands, and compares their answers. If etcd is not there, it is unpacked from Debian's package to build/etcd.",
 )
 	.option("--commands <n>", "number of commands", integer(1, 100_000_000), RECORDED)

@@ -1,5 +1,5 @@
 /**
- * `npm run patroni`: Debian's Patroni runs two PostgreSQL servers, with five boards behind a gateway as its store. It must
+ * `npm run check -- patroni`: Debian's Patroni runs two PostgreSQL servers, with five boards behind a gateway as its store. It must
  * keep its primary when the leading board is killed, and fail over when the primary is.
  */
 
@@ -80,7 +80,7 @@ async function failOver(boards: Boards, site: Site, say: Say) {
 }
 
 const command = npmCommand(
-	"patroni",
+	"check -- patroni",
 	"Lets Patroni fail over between two PostgreSQL servers, with five boards as its store.",
 );
 await runProgram(command, async (_options, say) => {

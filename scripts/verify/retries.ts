@@ -1,5 +1,5 @@
 /**
- * `npm run retries`: writes that clients repeat over a bad network while leaders die. No write may be applied twice.
+ * `npm run check -- retries`: writes that clients repeat over a bad network while leaders die. No write may be applied twice.
  * Each range of retries is a run of its own with its own seed, so that any part can be repeated. Exit code 1 names the
  * seed that failed.
  */
@@ -12,7 +12,7 @@ import { Stopwatch } from "../harness/stopwatch";
 const RANGE = 10_000;
 
 const { retries: wanted, seed: first } = npmCommand(
-	"retries",
+	"check -- retries",
 	"Lets clients repeat writes over a network that loses, doubles and delays datagrams, and counts how often each write was applied.",
 )
 	.option("--retries <n>", "number of repeated datagrams", integer(1, 1_000_000_000), 1_000_000)

@@ -1,4 +1,4 @@
-/** `npm run sim:rights`: long runs of the simulator with users, and with clients that vanish (docs/simulator.md). */
+/** `npm run check -- rights`: long runs of the simulator with users, and with clients that vanish (docs/simulator.md). */
 import { Command } from "commander";
 import { OPENINGS_LEVEL } from "../../core/level";
 import { FIRST_LEVEL } from "../../core/raft/data/levels";

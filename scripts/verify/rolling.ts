@@ -1,5 +1,5 @@
 /**
- * `npm run rolling`: changes the members while clients write. Each board in turn is replaced by a fresh one. Another
+ * `npm run check -- rolling`: changes the members while clients write. Each board in turn is replaced by a fresh one. Another
  * board and a process of this machine join and leave. Leadership moves from board to board, and each board drains. No
  * acknowledged write may be lost, no client may see an error, and no hand-over may interrupt the service for longer
  * than an election.
@@ -224,7 +224,7 @@ function inWords(what: string, { all, count, longest, median, p90 }: Interruptio
 
 if (isProgram(import.meta.filename)) {
 	const command = npmCommand(
-		"rolling",
+		"check -- rolling",
 		"Changes five emulated boards under load: replaces each in turn by a fresh one, adds and removes a sixth and a process of this machine, moves leadership again and again, and drains each board. Checks that nothing is lost and that the service is not interrupted.",
 	)
 		.option(

@@ -1,5 +1,5 @@
 /**
- * `npm run sim:xs`: runs the simulator inside XS, on this machine, on the emulated board or in the SDK's `xst`. Its
+ * `npm run check -- sim-xs`: runs the simulator inside XS, on this machine, on the emulated board or in the SDK's `xst`. Its
  * traces must equal those of Node.js for every size of the engine's memory. The exit code is 0 only if all are equal.
  */
 import { availableParallelism } from "node:os";
@@ -34,7 +34,7 @@ const SEED_MAX = 0xffffffff;
 const seed = integer(1, SEED_MAX);
 
 const program = npmCommand(
-	"sim:xs",
+	"check -- sim-xs",
 	"Runs seeds of the simulator inside XS and on Node.js; their traces must be the same.",
 )
 	.option("--seed <n>", "run only this seed", seed)

@@ -1,5 +1,5 @@
 /**
- * `npm run soak`: five boards serve clients for hours, while boards lose power, the network fails, clocks step and flash
+ * `npm run check -- soak`: five boards serve clients for hours, while boards lose power, the network fails, clocks step and flash
  * is slow, torn or damaged. Then every acknowledged write must be there, and all states must be equal. The boards must
  * allocate nothing, as in the first minute.
  */
@@ -148,7 +148,7 @@ export async function soak(boards: Boards, { hours, pause: pauseMs, seed }: Opti
 
 if (isProgram(import.meta.filename)) {
 	const command = npmCommand(
-		"soak",
+		"check -- soak",
 		"Runs five boards for hours under load and faults, and checks that nothing is lost.",
 	)
 		.requiredOption("--hours <h>", "how long, for example 2 or 0.1", hours)

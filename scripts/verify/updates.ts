@@ -1,5 +1,5 @@
 /**
- * `npm run updates`: rolling updates of five boards while clients write, with bad images and power cuts. No acknowledged
+ * `npm run check -- updates`: rolling updates of five boards while clients write, with bad images and power cuts. No acknowledged
  * write may be lost, and each board must always boot an image that works.
  */
 import { randomInt } from "node:crypto";
@@ -161,7 +161,7 @@ async function updates(boards: Boards, { eraseMs, rounds, seed, smallJournal }: 
 
 if (isProgram(import.meta.filename)) {
 	const command = npmCommand(
-		"updates",
+		"check -- updates",
 		"Updates the firmware of five emulated boards under load, again and again, with bad images and power cuts. Checks that no write is lost and that each board boots.",
 	)
 		.option("--rounds <n>", "number of updates of all boards", integer(1, 1000), 20)

@@ -1,6 +1,6 @@
 /**
  * The store in its simplest form: a list of versions for each key, without regard to memory. It shares no code with
- * `core/store`, only the meaning. `npm run oracle` compares it with a real etcd.
+ * `core/store`, only the meaning. `npm run check -- oracle` compares it with a real etcd.
  */
 import {
 	BAD_REQUEST,

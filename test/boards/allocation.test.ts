@@ -1,4 +1,4 @@
-/** Five real boards at work allocate nothing: a thousand entries here, ten thousand by `npm run allocation`. */
+/** Five real boards at work allocate nothing: a thousand entries here, ten thousand by `npm run check -- allocation`. */
 import { expectNothingAllocated } from "../../scripts/harness/allocation";
 import { withBoards } from "../../scripts/harness/boards/boards";
 

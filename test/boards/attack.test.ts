@@ -1,4 +1,4 @@
-/** An attacker without the key against five boards, briefly for each kind of datagram; `npm run attack` judges the throughput. */
+/** An attacker without the key against five boards, briefly for each kind of datagram; `npm run check -- attack` judges the throughput. */
 import assert from "node:assert/strict";
 import { withBoards } from "../../scripts/harness/boards/boards";
 import { attack } from "../../scripts/verify/attack";

@@ -1,4 +1,4 @@
-/** A few power cuts under load; `npm run chaos` makes fifty or more. */
+/** A few power cuts under load; `npm run check -- chaos` makes fifty or more. */
 import assert from "node:assert/strict";
 import { withBoards } from "../../scripts/harness/boards/boards";
 import { chaos } from "../../scripts/verify/chaos";

@@ -1,4 +1,4 @@
-/** `npm run demo` as a process: it leaves nothing behind, even if it is killed while a member runs on the host. */
+/** `npm run check -- demo` as a process: it leaves nothing behind, even if it is killed while a member runs on the host. */
 import assert from "node:assert/strict";
 import { existsSync, readlinkSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -14,7 +14,7 @@ function programOf(pid: number): string {
 	}
 }
 
-describe("npm run demo", () => {
+describe("npm run check -- demo", () => {
 	let program: Program;
 	let folder: string;
 	beforeEach(() => {

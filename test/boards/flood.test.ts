@@ -1,4 +1,4 @@
-/** Floods of datagrams that boards must drop, one second for each kind; `npm run flood` judges the throughput. */
+/** Floods of datagrams that boards must drop, one second for each kind; `npm run check -- flood` judges the throughput. */
 import assert from "node:assert/strict";
 import { withBoards } from "../../scripts/harness/boards/boards";
 import { FLOOD_KINDS } from "../../scripts/harness/boards/junk";

@@ -1,4 +1,4 @@
-/** `balsa update` with five boards while a client writes. `npm run updates` updates all of them, many times. */
+/** `balsa update` with five boards while a client writes. `npm run check -- updates` updates all of them, many times. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

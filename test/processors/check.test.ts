@@ -1,5 +1,5 @@
 /**
- * `npm run check:riscv` and `npm run check:xtensa`: on the instruction set of a chip, compact code computes what V8
+ * `npm run check -- riscv` and `npm run check -- xtensa`: on the instruction set of a chip, compact code computes what V8
  * computes. The variable BALSA_PROCESSOR chooses between the two.
  */
 import assert from "node:assert/strict";

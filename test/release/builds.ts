@@ -10,7 +10,7 @@ import { LAST_RELEASE, RELEASES, type Release } from "./released";
 const ROOT = join(import.meta.dirname, "../..");
 const FOLDER = join(ROOT, "build", "releases");
 
-/** True for `npm run check:releases`. `npm test -- --all` has time only for a part of the tests with releases. */
+/** True for `npm run check -- releases`. `npm test -- --all` has time only for a part of the tests with releases. */
 export const IS_WHOLE = Boolean(process.env["BALSA_ALL_RELEASES"]);
 
 /** @returns a number that changes with today's code. Sweeps begin there, and it chooses among the tests that take turns */

@@ -1,4 +1,4 @@
-/** The bounds that `npm run check:moddable` puts on the images. */
+/** The bounds that `npm run check -- moddable` puts on the images. */
 import assert from "node:assert/strict";
 import { judgeSize } from "../../scripts/build/image-sizes";
 

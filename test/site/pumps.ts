@@ -1,5 +1,5 @@
 /**
- * `npm run pumps`: runs examples/pump on five simulated boards with a key, under random faults. There must never be two pumps,
+ * `npm run check -- pumps`: runs examples/pump on five simulated boards with a key, under random faults. There must never be two pumps,
  * and there must be one within the lease and three election timeouts after a majority can talk again. With `--sick` or
  * `--failing`, it runs those sites of aims.ts instead.
  */
@@ -53,7 +53,7 @@ async function sweepSites(aim: "sick" | "failing", first: number, seeds: number,
 }
 
 const { failing, hour, log, seed, seeds, sick } = npmCommand(
-	"pumps",
+	"check -- pumps",
 	"Runs the pump on five simulated boards under random faults.",
 )
 	.option("--seeds <count>", "how many seeds", Number, 2000)

@@ -1,5 +1,5 @@
 /**
- * `npm run fuzz`: gives nearly valid bytes to every decoder of the core. Exit code 0 if all checks passed, or 1 with
+ * `npm run check -- fuzz`: gives nearly valid bytes to every decoder of the core. Exit code 0 if all checks passed, or 1 with
  * the seed that repeats the failure.
  *
  * Each million of inputs has its own seed, so that any part can be repeated.
@@ -77,7 +77,7 @@ function keep(line: Line, { commit, sources }: Version): void {
 }
 
 const program = npmCommand(
-	"fuzz",
+	"check -- fuzz",
 	"Gives random and mutated bytes to every decoder. A decoder must throw nothing, read no byte outside its input, and accept only the canonical encoding.",
 )
 	.option("--inputs <n>", "total number of inputs", integer(SHARES, 1_000_000_000_000), RANGE)

@@ -1,5 +1,5 @@
 /**
- * `npm run power-cuts`: cuts the power at every program and erase in the lives of a journal, and again at every
+ * `npm run check -- power-cuts`: cuts the power at every program and erase in the lives of a journal, and again at every
  * operation of the boots that follow. Exit code 0 if every case ended well, or 1 with the command that repeats the case
  * that did not.
  */
@@ -49,7 +49,7 @@ function named(text: string): CutCase {
 }
 
 const program = npmCommand(
-	"power-cuts",
+	"check -- power-cuts",
 	"Cuts the power at every program and erase in the lives of a journal, and again at every operation of the next boot. A life has 10,000 to 60,000 cases.",
 )
 	.option("--from <n>", "the first life", integer(1, LIVES_MAX), 1)
@@ -111,7 +111,7 @@ try {
 } catch (error) {
 	if (!(error instanceof CutFailure)) throw error;
 	const name = nameOf(error.failed);
-	const command = `npm run power-cuts -- --case ${name}`;
+	const command = `npm run check -- power-cuts --case ${name}`;
 	if (options.json) console.log(JSON.stringify({ case: name, message: error.message, command }));
 	else console.error(`FAILED ${error.message}\nagain: ${command}`);
 	process.exit(1);

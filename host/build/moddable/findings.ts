@@ -31,7 +31,7 @@ export function findPreloads(makefile: string): string[] {
 	const preloads = new Set(listed(makefile, "PRELOADS", /-p (.*)\.xsb/g));
 	const missing = modules.filter((module) => module !== "main" && !preloads.has(module));
 	if (missing.length === 0) return [];
-	return [`not preloaded (npm run check:moddable -- --write-preload): ${missing.join(", ")}`];
+	return [`not preloaded (npm run check -- moddable --write-preload): ${missing.join(", ")}`];
 }
 
 /** The memory of XS, as mcconfig passes it to the linker: chunks in bytes, heap and stack in slots. */

@@ -1,6 +1,6 @@
 /**
  * What a manifest puts into an image. With the SDK, mcconfig's makefile says so. Without it, `readManifest` follows the
- * rules of the SDK's tools/mcmanifest.js, and `npm run check:moddable` compares the two.
+ * rules of the SDK's tools/mcmanifest.js, and `npm run check -- moddable` compares the two.
  */
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";

@@ -1,6 +1,6 @@
 /**
  * A manifest's list of preloaded modules, which has all its modules. It is a full list because mcconfig's pattern
- * "dir/*" does not find TypeScript files. `npm run check:moddable -- --write-preload` updates it.
+ * "dir/*" does not find TypeScript files. `npm run check -- moddable --write-preload` updates it.
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

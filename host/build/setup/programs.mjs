@@ -1,5 +1,5 @@
 /**
- * Programs of Debian for tests, in folders of build/: a real etcd to compare Balsa with (also for `npm run oracle`), a
+ * Programs of Debian for tests, in folders of build/: a real etcd to compare Balsa with (also for `npm run check -- oracle`), a
  * client of it, an MQTT broker, and what checks and runs the files of ops/. They are unpacked and not installed, because the installed
  * packages start services. With the argument `go` or `patroni`, this program fetches that in their place.
  */
@@ -53,7 +53,7 @@ const ON_DEMAND = {
 		programs: {},
 		others: /^usr\/(lib\/go-1\.19|share\/(go-1\.19|gocode))$/,
 	},
-	// For `npm run patroni`.
+	// For `npm run check -- patroni`.
 	patroni: {
 		packages: ["patroni", "python3-etcd", "postgresql"],
 		hasNeeds: true,

@@ -1,4 +1,4 @@
-/** Shared by the commands with five boards: `npm run demo`, chaos, rolling, allocation and flood. */
+/** Shared by the commands with five boards: `npm run check -- demo`, chaos, rolling, allocation and flood. */
 import type { Command } from "commander";
 import { checkTools } from "../../../host/emulator/machines/emulator";
 import { endingCode, onEnding } from "../../../host/system/ending";

@@ -8,7 +8,7 @@ import { Caller, call, frameOf, postOf, streamOf } from "./caller";
 
 const key = Buffer.from("flood");
 const KEY = key.toString("base64");
-/** The keys that `npm run gateway-flood` has filled. */
+/** The keys that `npm run check -- gateway-flood` has filled. */
 const FULL = { key: Buffer.from("full/"), range_end: Buffer.from("full0") };
 const PUT = frameOf("KV.Put", { key });
 const WATCH = frameOf("Watch.Watch", { create_request: { key } });

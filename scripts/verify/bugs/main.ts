@@ -1,4 +1,4 @@
-/** `npm run bugs`: prints how often a strict `tryFaults` finds each mistake of table.ts. */
+/** `npm run check -- bugs`: prints how often a strict `tryFaults` finds each mistake of table.ts. */
 
 import { npmCommand } from "../../../host/terminal/npm-command";
 import { integer } from "../../../host/terminal/parse";
@@ -21,7 +21,7 @@ function attempt(name: string, hasBug: boolean, seed: number): Promise<RuleBroke
 }
 
 const { only, plants, runs } = npmCommand(
-	"bugs",
+	"check -- bugs",
 	"Lets tryFaults look for the mistakes of small programs, and try their corrections.",
 )
 	.option("--runs <count>", "runs with each mistake, from different first seeds", integer(1, 1000), 20)

@@ -10,7 +10,7 @@ import { bundleExploration, bundleSimulator, look } from "./worlds";
 /** Number of seeds after which the simulator's verdict is saved, so that an interrupted run continues from there. */
 const SEEDS_A_STEP = 200;
 
-/** The first is `npm run check:riscv`, so the report shows which mistakes that check notices by itself. */
+/** The first is `npm run check -- riscv`, so the report shows which mistakes that check notices by itself. */
 const TRANSLATOR_TESTS = ["test/processors", "test/host/build/translator"];
 
 export interface Plan {

@@ -36,7 +36,8 @@ export class Site {
 
 	/** @throws Error if the set-up has not unpacked the programs */
 	constructor() {
-		if (!existsSync(UNPACKED)) throw new Error("NO_PATRONI: `npm run patroni` needs Debian's apt to fetch Patroni");
+		if (!existsSync(UNPACKED))
+			throw new Error("NO_PATRONI: `npm run check -- patroni` needs Debian's apt to fetch Patroni");
 		this.folder = mkdtempSync(join(tmpdir(), "balsa-patroni-"));
 		process.once("exit", () => this.#remove());
 		const lib = join(this.folder, "usr/lib");

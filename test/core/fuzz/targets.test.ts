@@ -1,5 +1,5 @@
 /**
- * Every decoder with some thousands of inputs (`npm run fuzz` runs without an end), and mistakes that fuzzing must
+ * Every decoder with some thousands of inputs (`npm run check -- fuzz` runs without an end), and mistakes that fuzzing must
  * find.
  */
 import assert from "node:assert/strict";

@@ -10,7 +10,7 @@ import { CUTS, CutFailure, CutSums, caseNamed, cutAt, cutLife, nameOf } from "./
 import { FIRST_STREAM, formatted, IDENTITY, LIMITS, Model, opened, SECTOR, SECTORS } from "./model";
 import { readyJournal } from "./ready";
 
-/** `npm run power-cuts` runs more. */
+/** `npm run check -- power-cuts` runs more. */
 const CASES = cases(100_000);
 
 describe("journal under power cuts", () => {

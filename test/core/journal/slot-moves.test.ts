@@ -1,4 +1,4 @@
-/** Snapshot slots move through the ring, and the journal keeps its promises. `npm run power-cuts` cuts each operation. */
+/** Snapshot slots move through the ring, and the journal keeps its promises. `npm run check -- power-cuts` cuts each operation. */
 import assert from "node:assert/strict";
 import { format } from "../../../core/journal/boot/format";
 import { openJournal } from "../../../core/journal/boot/open";

@@ -8,7 +8,7 @@ import * as events from "../../../core/events";
 import { Scenario } from "./scenario";
 
 const folder = new URL("../../scenarios/", import.meta.url);
-/** The beginning of the names that run first: `npm run mutants` ends with the first scenario that fails. */
+/** The beginning of the names that run first: `npm run check -- mutants` ends with the first scenario that fails. */
 const first = process.env["BALSA_FIRST_SCENARIOS"] ?? "";
 const names = readdirSync(folder)
 	.filter((name) => name.endsWith(".txt"))

@@ -1,4 +1,4 @@
-/** Boards that are only clients, with their real firmware. `npm run sensors` runs the first test for a whole day. */
+/** Boards that are only clients, with their real firmware. `npm run check -- sensors` runs the first test for a whole day. */
 import assert from "node:assert/strict";
 import { LEADER } from "../../../core/raft/data/role";
 import { CONTACTS } from "../../../firmware/application/client/enrolment";

@@ -1,4 +1,4 @@
-/** Drivers from an SDK, and the simulated hardware below them. `npm run check:moddable` runs the real SDK's drivers. */
+/** Drivers from an SDK, and the simulated hardware below them. `npm run check -- moddable` runs the real SDK's drivers. */
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

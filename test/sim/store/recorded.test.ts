@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import type { Answer, Command } from "../../../sim/store/commands";
 import { StoreModel } from "../../../sim/store/model";
 
-/** Written by `npm run oracle -- --record`: a JSON line for each command, with the answer of a real etcd. */
+/** Written by `npm run check -- oracle --record`: a JSON line for each command, with the answer of a real etcd. */
 const LINES = gunzipSync(readFileSync(join(import.meta.dirname, "etcd.jsonl.gz")))
 	.toString()
 	.trimEnd()

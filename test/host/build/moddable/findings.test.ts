@@ -144,7 +144,7 @@ describe("what a build for Moddable must hold", () => {
 			);
 	});
 
-	it("preloads every module that the firmware imports (npm run check:moddable -- --write-preload)", () => {
+	it("preloads every module that the firmware imports (npm run check -- moddable --write-preload)", () => {
 		const firmware = `${ROOT}manifest.json`;
 		const library = `${ROOT}manifest-library.json`;
 		const lsm = `${ROOT}manifest-lsm.json`;

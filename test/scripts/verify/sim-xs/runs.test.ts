@@ -54,7 +54,7 @@ describe("an engine that stops in the middle of its runs", () => {
 	});
 });
 
-describe("npm run sim:xs", () => {
+describe("npm run check -- sim-xs", () => {
 	const run = (...words: string[]) =>
 		spawnSync("node", ["--import", "tsx", "scripts/verify/sim-xs.ts", ...words], {
 			cwd: ROOT,
