@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { LEADER } from "../../core/raft/data/role";
 import type * as Alerts from "../../host/exports/alerts";
 import type { Item } from "../../host/exports/application-recipes";
-import type { Kit } from "./behaviour/site";
 import { IS_WHOLE, inHistory } from "./builds";
 import { MixedBoards } from "./mixed-boards";
 import { LAST_RELEASE, type Release, releaseOf, releasesSince } from "./released";
+import type { Kit } from "./site";
 
 const IDS = [1, 2, 3, 4, 5];
 const WITHOUT_TIME = releaseOf("0.3.0");

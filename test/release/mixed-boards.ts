@@ -5,8 +5,8 @@
  */
 import type { Board, Boards, BoardsOptions } from "../../host/exports/testing";
 import { addressNumber } from "../../platform/node/drivers/network";
-import { type Kit, kitOf, startBoards } from "./behaviour/site";
 import type { Release } from "./released";
+import { type Kit, kitOf, startBoards } from "./site";
 
 const STEP_MS = 10;
 

@@ -6,7 +6,7 @@ import { COUNT_ONLY } from "../../core/range-flags";
 import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
 import { libraryOf } from "../../host/testing/library";
-import { fill } from "../release/behaviour/site";
+import { fill } from "../release/site";
 
 function ask<Result>(boards: Boards, via: Board, verb: Verb, result: (call: Call) => Result): Promise<Result> {
 	const begin = libraryOf("A", via.sources)["promise"] as typeof promise;

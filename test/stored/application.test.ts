@@ -1,7 +1,7 @@
 /** Today's boards go on from what the program of make-application.ts has stored with a release. */
 import assert from "node:assert/strict";
 import { readEntities } from "../../host/entities/entities-file";
-import { type Kit, PIN, PROGRAM, Site } from "../release/behaviour/site";
+import { type Kit, PIN, PROGRAM, Site } from "../release/site";
 import { Golden } from "./golden";
 import { loadBoards } from "./program";
 

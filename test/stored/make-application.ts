@@ -1,6 +1,7 @@
 /** Writes what the boards of a program store, with the code of the last release (README.md). */
-import { PROGRAM, Site } from "../release/behaviour/site";
+
 import { LAST_RELEASE } from "../release/released";
+import { PROGRAM, Site } from "../release/site";
 import { Golden } from "./golden";
 import { keepBoards } from "./program";
 

@@ -1,7 +1,7 @@
 /** Writes what the boards of the last release store after failures, and with values that expire (README.md). */
 import { writeFileSync } from "node:fs";
-import { Site } from "../release/behaviour/site";
 import { LAST_RELEASE } from "../release/released";
+import { Site } from "../release/site";
 import { Golden } from "./golden";
 import { EXACT, FAILING, keepBoards, UNATTENDED } from "./program";
 import { spareFrames, startSpare } from "./spare-frames";

@@ -10,7 +10,7 @@ import { sealOrder } from "../../host/admin/wifi-orders";
 import { hexOf } from "../../host/terminal/parse";
 import { askPage, tokensFor } from "../../host/testing/page";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { Site } from "../release/behaviour/site";
+import { Site } from "../release/site";
 import { Golden } from "./golden";
 import { startOwner, URL_OF } from "./owner";
 import { keepBoards } from "./program";

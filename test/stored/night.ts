@@ -2,7 +2,7 @@
 import type * as Alerts from "../../host/exports/alerts";
 import type * as Page from "../../host/exports/page";
 import type { Board, Boards } from "../../host/exports/testing";
-import type { Imports, Kit } from "../release/behaviour/site";
+import type { Imports, Kit } from "../release/site";
 import { FUSE, startOwner, type Told } from "./owner";
 
 export const SAFE_FUSE = { ...FUSE, safe: { 1: 6, 2: 6, 3: 6 } };

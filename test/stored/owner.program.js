@@ -1,4 +1,4 @@
-/** As any.program.js of test/release/behaviour, but with the page and the alerts. */
+/** As any.program.js of test/release, but with the page and the alerts. */
 import Cluster from "balsa";
 import { sendAlerts } from "balsa/alerts";
 import { servePage } from "balsa/page";

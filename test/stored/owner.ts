@@ -3,7 +3,7 @@ import type { Post } from "../../core/application/alerts/post";
 import type * as Alerts from "../../host/exports/alerts";
 import type * as Page from "../../host/exports/page";
 import type { Board, BoardsOptions } from "../../host/exports/testing";
-import { type Kit, Site } from "../release/behaviour/site";
+import { type Kit, Site } from "../release/site";
 
 export const URL_OF = { problems: "https://phone.invalid/topic?auth=abc", alive: "http://watch.invalid/ping" };
 export const FUSE = { total: 32, least: 6, most: 16, seconds: 300 };

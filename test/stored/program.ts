@@ -1,7 +1,7 @@
 /** The flash and the settings of all boards of a program, as golden files whose names begin with the program's name. */
 import { writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { PROGRAM, type Site } from "../release/behaviour/site";
+import { PROGRAM, type Site } from "../release/site";
 import type { Golden } from "./golden";
 import type { Texts } from "./samples";
 

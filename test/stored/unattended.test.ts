@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { RESET_DEEP_SLEEP } from "../../core/text/resets";
 import { PROGRAM_CRASHED } from "../../core/wire/records";
-import { type Kit, Site } from "../release/behaviour/site";
+import { type Kit, Site } from "../release/site";
 import { Golden } from "./golden";
 import { AWAKE_MS, EXACT, FAILING, loadBoards, UNATTENDED } from "./program";
 import { answerTo, overhear, type SpareFrames, spareFrames, startSpare, withoutNonceAndTag } from "./spare-frames";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { outputReading } from "../../core/application/record/value";
 import { askPage } from "../../host/testing/page";
-import { Site } from "../release/behaviour/site";
+import { Site } from "../release/site";
 import { fieldsOf } from "../release/surface/outputs";
 import { Golden } from "./golden";
 import { startOwner } from "./owner";

@@ -5,7 +5,7 @@ import { eventsIn } from "../../host/entities/events";
 import type * as Alerts from "../../host/exports/alerts";
 import type * as Page from "../../host/exports/page";
 import type { Board, Boards } from "../../host/exports/testing";
-import type { Kit } from "../release/behaviour/site";
+import type { Kit } from "../release/site";
 import { FUSE, type Told } from "./owner";
 import { listen, overhear, startSpare } from "./spare-frames";
 

@@ -54,7 +54,7 @@ export const COVERED = "core/raft/";
 /** These tests keep both processors busy, and some fail if an election begins. So no other boards run beside them. */
 const FLOODS = ["boards/attack", "boards/bench", "boards/flood"];
 /** They need the git history, and say so if they are skipped. `npm run check -- releases` runs more of their tests. */
-const WITH_RELEASES = ["release/behaviour/", "release/mixed", "release/takeover/"];
+const WITH_RELEASES = ["release/mixed", "release/takeover/"];
 /** `npm run check -- riscv` */
 const ON_RISCV = "processors/";
 /** They begin first, so that none of them runs alone at the end. */

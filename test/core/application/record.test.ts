@@ -4,7 +4,7 @@ import type { LeadOptions } from "../../../core/application/job/campaign";
 import { ownProblems } from "../../../core/application/problems/own";
 import { outputRecord, share } from "../../../core/application/recipes/all";
 import { recordOf, recordText } from "../../../core/application/record/value";
-import { fill } from "../../release/behaviour/site";
+import { fill } from "../../release/site";
 import { withPins } from "./pins";
 import { type Datagram, elected, type Station } from "./plant";
 

@@ -8,9 +8,9 @@ import { Configuration, DRIFT_PER_MILLE } from "../../../core/configuration";
 import { HIGHEST_LEVEL, SHORT_LEASES_LEVEL } from "../../../core/level";
 import { NO_CALL } from "../../../core/raft/data/proposals";
 import { Random } from "../../../sim/random";
-import type { Kit } from "../behaviour/site";
 import { MixedBoards } from "../mixed-boards";
 import { LAST_RELEASE, type Release } from "../released";
+import type { Kit } from "../site";
 import { LEASES, leads, MIXED_RELEASES, memberOf, nameOf, WITH_FLOOR } from "./site";
 
 const FIRST_PIN = 5;

@@ -2,8 +2,8 @@
 import type { Board, Boards } from "../../../host/exports/testing";
 import { addressNumber } from "../../../platform/node/drivers/network";
 import { Random } from "../../../sim/random";
-import { startBoards } from "../behaviour/site";
 import type { Release } from "../released";
+import { startBoards } from "../site";
 import { leads, memberOf, type Terms } from "./site";
 
 const SETTLE_MS = 5000;

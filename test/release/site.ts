@@ -2,10 +2,10 @@
 import { join } from "node:path";
 import { inspect } from "node:util";
 import type Timer from "timer";
-import type * as Recipes from "../../../host/exports/application-recipes";
-import type { Board, Boards, BoardsOptions } from "../../../host/exports/testing";
-import { rootOf } from "../builds";
-import type { Release } from "../released";
+import type * as Recipes from "../../host/exports/application-recipes";
+import type { Board, Boards, BoardsOptions } from "../../host/exports/testing";
+import { rootOf } from "./builds";
+import type { Release } from "./released";
 
 export const PROGRAM = new URL("./any.program.js", import.meta.url);
 /** The output of any.program.js. */
