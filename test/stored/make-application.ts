@@ -1,9 +1,9 @@
 /** Writes what the boards of a program store, with the code of the last release (README.md). */
 
-import { LAST_RELEASE } from "../release/released";
 import { PROGRAM, Site } from "../release/site";
 import { Golden } from "./golden";
 import { keepBoards } from "./program";
+import { LAST_RELEASE } from "./releases";
 
 /** The longest lease, so that a test can tell whether a lease was revoked or has expired. */
 const seconds = 300;

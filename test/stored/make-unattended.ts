@@ -1,9 +1,9 @@
 /** Writes what the boards of the last release store after failures, and with values that expire (README.md). */
 import { writeFileSync } from "node:fs";
-import { LAST_RELEASE } from "../release/released";
 import { Site } from "../release/site";
 import { Golden } from "./golden";
 import { EXACT, FAILING, keepBoards, UNATTENDED } from "./program";
+import { LAST_RELEASE } from "./releases";
 import { spareFrames, startSpare } from "./spare-frames";
 
 const golden = new Golden(`commit-${LAST_RELEASE.commit}`);

@@ -1,7 +1,7 @@
 /** The frames that only the spare path has. All other frames on it are the sealed datagrams of UDP. */
 import type { Boards, BoardsOptions } from "../../host/exports/testing";
-import type { Release } from "../release/released";
 import { kitOf, startBoards } from "../release/site";
+import type { Release } from "./releases";
 
 /** In hexadecimal digits. Member 2 has sent the probe to member 1. */
 export interface SpareFrames {
