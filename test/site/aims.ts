@@ -1,20 +1,18 @@
 /** Sites that aim many faults at one feature, for `pumps` and `machines`. */
-import { HIGHEST_LEVEL } from "../../core/level";
-import { LAST_RELEASE, releaseOf } from "../release/released";
 import { Dice } from "./dice";
 import { drawChargers, drawPlan, type FaultName, type Plan } from "./plan";
 import type { Night } from "./timetable";
 
-const BEFORE_FAIR_SHARES = releaseOf("0.4.0");
 const HARD_FAULTS: readonly FaultName[] = ["hang", "blackout", "takeover", "ordinary", "ordinary", "ordinary"];
 
 /** @param draw says how the site differs from three boards with only a pump */
 function aim(draw: (dice: Dice) => Partial<Plan>): (seed: number) => Plan {
 	return (seed) => ({
-		...drawPlan(seed, []),
-		...{ boards: 3, level: HIGHEST_LEVEL, old: undefined, spareChannel: undefined, freeKeys: undefined, hasKey: false },
+		...drawPlan(seed),
+		...{ boards: 3, causes: [], old: undefined, spareChannel: undefined, freeKeys: undefined, hasKey: false },
 		...{ pump: { seconds: 5, restMs: 0 }, sump: undefined, queue: undefined, alarms: undefined, chargers: undefined },
 		...{ hasHeaters: false, hasReadings: false, hasContact: false, hasPage: false, hasAlerts: false, isRestless: true },
+		dividesBySetting: false,
 		hasRecords: false,
 		hasNewRouter: false,
 		events: undefined,
@@ -27,7 +25,7 @@ function aim(draw: (dice: Dice) => Partial<Plan>): (seed: number) => Plan {
 export function scriptedNight(night: Partial<Night>, site: Partial<Plan> = {}): Plan {
 	return aim(() => ({
 		...{ hasAlerts: true, hasButton: true, hasContact: true, hasKey: true, hasPage: true, isRestless: false },
-		...{ causes: ["alarm that moves"], events: { hasClock: true }, faults: [], remindMinutes: 2, server: "works" },
+		...{ events: { hasClock: true }, faults: [], remindMinutes: 2, server: "works" },
 		alarms: { rooms: 1, hasLongNames: false, areOfHolder: false, smokeBoard: 1, site: { warmUpMs: 90_000 } },
 		night: { seconds: 40, spells: [], seenSeconds: undefined, automationSeconds: undefined, ...night },
 		...site,
@@ -61,15 +59,12 @@ export const AIMS = {
 		return { causes: [...causes], chargers: drawChargers(dice, 3, causes) };
 	}),
 	"mixed-fuse": aim((dice) => {
-		const ids = dice.shuffle([1, 2, 3]).slice(dice.between(1, 2));
-		const chargers = {
-			...drawChargers(dice, 3, [], [1, 2, 3]),
-			phases: ["L1"],
-			safe: {},
-			meter: undefined,
-			fixed: ids,
-		};
-		const { commit, level } = dice.pick(BEFORE_FAIR_SHARES, LAST_RELEASE);
-		return { level, old: { commit, ids }, chargers, faults: ["hang", "ordinary"] };
+		const old = dice.shuffle([1, 2, 3]).slice(dice.between(1, 2));
+		const drawn = drawChargers(dice, 3, []);
+		// A fixed share knows only one limit.
+		const phases = ["L1"];
+		const cars = drawn.cars.map((car) => ({ ...car, uses: phases }));
+		const chargers = { ...drawn, cars, phases, safe: {}, meter: undefined, fixed: old };
+		return { old, chargers, faults: ["hang", "ordinary"] };
 	}),
 };

@@ -1,18 +1,10 @@
 /** Lets two firmwares live through the same night, and says where the later one is clearly worse. */
-import { SITE_LEVEL } from "../../core/level";
 import { PATIENCE_MS } from "./owner";
-import { drawNightPlan, NIGHT_EVERY, type Plan } from "./plan";
+import type { Plan } from "./plan";
 import type { Outcome } from "./run";
 
 /** An alarm that returns sooner needs no post of its own. */
 const GAP_SECONDS = 150;
-
-/** @param level the highest of the earlier release @returns a night whose program uses only what that release has */
-export function drawCommonNight(seed: number, level: number): Plan {
-	const plan = { ...drawNightPlan(NIGHT_EVERY * seed, level), old: undefined, watchdogMs: undefined };
-	if (level >= SITE_LEVEL) return plan;
-	return { ...plan, chargers: undefined, events: undefined, hasButton: false, hasRecords: false };
-}
 
 /** @returns by alarm: the time until the owner heard of it, or until the end of the run */
 function delaysOf({ night }: Plan, { figures, messages }: Outcome): Map<string, number> {

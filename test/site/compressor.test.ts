@@ -8,7 +8,7 @@ import type { Kit } from "./program";
 const MINUTE_MS = 60_000;
 const program = new URL("./site.program.js", import.meta.url);
 
-async function coldRoom(level: number, hasRecord: boolean, restMs = 5 * MINUTE_MS) {
+async function coldRoom(hasRecord: boolean, restMs = 5 * MINUTE_MS) {
 	const seen = { onMs: 0, problems: new Set<string>() };
 	const main = ({ cluster, faultContact, outputRecord, problems }: Kit) => {
 		const options = hasRecord ? { restMs, record: outputRecord(cluster, "cooling/record") } : { restMs };
@@ -22,7 +22,6 @@ async function coldRoom(level: number, hasRecord: boolean, restMs = 5 * MINUTE_M
 		program,
 		key: false,
 		modules: { site: () => main },
-		wire: ({ chip }) => (chip.config["clusterLevel"] = String(level)),
 		model: (all, stepMs) => (seen.onMs += stepMs * all.high(4).length),
 	});
 	async function disturb(times: number): Promise<void> {
@@ -40,14 +39,14 @@ describe("a compressor whose Wi-Fi falls silent more often than it rests", funct
 	this.timeout(300_000);
 
 	it("runs for a quarter of the hour with a record", async () => {
-		const { disturb, seen } = await coldRoom(6, true);
+		const { disturb, seen } = await coldRoom(true);
 		await disturb(15);
 		assert.ok(seen.onMs >= 15 * MINUTE_MS, `${seen.onMs} ms`);
 		assert.deepEqual([...seen.problems], []);
 	});
 
 	it("is a problem without a record, until it runs", async () => {
-		const { boards, disturb, seen } = await coldRoom(6, false, MINUTE_MS);
+		const { boards, disturb, seen } = await coldRoom(false, MINUTE_MS);
 		await disturb(3);
 		assert.equal(seen.problems.size, 0);
 		await disturb(1);
@@ -58,7 +57,7 @@ describe("a compressor whose Wi-Fi falls silent more often than it rests", funct
 	});
 
 	it("is a problem too if power cuts interrupt each rest, and is none after it has run", async () => {
-		const { boards, seen } = await coldRoom(6, false, MINUTE_MS);
+		const { boards, seen } = await coldRoom(false, MINUTE_MS);
 		async function cut(times: number, afterMs: number): Promise<void> {
 			for (let done = 0; done < times; done++) {
 				await boards.advance(afterMs);
@@ -74,19 +73,13 @@ describe("a compressor whose Wi-Fi falls silent more often than it rests", funct
 	});
 
 	it("is no problem if only a waiter keeps restarting", async () => {
-		const { boards, seen } = await coldRoom(6, false, MINUTE_MS);
+		const { boards, seen } = await coldRoom(false, MINUTE_MS);
 		await boards.until(() => seen.onMs > 0, 2 * MINUTE_MS);
 		for (let boot = 0; boot < 6; boot++) {
 			boards.all.find((board) => board.pin(4) === 0)?.powerOn();
 			await boards.advance(50_000);
 		}
 		assert.deepEqual([...seen.problems], []);
-	});
-
-	it("opens no contact below level 6", async () => {
-		const { boards, disturb, seen } = await coldRoom(5, false, MINUTE_MS);
-		await disturb(5);
-		assert.deepEqual([seen.onMs, boards.high(5).length], [0, 3]);
 	});
 });
 

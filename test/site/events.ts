@@ -1,5 +1,5 @@
 /** The promise about the list of events. It keeps a history of the site, and holds each new event against it. */
-import { EVENTS, linesIn, STANDING, serialOf, textOfLine } from "../../core/application/events/lines";
+import { EVENTS, linesIn, serialOf, textOfLine } from "../../core/application/events/lines";
 import type { ProblemList } from "../../core/application/problems/list";
 import { Reporter } from "../../core/application/problems/reporter";
 import { DRIFT_PER_MILLE } from "../../core/configuration";
@@ -15,8 +15,6 @@ import { OLD_BOARD, STEP_MS, type World } from "./world";
 const SLACK_MS = 4000;
 /** A board needs up to this time to notice that a problem has begun or ended. */
 const NOTICE_MS = 45_000;
-/** Half of the list, less a long line. */
-const CROWDED_BYTES = 416 - 80;
 const PREFIX = Buffer.from(EVENTS);
 
 interface Span {
@@ -128,8 +126,6 @@ class History {
 		this.#serial = found.at(-1)?.serial ?? this.#serial;
 		for (const { serial } of found) this.#listedMs.set(serial, nowMs);
 		this.#noteActive(found);
-		const active = lines.filter(({ end }) => end === STANDING);
-		world.isListCrowded = active.map(textOfLine).join("").length > CROWDED_BYTES;
 		world.listedAlarms = listed
 			.filter(({ event }) => event.code === "ALARM" && event.kind === "begun")
 			.map(({ event, serial }) => ({ subject: subjectOf(event), sinceMs: this.#listedMs.get(serial) ?? 0 }));
@@ -173,10 +169,7 @@ class History {
 		if (last.kind === kind || (kind === "begun" && !hasBegun)) return false;
 		// The world has a model only of these problems.
 		if (!/^(room|smoke|NO_ANSWER)/.test(subject)) return true;
-		// A board of 0.7.0 that has missed the end of an alarm of the site gives its next begin the time of the earlier one.
-		const isBackdated = board === 0 && this.#held("an old board is away", toMs, Infinity) && toMs < last.fromMs;
-		if (kind === "begun")
-			return this.#held(`${subject} may stand`, last.fromMs - NOTICE_MS, isBackdated ? Infinity : toMs);
+		if (kind === "begun") return this.#held(`${subject} may stand`, last.fromMs - NOTICE_MS, toMs);
 		const reasons = [`${subject} may end`, ...(code === "ALARM" ? [`${board} may forget`] : [])];
 		return reasons.some((fact) => this.#held(fact, last.fromMs - NOTICE_MS, toMs + NOTICE_MS));
 	}
@@ -190,7 +183,6 @@ function* factsOf({ browser, health, plan, replaced, sensors }: World, { all, ne
 	for (const board of all) {
 		const { id } = board;
 		if (!health.reachable.includes(board)) yield `NO_ANSWER ${id} may stand`;
-		if (!health.reachable.includes(board) && plan.old?.ids.includes(id)) yield "an old board is away";
 		if (board.isOn) yield `${id} has power`;
 		if (board.isOn || !network.members.includes(board)) yield `NO_ANSWER ${id} may end`;
 		if (!health.works(id) || plan.alarms?.areOfHolder || sensors.length > 16) yield `${id} may forget`;

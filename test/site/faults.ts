@@ -166,8 +166,8 @@ const wear: SiteFault = async (stage, dice, world) => {
 /** Some boards or all get a defect, which lasts until the site has coped with it, or has had its time for that. */
 const unfitBoards: SiteFault = async (stage, dice, world) => {
 	const { defects, plan } = world;
-	const able = (await victims(stage, dice, world)).filter((board) => !world.isOld(board));
-	const unfit = able.slice(0, dice.pick(1, plan.boards - 1, plan.boards));
+	const boards = await victims(stage, dice, world);
+	const unfit = boards.slice(0, dice.pick(1, plan.boards - 1, plan.boards));
 	const common = dice.maybe(500, dice.pick(...DEFECTS));
 	for (const { id } of unfit) {
 		defects.begin(id, common ?? dice.pick(...DEFECTS));

@@ -68,7 +68,7 @@ const UNFIT_BOARD_STOPS: SitePromise = {
 
 const UNFIT_BOARD_IS_TOLD: SitePromise = {
 	sentence:
-		"While the server answers, the owner hears of an unfit board within six minutes, also if a standby does its work. A load or a supply shows its defect only when it is tried. Eight brown-outs are told from level 8 on.",
+		"While the server answers, the owner hears of an unfit board within six minutes, also if a standby does its work. A load or a supply shows its defect only when it is tried. A supply is told after eight brown-outs.",
 	everyMs: SECOND,
 	check(world, boards, judge) {
 		const { defects, health, nowMs, phone, plan } = world;

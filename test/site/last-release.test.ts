@@ -1,16 +1,12 @@
-/** Boards with the real firmware of 0.6.0 share a site with today's. The site's promises are checked meanwhile. */
+/** Boards with the real firmware of the last release share a site with today's. The site's promises are checked meanwhile. */
 import assert from "node:assert/strict";
-import { OPERATIONS_LEVEL } from "../../core/level";
 import { checkOut, inHistory } from "../release/builds";
-import { releaseOf } from "../release/released";
+import { LAST_RELEASE } from "../stored/releases";
 import { scriptedNight } from "./aims";
 import type { Operator } from "./operator";
 import { runSite } from "./run";
 
-const RELEASE = releaseOf("0.6.0");
-
-async function updateAndReturn(operator: Operator): Promise<void> {
-	const { stage, world } = operator;
+async function updateAndReturn({ stage, world }: Operator): Promise<void> {
 	const { boards } = stage;
 	const { browser, health, phone, sensors } = world;
 	const [smoke, room] = sensors;
@@ -38,7 +34,7 @@ async function updateAndReturn(operator: Operator): Promise<void> {
 	smoke.isBad = true;
 	await stage.pass(25_000);
 	smoke.isBad = false;
-	await install(checkOut(RELEASE.commit));
+	await install(checkOut(LAST_RELEASE.commit));
 	phone.faults.clear();
 	await hear("smoke", "ended");
 
@@ -50,7 +46,6 @@ async function updateAndReturn(operator: Operator): Promise<void> {
 	phone.faults.clear();
 	await hear("smoke", "begun");
 
-	await operator.balsa(["member", "set", "--level", OPERATIONS_LEVEL]);
 	await hear("smoke", "reminder");
 	assert.ok(health.isWhole && browser.problems?.includes("room0"));
 	assert.deepEqual(postsOf("room0"), ["begun"]);
@@ -67,13 +62,13 @@ async function updateAndReturn(operator: Operator): Promise<void> {
 	);
 }
 
-describe("a site with boards of 0.6.0", function () {
+describe("a site with boards of the last release", function () {
 	this.timeout(600_000);
 
-	inHistory([RELEASE], () => {
-		for (const ids of [[1], [2, 3]])
-			it(`loses no alarm in an update, a return, and a raise of the level during a seen alarm, from the old boards ${ids} (needs git)`, async () => {
-				const site = { level: RELEASE.level, old: { commit: RELEASE.commit, ids }, remindMinutes: 1 };
+	inHistory([LAST_RELEASE], () => {
+		for (const old of [[1], [2, 3]])
+			it(`loses no alarm in an update and a return during a seen alarm, from the old boards ${old} (needs git)`, async () => {
+				const site = { old, remindMinutes: 1 };
 				const { failure } = await runSite(scriptedNight({}, site), { script: updateAndReturn });
 				assert.ok(!failure, failure?.report);
 			});

@@ -42,7 +42,7 @@ function apply([kind, target]: Spell, isOn: boolean, { boards }: Stage, world: W
 		case "ended loop":
 		case "hung loop":
 		case "brown-out":
-			if (!world.plan.watchdogMs || world.isOld(board)) return undefined;
+			if (!world.plan.watchdogMs) return undefined;
 			return isOn ? world.defects.begin(target, kind) : world.defects.end(board);
 		default:
 			return toggle(phone.faults, kind, isOn);

@@ -1,5 +1,4 @@
 /** What a site promises its owner. The bounds are the owner's, and do not follow from how the boards limit their posts. */
-import { OPERATIONS_LEVEL, PROBLEMS_LEVEL } from "../../core/level";
 import type { Board } from "../../host/testing/board";
 import type { SitePromise } from "./judge";
 import { POSTS_A_DAY } from "./phone";
@@ -20,11 +19,6 @@ function isOrdinary({ sensors }: World): boolean {
 	return sensors.reduce((sum, { begins }) => sum + countOf(begins), 0) <= BEGINS_A_DAY;
 }
 
-/** The last release is punctual only on an ordinary day, and only from level 7 on. */
-function isPunctual(world: World, board: Board): boolean {
-	return !world.isOld(board) || (world.plan.level >= OPERATIONS_LEVEL && isOrdinary(world));
-}
-
 /** @returns the members that know an occurrence and have the internet */
 function tellersOf({ knowers }: Occurrence, { health }: World): Board[] {
 	return health.members.filter(({ id }) => knowers.has(id) && health.hasInternet(id));
@@ -37,13 +31,9 @@ function earlyBeginsOf({ begins }: Sensor): number {
 	return [...new Set(firstBoards)].reduce((sum, board) => sum + Math.min(countAt(board), BEGINS_A_DAY), 0);
 }
 
-/**
- * False once a day's posts cannot hold the first begins of all alarms: beside more than ten chattering ones, or beside
- * fewer if each board sends its own copy. That is so with a full store below level 7.
- */
-function hasPostsForNews({ plan, sensors }: World): boolean {
-	const copies = plan.freeKeys !== undefined && plan.level < OPERATIONS_LEVEL ? plan.boards : 1;
-	return copies * sensors.reduce((sum, sensor) => sum + earlyBeginsOf(sensor), 0) <= 11 * BEGINS_A_DAY;
+/** False once a day's posts cannot hold the first begins of all alarms, which is so beside more than ten chattering ones. */
+function hasPostsForNews({ sensors }: World): boolean {
+	return sensors.reduce((sum, sensor) => sum + earlyBeginsOf(sensor), 0) <= 11 * BEGINS_A_DAY;
 }
 
 const NEWS: SitePromise = {
@@ -61,7 +51,7 @@ const NEWS: SitePromise = {
 		for (const { current, occurrences, raisers, subject } of sensors)
 			for (const [at, one] of occurrences.entries()) {
 				if (one.heardMs < Infinity || one.isChatter || one.isCrowded || (one.needsRetry && !phone.answers)) continue;
-				for (const { id } of tellersOf(one, world).filter((board) => isPunctual(world, board)))
+				for (const { id } of tellersOf(one, world))
 					if ((one === current && raisers.has(id)) || (phone.answers && health.isCalm && health.works(id)))
 						judge.allow(PATIENCE_MS, `board ${id} is silent about occurrence ${at + 1} of ${subject}`);
 			}
@@ -94,7 +84,7 @@ const REMINDERS: SitePromise = {
 		for (const { chatters, current, newsMs, raisers, subject } of sensors) {
 			if (!current || chatters || current.isReminded || current.isTapped || current.heardMs + remindMs === Infinity)
 				continue;
-			for (const { id } of tellersOf(current, world).filter((board) => isPunctual(world, board))) {
+			for (const { id } of tellersOf(current, world)) {
 				const dueMs = Math.max(newsMs, raisers.get(id)?.firstMs ?? Infinity) + remindMs;
 				if (nowMs > dueMs) judge.allow(PATIENCE_MS, `board ${id} does not remind of ${subject}`);
 				// If the server has dropped the first post, all depends on the reminder. So the run waits for it.
@@ -139,15 +129,9 @@ const LAST_WORD: SitePromise = {
 	check(world, boards, judge) {
 		const { health, phone, plan, sensors } = world;
 		if (!plan.hasAlerts || !phone.answers || !boards.network.hasInternet || health.isRestarting) return;
-		// Below level 5, a board posts only its own problems.
-		const canPost = (board: Board) => isPunctual(world, board) && (plan.level >= PROBLEMS_LEVEL || !plan.old);
-		const truth =
-			health.hasMajority && health.reachable.some(canPost) ? truthOf(world, boards) : new Map<string, boolean>();
-		if (!health.reachable.some((board) => !world.isOld(board)))
-			for (const subject of truth.keys()) if (!sensors.some((one) => one.subject === subject)) truth.delete(subject);
+		const truth = health.hasMajority ? truthOf(world, boards) : new Map<string, boolean>();
 		for (const { current, raisers, subject } of sensors)
-			if (current && tellersOf(current, world).some((board) => raisers.has(board.id) && isPunctual(world, board)))
-				truth.set(subject, true);
+			if (current && tellersOf(current, world).some(({ id }) => raisers.has(id))) truth.set(subject, true);
 		for (const [subject, stands] of truth) {
 			const patienceMs = phone.says(subject) === stands ? undefined : wordPatienceMsOf(world, subject, stands);
 			const what = `the phone is silent about the ${stands ? "begin" : "end"} of ${subject}`;
@@ -159,12 +143,11 @@ const LAST_WORD: SitePromise = {
 const NO_FALSE_COMFORT: SitePromise = {
 	sentence:
 		'Once a board has posted an alarm of the site, neither its end nor "All is well" is posted while its cause lasts. That holds without a stored copy too, and after a power cut of all boards. Other boards must have had the time to hear from that one.',
-	check({ health, plan, posted, sensors }, _, judge) {
+	check({ health, posted, sensors }, _, judge) {
 		for (const { message, sender, state, subject } of posted)
 			for (const sensor of sensors) {
 				if (!sensor.isBad || !(state === "alive" || (state === "ended" && subject === sensor.subject))) continue;
-				// Below level 7, a board does not wait for the others' reports after its boot.
-				const meetingMs = plan.level < OPERATIONS_LEVEL ? 15 * SECOND : Math.min(15 * SECOND, health.workedMs(sender));
+				const meetingMs = Math.min(15 * SECOND, health.workedMs(sender));
 				const isHeard = (id: number) => health.works(sender) && health.works(id) && health.workedMs(id) >= meetingMs;
 				if ([...sensor.posters].some((id) => id === sender || isHeard(id)))
 					judge.fail(`board ${sender} posts "${message}", although nobody has cleared ${sensor.subject}`);
@@ -174,7 +157,7 @@ const NO_FALSE_COMFORT: SitePromise = {
 
 const NEWEST_EVENTS: SitePromise = {
 	sentence:
-		"On an ordinary day, the newest four occurrences of alarms are among the events within six minutes, if a majority has known them and the store has room. Below level 7, that holds until a fifth has begun, unless active problems fill half of the list.",
+		"On an ordinary day, the newest four occurrences of alarms are among the events within six minutes, if a majority has known them and the store has room.",
 	everyMs: SECOND,
 	check(world, _, judge) {
 		const { health, listedAlarms, plan, sensors } = world;
@@ -185,11 +168,10 @@ const NEWEST_EVENTS: SitePromise = {
 			const isJoined = listedAlarms.some(
 				(one) => one.subject === subject && one.sinceMs < atMs && one.sinceMs > atMs - MINUTE,
 			);
-			if (isJoined || (world.isListCrowded && plan.level < OPERATIONS_LEVEL)) current.mayLackEvent = true;
+			if (isJoined) current.mayLackEvent = true;
 		}
 		if (!plan.events || plan.freeKeys !== undefined || !health.isCalm || !isOrdinary(world)) return;
 		const begins = sensors.flatMap((sensor) => sensor.begins);
-		if (plan.level < OPERATIONS_LEVEL && countOf(begins) > 4) return;
 		// Alarms that begin at nearly the same time may be listed in any order.
 		const isNewest = ({ begin }: Occurrence) => {
 			const later = begins.filter((other) => other !== begin && other.atMs > begin.atMs - 20 * SECOND);
@@ -210,7 +192,7 @@ const NEWEST_EVENTS: SitePromise = {
 
 const ALL_IS_WELL: SitePromise = {
 	sentence:
-		"When nothing needs a person, each contact closes within six minutes, and no sign of life is more than six minutes late. From level 7 on, that includes a Wi-Fi with two access points.",
+		"When nothing needs a person, each contact closes within six minutes, and no sign of life is more than six minutes late. That includes a Wi-Fi with two access points.",
 	everyMs: SECOND,
 	check(world, boards, judge) {
 		const { health, nowMs, phone, plan } = world;

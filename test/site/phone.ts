@@ -17,8 +17,6 @@ export interface Message extends Post {
 	readonly subject: string;
 	readonly atMs: number;
 	readonly sender: number;
-	/** True if the sender runs the last release. */
-	readonly isOfOld: boolean;
 }
 
 export class Phone {
@@ -32,8 +30,8 @@ export class Phone {
 	misbehaves = false;
 	/** What it does with all posts at present. The oldest fault counts. */
 	readonly faults = new Set<ServerFault>();
-	/** By subject: the boards on which the owner believes it to stand. */
-	readonly words = new Map<string, Set<number>>();
+	/** By subject: whether the last message says that it stands. */
+	readonly words = new Map<string, boolean>();
 	/** The subjects whose begin no member may know of, so that none posts an end. */
 	readonly forgotten = new Set<string>();
 	/** Once it is set, no other URL leads here. */
@@ -56,7 +54,7 @@ export class Phone {
 	}
 
 	says(subject: string): boolean {
-		return Boolean(this.words.get(subject)?.size);
+		return this.words.get(subject) ?? false;
 	}
 
 	/** A new cluster knows only of the posts before that time. */
@@ -86,15 +84,9 @@ export class Phone {
 	}
 
 	#read(post: Message): void {
-		const boards = this.words.get(post.subject) ?? new Set();
-		this.words.set(post.subject, boards);
+		const hasBegun = post.state === "begun";
 		this.messages.push(post);
-		// Below level 6, the owner must keep an account for each board.
-		if (this.#plan.causes.includes("alarm that moves")) boards.clear();
-		boards.delete(post.board);
-		if (post.state === "begun") boards.add(post.board);
-		else if (post.message.includes("still stands") && this.#plan.causes.includes("alarm that moves")) boards.add(0);
-		// A new begin makes the members know of that board's alarm, but not of another board's.
-		if (post.state === "begun" && boards.size === 1) this.forgotten.delete(post.subject);
+		this.words.set(post.subject, hasBegun || post.message.includes("still stands"));
+		if (hasBegun) this.forgotten.delete(post.subject);
 	}
 }

@@ -1,26 +1,12 @@
 /** What a seed draws: a site, its program, its world and its faults. */
-import { HIGHEST_LEVEL, PROBLEMS_LEVEL, SITE_LEVEL } from "../../core/level";
 import type { Age } from "../old-flash";
-import { LAST_RELEASE } from "../release/released";
 import { Dice } from "./dice";
 import { EPISODES } from "./episodes";
 import { drawNight, type Night } from "./timetable";
 
-/** The situations for which a level below 6 promises nothing. A site without one avoids it, or expects less in it. */
-const CAUSES = [
-	"alarm that moves",
-	"fatal setting",
-	"alarms beyond their limit",
-	"removed board with power",
-	"worn flash",
-	"dropped post",
-	"stubborn car",
-	"dead meter",
-	"endless rest",
-] as const;
-export type Cause = (typeof CAUSES)[number];
-/** The program of a site with one of these gives the option for it. */
-const OF_OPTIONS: readonly Cause[] = ["dropped post", "stubborn car", "dead meter"];
+/** The troubles that a program survives only with an option. A site whose program lacks that option avoids the trouble. */
+const CAUSES = ["dropped post", "stubborn car", "dead meter"] as const;
+type Cause = (typeof CAUSES)[number];
 export type Plan = ReturnType<typeof drawPlan>;
 
 const PASSING_FAULTS = [
@@ -56,7 +42,7 @@ const ROUTINES = [
 	"recovery",
 	"recovery on the console",
 ] as const;
-export type ProcedureName = (typeof ROUTINES)[number] | "removal" | "update" | "higher level";
+export type ProcedureName = (typeof ROUTINES)[number] | "removal" | "update";
 type Step = FaultName | ProcedureName;
 
 function idsOf(dice: Dice, boards: number): number[] {
@@ -64,48 +50,37 @@ function idsOf(dice: Dice, boards: number): number[] {
 }
 
 /** @returns the boards that run the last release */
-function drawOld(dice: Dice, boards: number) {
-	return { commit: LAST_RELEASE.commit, ids: idsOf(dice, boards).slice(dice.between(1, boards - 1)) };
+function drawOld(dice: Dice, boards: number): number[] {
+	return idsOf(dice, boards).slice(dice.between(1, boards - 1));
 }
 
 function drawSite(dice: Dice, isLong: boolean) {
 	// Large sites take much longer to simulate.
 	const boards: number = dice.chance(isLong ? 900 : 500) ? 3 : dice.pick(3, 4, 4, 5, 5, 5, 6, 7);
-	const old = dice.maybe(150, drawOld(dice, boards));
 	return {
 		boards,
-		old,
-		level: dice.maybe(100, dice.between(3, PROBLEMS_LEVEL)) ?? (old ? LAST_RELEASE.level : HIGHEST_LEVEL),
+		old: dice.maybe(150, drawOld(dice, boards)),
 		spareChannel: dice.maybe(150, dice.pick(1, 6, 11)),
 		freeKeys: dice.maybe(100, dice.below(6)),
 	};
 }
 
-function drawAlarms(dice: Dice, causes: readonly Cause[]) {
-	const rooms: number = dice.pick(0, 1, 1, 1, 2, 3, 8, 8, 20);
-	const mayExceed = causes.includes("alarms beyond their limit");
+function drawAlarms(dice: Dice) {
 	return {
-		rooms: mayExceed ? rooms : Math.min(rooms, 15),
-		hasLongNames: dice.chance(80) && mayExceed,
+		rooms: dice.pick<number>(0, 1, 1, 1, 2, 3, 8, 8, 20),
+		hasLongNames: dice.chance(80),
 		/** Otherwise each board raises them. */
-		areOfHolder: dice.chance(250) && causes.includes("alarm that moves"),
+		areOfHolder: dice.chance(250),
 		/** The only board with a smoke detector. */
 		smokeBoard: dice.between(1, 3),
 		/** Makes the rooms' alarms those of the site. After a restart, a board needs this time to be sure of a cold room. */
-		site: causes.includes("alarm that moves") ? dice.maybe(500, { warmUpMs: dice.pick(0, 90_000) }) : undefined,
+		site: dice.maybe(500, { warmUpMs: dice.pick(0, 90_000) }),
 	};
 }
 
 const ALL_SAFE: Record<number, number> = { 1: 6, 2: 6, 3: 6 };
 
-/** @param old the boards that know only one limit */
-export function drawChargers(
-	dice: Dice,
-	boards: number,
-	causes: readonly Cause[],
-	old: readonly number[] = [],
-	given?: typeof ALL_SAFE,
-) {
+export function drawChargers(dice: Dice, boards: number, causes: readonly Cause[], given?: typeof ALL_SAFE) {
 	const phases: readonly string[] = dice.pick(["L1"], ["L1", "L2", "L3"]);
 	const safe = given ?? dice.pick<typeof ALL_SAFE>({}, {}, ALL_SAFE, { 2: 10 });
 	const drawCar = (id: number) => {
@@ -113,7 +88,7 @@ export function drawChargers(
 		const errorAmperes = dice.maybe(200, dice.pick(-0.4, 0.2, 0.6)) ?? 0;
 		return {
 			id,
-			uses: old.includes(id) ? phases : dice.pick(phases, [dice.pick(...phases)]),
+			uses: dice.pick(phases, [dice.pick(...phases)]),
 			least: safe[id] ? 6 : dice.between(6, 12),
 			fallMs: dice.below(5000),
 			risesAtOnce: dice.chance(500),
@@ -131,7 +106,7 @@ export function drawChargers(
 		safe,
 		phases,
 		tolerance: causes.includes("stubborn car") ? dice.pick(0, 0.75) : undefined,
-		meter: old.length > 0 && phases.length > 1 ? undefined : dice.maybe(500, meter),
+		meter: dice.maybe(500, meter),
 		/** These boards ask `share` for a fixed amount. */
 		fixed: [] as number[],
 		cars: Array.from({ length: boards }, (_, at) => drawCar(at + 1)),
@@ -165,13 +140,11 @@ function drawFaults(dice: Dice, isLong: boolean): Step[] {
 	return [...(isLong ? (["recurring"] as const) : passing), ...lasting];
 }
 
-/** @param allowed the causes that the site may have, if its level allows them */
-export function drawPlan(seed: number, allowed: readonly Cause[]) {
+export function drawPlan(seed: number) {
 	const dice = (part: string) => new Dice(seed, part);
 	const isLong = dice("length").chance(4);
 	const site = drawSite(dice("site"), isLong);
-	const causes =
-		site.level < SITE_LEVEL ? [] : allowed.filter((cause) => !OF_OPTIONS.includes(cause) || dice(cause).chance(800));
+	const causes = CAUSES.filter((cause) => dice(cause).chance(800));
 	const program = drawProgram(dice("program"), isLong);
 	const server = dice("server").chance(850)
 		? "works"
@@ -181,18 +154,17 @@ export function drawPlan(seed: number, allowed: readonly Cause[]) {
 		causes,
 		...site,
 		...program,
-		hasPage: program.hasPage && site.level >= PROBLEMS_LEVEL,
 		// A site without a key simulates faster.
 		hasKey: program.hasPage || site.spareChannel !== undefined || dice("key").chance(200),
 		events: dice("list").maybe(500, { hasClock: dice("clock").chance(800) }),
-		alarms: dice("alarms").maybe(700, drawAlarms(dice("rooms"), causes)),
+		alarms: dice("alarms").maybe(700, drawAlarms(dice("rooms"))),
 		chargers: dice("chargers").maybe(400, drawChargers(dice("cars"), site.boards, causes)),
 		server: server === "drops" && !causes.includes("dropped post") ? "works" : server,
 		/** If true, the program throws while the owner's setting is 0. */
-		dividesBySetting: dice("setting").chance(300) && causes.includes("fatal setting"),
+		dividesBySetting: dice("setting").chance(300),
 		/** If true, the outputs of the pump and the sump keep records. */
 		hasRecords: dice("records").chance(500),
-		/** It takes effect at a site with a key, from level 6 on. */
+		/** It takes effect at a site with a key. */
 		hasNewRouter: dice("new router").chance(150),
 		faults: drawFaults(dice("faults"), isLong),
 		/** The numbers with which the cluster begins, if it is not new. */
@@ -226,17 +198,15 @@ function drawAge(dice: Dice, hasOperator: boolean): Age {
 
 /** Puts procedures in the place of the first faults. The last fault stays last, because it may be for good. */
 function withOperator(dice: Dice, plan: Plan): Plan {
-	const level = Math.min(plan.level, dice.maybe(200, SITE_LEVEL) ?? HIGHEST_LEVEL);
 	const steps: Step[] = dice.shuffle([...ROUTINES]).slice(0, dice.between(1, 2));
-	if (level < HIGHEST_LEVEL && dice.chance(700)) steps.push("higher level");
 	if (dice.chance(200)) steps.push("renumbering");
 	const faults = [...dice.shuffle([...steps, ...plan.faults.slice(2, -1)]), ...plan.faults.slice(-1)];
 	if (plan.old) faults.unshift("update");
 	// A safe amount belongs to an id, which two boards have in a live replacement.
 	const chargers = steps.includes("live replacement")
-		? drawChargers(dice, plan.boards, plan.causes, [], ALL_SAFE)
+		? drawChargers(dice, plan.boards, plan.causes, ALL_SAFE)
 		: plan.chargers;
-	return { ...plan, chargers, level, faults, hasOperator: true, hasKey: true, hasNewRouter: false };
+	return { ...plan, chargers, faults, hasOperator: true, hasKey: true, hasNewRouter: false };
 }
 
 /** The defects come before the last fault, which may be for good. */
@@ -257,31 +227,29 @@ export const NIGHT_EVERY = 12;
  * Draws a small site that tells its owner all that it can, and a bad night for it. The episodes take turns, so ten nights
  * in a row have each of them twice: once by itself, and once amid other troubles.
  */
-export function drawNightPlan(seed: number, levelMax = HIGHEST_LEVEL): Plan {
+export function drawNightPlan(seed: number): Plan {
 	const dice = new Dice(seed, "night");
 	const turn = Math.floor(seed / NIGHT_EVERY);
 	const [episode, overlaps] = [EPISODES[turn % EPISODES.length], turn % 2 === 1];
 	const boards = dice.chance(850) ? 3 : 5;
 	const old = dice.maybe(overlaps ? 300 : 0, drawOld(dice, boards));
-	const level = Math.min(levelMax, dice.maybe(200, SITE_LEVEL) ?? (old ? LAST_RELEASE.level : HIGHEST_LEVEL));
-	const causes = level < SITE_LEVEL ? [] : [...CAUSES];
 	const alarms = {
-		...drawAlarms(dice, causes),
+		...drawAlarms(dice),
 		...{ rooms: dice.pick(...(episode.rooms ?? [1, 2, 3, 4])), hasLongNames: false },
-		...(episode.needsSiteAlarms && level >= SITE_LEVEL && { areOfHolder: false, site: { warmUpMs: 90_000 as const } }),
+		...(episode.needsSiteAlarms && { areOfHolder: false, site: { warmUpMs: 90_000 as const } }),
 	};
 	const copies = [1, ...Array(alarms.rooms).fill(alarms.site || alarms.areOfHolder ? 1 : boards)];
 	const ids = idsOf(dice, boards);
 	const spareChannel = dice.maybe(300, dice.pick(1, 6, 11));
 	return {
-		...drawPlan(seed, causes),
-		...{ alarms, boards, causes, level, old, spareChannel, server: "works", faults: [] },
+		...drawPlan(seed),
+		...{ alarms, boards, causes: [...CAUSES], old, spareChannel, server: "works", faults: [] },
 		...{ hasAlerts: true, hasButton: true, hasContact: true, hasKey: true, hasPage: true },
 		...{ dividesBySetting: false, hasHeaters: false, hasNewRouter: false, hasReadings: false, isRestless: false },
 		queue: undefined,
 		events: { hasClock: dice.chance(800) },
-		chargers: dice.maybe(250, drawChargers(dice, boards, causes)),
-		remindMinutes: level < SITE_LEVEL || (episode.needsNoReminders && !overlaps) ? undefined : dice.pick(2, 5, 5, 15),
+		chargers: dice.maybe(250, drawChargers(dice, boards, CAUSES)),
+		remindMinutes: episode.needsNoReminders && !overlaps ? undefined : dice.pick(2, 5, 5, 15),
 		watchdogMs: dice.maybe(500, dice.pick(2000, 10_000)),
 		mesh: spareChannel && drawMesh(dice, boards),
 		night: drawNight(dice, ids, copies, episode.draw(dice, { ...alarms, ids }), overlaps),
@@ -291,7 +259,7 @@ export function drawNightPlan(seed: number, levelMax = HIGHEST_LEVEL): Plan {
 /** Draws a site of the sweep. Apart from the nights, a third of them are old, and about as many have an operator. */
 export function drawLife(seed: number): Plan {
 	if (seed % NIGHT_EVERY === 0) return drawNightPlan(seed);
-	const [plan, dice] = [drawPlan(seed, CAUSES), new Dice(seed, "life")];
+	const [plan, dice] = [drawPlan(seed), new Dice(seed, "life")];
 	plan.hasButton = plan.hasPage;
 	// Only a board that needs time to judge shows whether the site remembers an alarm.
 	if (plan.alarms?.site?.warmUpMs && plan.alarms.rooms > 0) plan.faults.unshift("blackout in an alarm");

@@ -1,7 +1,6 @@
 /** What an operator does to a running site, by the steps of the manual. Each procedure names its page. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
-import { HIGHEST_LEVEL } from "../../core/level";
 import type { Board } from "../../host/testing/board";
 import { FAULTS, victims } from "./faults";
 import type { Operator } from "./operator";
@@ -225,7 +224,7 @@ const PROCEDURES: Readonly<Record<ProcedureName, Procedure>> = {
 	/** docs/members.md */
 	async removal(operator, [board]) {
 		operator.isUnlucky = false;
-		if (!operator.world.plan.causes.includes("removed board with power") || operator.dice.chance(300)) board.cutPower();
+		if (operator.dice.chance(300)) board.cutPower();
 		await remove(operator, board);
 	},
 	/** docs/operate.md#a-flash-is-worn */
@@ -242,11 +241,6 @@ const PROCEDURES: Readonly<Record<ProcedureName, Procedure>> = {
 			board.powerOn();
 			await victims(stage, dice, world);
 		}
-	},
-	/** docs/update.md#raising-the-level */
-	async "higher level"(operator) {
-		await operator.balsa(["member", "set", "--level", HIGHEST_LEVEL]);
-		operator.world.level = HIGHEST_LEVEL;
 	},
 };
 

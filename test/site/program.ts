@@ -37,9 +37,9 @@ function callbacks({ Timer }: Kit, { health }: World, id: number) {
 	return { onStart: () => health.strike(id, "onStart", Timer), onStop: () => health.strike(id, "onStop", Timer) };
 }
 
-/** @returns what says in each tick whether the sensor is dead; undefined if the program or its firmware watches nothing */
+/** @returns what says in each tick whether the sensor is dead; undefined if the program watches nothing */
 function watchSensor({ cluster, delay }: Kit, { defects, plan }: World): (() => string | undefined) | undefined {
-	const isBlind = plan.watchdogMs && delay?.(cluster, { onMs: NOTICE_MS, offMs: 5000 });
+	const isBlind = plan.watchdogMs && delay(cluster, { onMs: NOTICE_MS, offMs: 5000 });
 	return isBlind ? () => (isBlind(defects.of(cluster.id) === "dead sensor") ? "no reading" : undefined) : undefined;
 }
 

@@ -1,8 +1,7 @@
 /**
  * What a site promises. Each check compares the modelled world with what a person can observe: pins, posts, the page, and
- * the wear of the flash. A clause that names a cause needs level 6 (plan.ts).
+ * the wear of the flash.
  */
-import { OPERATIONS_LEVEL, PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
 import { TRUE_EVENTS } from "./events";
 import { countUnproven, FITNESS_PROMISES, takeoverMsOf } from "./fitness";
@@ -65,7 +64,7 @@ function isOwnerWarned({ browser, health, phone, plan }: World, boards: Boards, 
 	if (plan.hasAlerts && [...phone.words.keys()].some((subject) => concernsWork(subject) && phone.says(subject)))
 		return true;
 	if (plan.hasPage) return browser.problems?.some(concernsWork) ?? false;
-	if (plan.hasContact) return plan.level < PROBLEMS_LEVEL || boards.high(PINS.contact).length === 0;
+	if (plan.hasContact) return boards.high(PINS.contact).length === 0;
 	return !plan.hasAlerts || !phone.answers;
 }
 
@@ -88,10 +87,7 @@ const WORK_GETS_DONE: SitePromise = {
 				judge.allow(fullMs + takeovers * takeoverMsOf(world) + 1.03 * pump.restMs, NO_PUMP);
 			// In a long outage no post may get through, but the owner sees that the page is gone.
 			const isGone = !health.hasMajority && !world.browser.problems && judge.lasted("an outage") > MINUTE;
-			if (
-				(health.isCalm || (plan.causes.includes("endless rest") && !isGone)) &&
-				!isOwnerWarned(world, boards, /^(JOB_FA\w+ \d+ pump|RESTARTS)/)
-			)
+			if ((health.isCalm || !isGone) && !isOwnerWarned(world, boards, /^(JOB_FA\w+ \d+ pump|RESTARTS)/))
 				judge.allow(10 * MINUTE + 3 * pump.restMs, "the owner does not learn that no pump runs");
 		}
 		const isAwake = boards.network.members.every(
@@ -111,29 +107,25 @@ const WORK_GETS_DONE: SitePromise = {
 
 const TRUE_WORDS: SitePromise = {
 	sentence:
-		'While a majority works, the page is true within 45 s, or a minute later about the end of an alarm of the site that has returned quickly on a busy day. From level 5 on, "All is well" and a closed contact never outlast a problem by more than 45 s, except that a majority that returns needs 30 s to miss a dead board. Below level 7, each new leader does. A board that knows of its replacement is not heard.',
+		'While a majority works, the page is true within 45 s, or a minute later about the end of an alarm of the site that has returned quickly on a busy day. "All is well" and a closed contact never outlast a problem by more than 45 s, except that a majority that returns needs 30 s to miss a dead board. A board that knows of its replacement is not heard.',
 	check(world, boards, judge) {
 		const { browser, health, nowMs, phone, plan, sensors } = world;
 		if (phone.words.has(UNWIRED) || browser.problems?.includes(UNWIRED)) judge.fail("a replaced board is heard");
 		const content = nowMs <= phone.alive.atMs + STEP_MS ? phone.alive.sender : boards.high(PINS.contact)[0]?.id;
-		const term = Math.max(...health.reachable.map(({ member }) => member?.raft.term ?? 0));
-		const countsAgain = judge.lasted(`term ${term}`) < 30 * SECOND && plan.level < OPERATIONS_LEVEL;
 		const isMajorityNew =
 			2 * health.reachable.length <= boards.network.members.length || judge.lasted("a majority") < 30 * SECOND;
 		for (const [subject, stands] of truthOf(world, boards)) {
-			const isDeath = stands && subject.startsWith("NO_ANSWER");
-			const mayBeMissed = isDeath && (isMajorityNew || countsAgain);
+			const mayBeMissed = isMajorityNew && subject.startsWith("NO_ANSWER");
 			const isFault = stands && !mayBeWarning(world, subject);
 			// A plain alarm that moves with a job is a new problem, also if it moves within one step.
 			const moving = sensors.find((one) => one.subject === subject && !one.isSiteWide && plan.alarms?.areOfHolder);
 			const holder = moving && [...moving.raisers.keys()].at(-1);
 			const isStale = isFault && judge.lasted(`${subject} ${holder}`) > 45 * SECOND;
-			if (isStale && plan.level >= PROBLEMS_LEVEL && content && !mayBeMissed)
-				judge.fail(`board ${content} shows that all is well, despite ${subject}`);
+			if (isStale && content && !mayBeMissed) judge.fail(`board ${content} shows that all is well, despite ${subject}`);
 			if (!health.hasMajority || browser.problems?.includes(subject) !== !stands || !isListed(world, subject, stands))
 				continue;
 			const lagMs = stands ? 0 : endLagMsOf(world, subject);
-			judge.allow(isDeath && countsAgain ? Infinity : 45 * SECOND + lagMs, `the page is wrong about ${subject}`);
+			judge.allow(45 * SECOND + lagMs, `the page is wrong about ${subject}`);
 		}
 	},
 };

@@ -1,5 +1,4 @@
 /** Runs one site on the boards of `balsa/testing`, and checks its promises at every step. */
-import { SITE_LEVEL } from "../../core/level";
 import { PROFILE_A } from "../../core/limits";
 import { RESET_POWER_ON } from "../../core/text/resets";
 import { initialConfiguration, parseIdentity } from "../../firmware/board/identity";
@@ -10,6 +9,8 @@ import { Boards, type BoardsOptions, type Programs, programsOf } from "../../hos
 import { seconds } from "../../host/testing/faults/duration";
 import { messageOf, Stage } from "../../host/testing/faults/stage";
 import { type Age, formatOld } from "../old-flash";
+import { checkOut } from "../release/builds";
+import { LAST_RELEASE } from "../stored/releases";
 import { Dice } from "./dice";
 import { FAULTS } from "./faults";
 import { Broken, Judge } from "./judge";
@@ -53,9 +54,9 @@ let programs: Promise<Programs> | undefined;
 
 /** Gives a board the journal of an old cluster with the values of its build. */
 function makeOld({ chip }: Board, age: Age): void {
-	const { cluster, clusterLevel, key, members, node, ssid } = chip.config;
+	const { cluster, key, members, node, ssid } = chip.config;
 	const identity = { ...parseIdentity(cluster, node, members, chip.mac), incarnation: 1 };
-	const configuration = initialConfiguration(identity, PROFILE_A.members, clusterLevel);
+	const configuration = initialConfiguration(identity, PROFILE_A.members);
 	formatOld(chip.flash.bytes, PROFILE_A, identity, configuration, key ? [parseKey(key)] : [], age);
 	chip.nvs.set("ssid", ssid);
 	new Settings({ read: (name) => chip.nvs.get(name) ?? "", write: (name, text) => chip.nvs.set(name, text) }).bind(
@@ -71,7 +72,7 @@ function optionsOf(
 	onBroken: (error: Broken) => void,
 	{ endsAt, log, sources }: RunOptions,
 ): BoardsOptions {
-	const { age, boards, level, old, seed, spareChannel } = world.plan;
+	const { age, boards, old, seed, spareChannel } = world.plan;
 	const [instant, stepped] = [true, undefined].map(
 		(is) => new Set(judges.filter(({ promise }) => promise.isInstant === is)),
 	);
@@ -100,8 +101,9 @@ function optionsOf(
 		},
 		expectedErrors: /on purpose/,
 		wire(board: Board) {
-			board.sources = old?.ids.includes(board.id) ? world.oldSources : sources;
-			board.chip.config["clusterLevel"] = String(level);
+			board.sources = old?.includes(board.id) ? checkOut(LAST_RELEASE.commit) : sources;
+			// Only 0.8.0 reads this, when it formats a board.
+			board.chip.config["clusterLevel"] = String(LAST_RELEASE.level);
 			if (age) makeOld(board, age);
 		},
 		model(all) {
@@ -154,7 +156,7 @@ async function play(operator: Operator, judges: readonly Judge[]): Promise<void>
 	const { health, plan } = world;
 	world.isLively = true;
 	await stage.pass(world.dice.below(8000));
-	if (plan.hasNewRouter && plan.hasKey && plan.level >= SITE_LEVEL) await newRouter(stage, plan);
+	if (plan.hasNewRouter && plan.hasKey) await newRouter(stage, plan);
 	for (const [at, name] of plan.faults.entries())
 		if (name in FAULTS) await FAULTS[name as FaultName](stage, new Dice(plan.seed, `fault ${at}`), world);
 		else await operate(operator, name as ProcedureName);

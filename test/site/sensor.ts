@@ -1,5 +1,4 @@
 /** The cause of an alarm, its occurrences, and who knows of them. */
-import { PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
 import type { Health } from "./health";
 import type { Message } from "./phone";
@@ -51,7 +50,7 @@ export class Occurrence {
 	needsRetry = false;
 	/** True if more alarms have been active with it than a board lists. */
 	isCrowded = false;
-	/** True if an earlier event covers it, or its own may have waited for room below level 7, or was lost with the data. */
+	/** True if an earlier event covers it, or its own was lost with the data. */
 	mayLackEvent = false;
 	/** True once the owner has tapped "Seen", whatever the page has answered. */
 	isTapped = false;
@@ -138,7 +137,7 @@ export class Sensor {
 		if (this.#post && nowMs >= this.#post.atMs + NOTED_MS) this.posters.add(this.#post.sender);
 	}
 
-	step({ health, nowMs, plan }: Site, { all }: Boards): void {
+	step({ health, nowMs }: Site, { all }: Boards): void {
 		const { current, raisers } = this;
 		if (this.occurrences.length === 0) {
 			this.#unraisedMs = nowMs;
@@ -158,8 +157,7 @@ export class Sensor {
 		if (nowMs > this.#unclearedMs + GAP_MS) this.current = undefined;
 		if (!current || nowMs <= this.#unraisedMs + SHARED_MS) return;
 		this.isShared = current.isShared = true;
-		if (plan.level >= PROBLEMS_LEVEL)
-			for (const { id } of health.working) if (health.workedMs(id) > SHARED_MS) current.knowers.add(id);
+		for (const { id } of health.working) if (health.workedMs(id) > SHARED_MS) current.knowers.add(id);
 	}
 
 	/**
@@ -168,17 +166,17 @@ export class Sensor {
 	 * @returns true for the first post about an occurrence that is no chatter
 	 */
 	hear(post: Message, { health, nowMs, plan, remindMs }: Site, isAnswered: boolean): boolean {
-		const { isOfOld, message, reminder, state } = post;
+		const { message, reminder, state } = post;
 		const { current } = this;
 		const isOver = !health.members.some(({ id }) => this.raisers.has(id));
-		const mayBeCut = isOfOld || plan.alarms?.hasLongNames || (plan.alarms?.rooms ?? 0) > ROOMS_WITH_TEXTS;
+		const mayBeCut = plan.alarms?.hasLongNames || (plan.alarms?.rooms ?? 0) > ROOMS_WITH_TEXTS;
 		const isEnough = ({ knowers, needsRetry }: Occurrence) =>
 			mayBeCut || message.includes(ALARM_TEXT) || (needsRetry && !knowers.has(post.sender));
 		const told = this.occurrences.filter(
 			(one) => one.heardMs === Infinity && isEnough(one) && (state === "begun" || one !== current || isOver),
 		);
 		for (const one of told) one.heardMs = nowMs;
-		if (state === "begun" && isAnswered && !isOfOld && this.#isKept(plan)) this.#post = post;
+		if (state === "begun" && isAnswered && this.#isKept(plan)) this.#post = post;
 		if (!reminder) this.newsMs = nowMs;
 		if (!reminder) current?.seenMs.clear();
 		if (current && state === "begun" && (reminder || nowMs > current.heardMs + remindMs)) current.isReminded = true;

@@ -14,9 +14,14 @@ async function pass(plan: Plan, options?: RunOptions) {
 	return figures;
 }
 
+/** The site of a seed, with the faults and the traits that a test needs. */
+function siteOf(seed: number, faults: Plan["faults"], traits: Partial<Plan> = {}): Plan {
+	return { ...drawLife(seed), faults, ...traits };
+}
+
 /** Blank boards with chargers, alarms and messages, which an operator adopts. */
 function operated(...faults: Plan["faults"]): Plan {
-	return { ...drawLife(129), age: undefined, faults };
+	return siteOf(129, faults, { age: undefined });
 }
 
 describe("the simulator of whole sites", function () {
@@ -25,7 +30,7 @@ describe("the simulator of whole sites", function () {
 	for (const [at, { edit, name, seed }] of MUTANTS.entries())
 		it(`notices only by promise ${at + 1} that ${name}`, () =>
 			withMutant(edit, async (sources) => {
-				const plan = drawPlan(seed, []);
+				const plan = drawPlan(seed);
 				const { failure } = await runSite(plan, { sources });
 				assert.match(
 					`${failure?.report}`,
@@ -56,13 +61,19 @@ describe("the simulator of whole sites", function () {
 				assert.ok(failure?.promises.includes(promise), failure?.report);
 			}));
 
-	it("lists no event twice while many alarms fill the list", () => pass(drawLife(27010245)));
+	it("lists no event twice while many alarms fill the list", () =>
+		pass(siteOf(27010245, ["late boot", "hang", "router", "ordinary", "death"], { freeKeys: undefined })));
 
-	it("follows an event that a restore makes active again, and that several boards then share (needs git)", () =>
-		pass(drawLife(884823493)));
+	it("follows an event that a restore makes active again, and that several boards then share", () =>
+		pass(
+			siteOf(884823493, ["ordinary", "live replacement", "renumbering", "restore", "router"], {
+				freeKeys: 0,
+				old: undefined,
+			}),
+		));
 
-	it("keeps the contact of a joining board open during an alarm of the site (needs git)", () =>
-		pass(drawLife(884823178)));
+	it("keeps the contact of a joining board open during an alarm of the site", () =>
+		pass(siteOf(884823178, ["renumbering", "recovery on the console"], { old: undefined })));
 
 	it('expects a reminder of a dead board\'s alarm that the page did not show at "Seen"', () => {
 		const spells: Spell[] = [
@@ -74,13 +85,16 @@ describe("the simulator of whole sites", function () {
 		return pass(scriptedNight({ seconds: 280, seenSeconds: 40, spells }, { alarms, boards: 3 }));
 	});
 
-	it("expects no work while a witness waits for the board that has the single copy", () => pass(drawLife(499001336)));
+	it("expects no work while a witness waits for the board that has the single copy", () =>
+		pass(siteOf(499001336, ["witness"])));
 
-	it("expects no end of an alarm that only a removed board remembers", () => pass(drawLife(308454311)));
+	it("expects no end of an alarm that only a removed board remembers", () =>
+		pass({ ...drawLife(308454311), freeKeys: 0 }));
 
 	it("takes the late end of a removed board's alarm, with its text, as news of it", () => pass(drawLife(955291091)));
 
-	it("keeps the URL of the alerts if the power fails just after a new key", () => pass(drawLife(955291395)));
+	it("keeps the URL of the alerts if the power fails just after a new key", () =>
+		pass(siteOf(955291395, ["new key", "blackout"], { chargers: undefined })));
 
 	it("keeps the promises in a live replacement", () => pass(operated("live replacement")));
 

@@ -1,22 +1,20 @@
 /** What is really wrong at a site, by the model of its world. */
-import { FITNESS_LEVEL, OPERATIONS_LEVEL, PROBLEMS_LEVEL } from "../../core/level";
 import type { Boards } from "../../host/testing/boards";
 import { HOUR_MS } from "../../host/testing/faults/duration";
 import type { Order, World } from "./world";
 
 /** One or two power cuts are no problem. More of them may be one for an hour. */
-function mayListRestarts({ health, level, nowMs }: World, id: number): boolean {
+function mayListRestarts({ health, nowMs }: World, id: number): boolean {
 	const { lastMs = 0, powerCuts = 0 } = health.restarts.get(id) ?? {};
-	return level >= FITNESS_LEVEL && powerCuts > 2 && nowMs < lastMs + 1.02 * HOUR_MS;
+	return powerCuts > 2 && nowMs < lastMs + 1.02 * HOUR_MS;
 }
 
 /** @returns the part of `truthOf` that is about unfit boards */
 export function* unfitnessOf(world: World): Generator<[subject: string, stands: boolean]> {
-	const { defects, health, level, plan } = world;
+	const { defects, health, plan } = world;
 	for (const { id } of health.members) {
-		const fault = `${level < FITNESS_LEVEL ? "JOB_FAILS" : "JOB_FAULT"} ${id} pump`;
+		const fault = `JOB_FAULT ${id} pump`;
 		if (defects.isEvident(id) && health.works(id)) yield [fault, true];
-		if (level < FITNESS_LEVEL) continue;
 		if (plan.watchdogMs && health.isWhole && defects.isProven(id)) yield [fault, false];
 		if (defects.keepsRestarting(id) && health.wasReachable(id, 10_000)) yield [`RESTARTS ${id}`, true];
 		else if (health.isWhole && !mayListRestarts(world, id)) yield [`RESTARTS ${id}`, false];
@@ -31,7 +29,7 @@ export function mayBeWarning({ defects, health }: World, subject: string): boole
 /** @returns by subject, whether a problem stands. What the boards cannot know is left out */
 export function truthOf(world: World, { network }: Boards): Map<string, boolean> {
 	const { defects, health, plan, sensors } = world;
-	const truth = new Map(plan.level < PROBLEMS_LEVEL ? [] : unfitnessOf(world));
+	const truth = new Map(unfitnessOf(world));
 	const hasRoom = plan.freeKeys === undefined;
 	const hasHolder = hasRoom && health.working.some(({ id }) => !plan.watchdogMs || defects.isProven(id));
 	for (const { holder, isBad, isSiteWide, isRaised, isShared, subject } of sensors) {
@@ -43,9 +41,8 @@ export function truthOf(world: World, { network }: Boards): Map<string, boolean>
 	}
 	if (plan.dividesBySetting)
 		for (const { id } of health.reachable) if (health.crashed.has(id)) truth.set(`PROGRAM_LEFT_OUT ${id}`, true);
-	if (plan.level < PROBLEMS_LEVEL) return truth;
 	for (const { id, isOn } of network.members) if (!isOn || health.isWhole) truth.set(`NO_ANSWER ${id}`, !isOn);
-	if (plan.causes.includes("worn flash")) for (const id of health.worn) truth.set(`FLASH_WORN ${id}`, true);
+	for (const id of health.worn) truth.set(`FLASH_WORN ${id}`, true);
 	return truth;
 }
 
@@ -70,14 +67,13 @@ export function endLagMsOf(world: World, subject: string): number {
 
 /**
  * False if the manual lets the list of problems lag behind the truth. To spare the flash, a chattering alarm of the site may
- * end late. With the last release, each alarm may once all of them have ended 16 times.
+ * end late.
  */
 export function isListed(world: World, subject: string, stands: boolean): boolean {
 	if (stands) return !isCrowded(world);
 	const ofSite = world.sensors.filter(({ isSiteWide }) => isSiteWide);
 	const sensor = ofSite.find((one) => one.subject === subject);
-	const areAllOld = world.health.working.every((board) => world.isOld(board));
-	return !sensor || endsOf(world) <= ENDS_AT_ONCE || !(sensor.chatters || areAllOld || ofSite.length > 16);
+	return !sensor || endsOf(world) <= ENDS_AT_ONCE || !(sensor.chatters || ofSite.length > 16);
 }
 
 /** A crash or an outage may come between a dose and the end of its item, which fails that try. */
@@ -97,7 +93,6 @@ export function isAllWell(world: World, boards: Boards): boolean {
 		!plan.isRestless &&
 		health.worn.size === 0 &&
 		plan.freeKeys === undefined &&
-		(plan.mesh === undefined || plan.level >= OPERATIONS_LEVEL) &&
 		boards.network.hasInternet &&
 		phone.answers &&
 		sensors.every(({ subject }) => truth.get(subject) === false && isListed(world, subject, false)) &&

@@ -3,7 +3,6 @@ import type { Post } from "../../core/application/alerts/post";
 import type { State } from "../../core/application/page/protocol";
 import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
-import { checkOut } from "../release/builds";
 import { Browser } from "./browser";
 import { Defects } from "./defects";
 import { Dice } from "./dice";
@@ -70,8 +69,6 @@ export class World {
 	/** By id: the setting that a board's program shows on its display. */
 	readonly displays = new Map<number, string | undefined>();
 	nowMs = 0;
-	/** The cluster level, which an operator may raise. */
-	level: number;
 	needsWater = true;
 	/** False at the start and at the end of a run, where nothing new happens. */
 	isLively = false;
@@ -94,8 +91,6 @@ export class World {
 	furtherPosts = 0;
 	/** The begins of alarms in the list of events, each with the time since which the list has had it. */
 	listedAlarms: readonly { readonly subject: string; readonly sinceMs: number }[] = [];
-	/** True while active problems take about half of the list of events. */
-	isListCrowded = false;
 	/** How often the button has acted without a press. */
 	strayActs = 0;
 	/** For how long each kind of work has run. */
@@ -111,7 +106,6 @@ export class World {
 	starts = 0;
 	peakAmperes = 0;
 	onEvent: (text: string) => void = () => {};
-	readonly oldSources: string | undefined;
 	readonly #events: Dice;
 	readonly #taps: Dice;
 	#programs = 0;
@@ -119,8 +113,6 @@ export class World {
 
 	constructor(plan: Plan) {
 		this.plan = plan;
-		this.level = plan.level;
-		this.oldSources = plan.old && checkOut(plan.old.commit);
 		this.dice = new Dice(plan.seed, "world");
 		this.#events = new Dice(plan.seed, "events");
 		this.phone = new Phone(plan, this.dice);
@@ -139,11 +131,6 @@ export class World {
 
 	get remindMs(): number {
 		return 60_000 * (this.plan.remindMinutes ?? Infinity);
-	}
-
-	/** True if the board runs the last release. */
-	isOld({ sources }: Board): boolean {
-		return sources !== undefined && sources === this.oldSources;
 	}
 
 	tapSeen(problems: State["problems"]): () => void {
@@ -187,8 +174,7 @@ export class World {
 		const isAlive = post.state === "alive";
 		if (post.state === "trial" || (!isAlive && (this.phone.url ?? url) !== url)) return 200;
 		if (!isAlive) this.noteWork();
-		const isOfOld = this.isOld(sender);
-		return this.phone.take({ ...post, subject: subjectOf(post), atMs: this.nowMs, sender: sender.id, isOfOld });
+		return this.phone.take({ ...post, subject: subjectOf(post), atMs: this.nowMs, sender: sender.id });
 	}
 
 	/** A board leaves the site for good, with what only its flash knows. */

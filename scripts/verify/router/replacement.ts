@@ -1,6 +1,5 @@
 /** A new router or a new password under examples/pump, on the realistic radio. */
 import assert from "node:assert/strict";
-import { SITE_LEVEL } from "../../../core/level";
 import { DONE } from "../../../core/reasons";
 import { parseKey } from "../../../firmware/board/key";
 import { checkedLine } from "../../../firmware/board/serial/checked-line";
@@ -15,10 +14,6 @@ export const NEW = Object.freeze({ ssid: "the new café", password: "100% anothe
 const JOIN_MS = 120_000;
 /** A stop that the last join has caused shows within this time. */
 const AFTER_MS = 10_000;
-
-export function startSite(setup: Setup): Promise<Site> {
-	return Site.start({ ...setup, wire: ({ chip }) => (chip.config["clusterLevel"] = String(SITE_LEVEL)) });
-}
 
 function orderFor({ chip }: Board, words: readonly string[]): Uint8Array {
 	return sealOrder(parseKey(chip.config["key"]), ...words);
@@ -70,7 +65,7 @@ async function settle(site: Site) {
 
 /** @param ssid the old name for only a new password */
 export async function prepared(setup: Setup, ssid: string = NEW.ssid) {
-	const site = await startSite(setup);
+	const site = await Site.start(setup);
 	for (const board of site.boards.all) assert.equal(give(board, [ssid, NEW.password]), DONE);
 	await site.pass(AFTER_MS);
 	replaceRouter(site.boards, otherChannel(setup.seed), ssid);
@@ -78,7 +73,7 @@ export async function prepared(setup: Setup, ssid: string = NEW.ssid) {
 }
 
 export async function oneCable(setup: Setup, ssid: string = NEW.ssid) {
-	const site = await startSite(setup);
+	const site = await Site.start(setup);
 	replaceRouter(site.boards, otherChannel(setup.seed), ssid);
 	await site.pass(20_000);
 	await giveByCable(site, site.boards.all[setup.seed % setup.boards], [ssid, NEW.password]);
@@ -87,7 +82,7 @@ export async function oneCable(setup: Setup, ssid: string = NEW.ssid) {
 
 /** The new router refuses the boards, so the owner switches the old one on again. */
 export async function wrongPassword(setup: Setup) {
-	const site = await startSite(setup);
+	const site = await Site.start(setup);
 	for (const board of site.boards.all) assert.equal(give(board, [NEW.ssid, "mistyped"]), DONE);
 	addRouter(site.boards, otherChannel(setup.seed));
 	site.boards.setWifi(false);
@@ -98,7 +93,7 @@ export async function wrongPassword(setup: Setup) {
 
 /** The old router restarts while both run, so some boards may move and others not. */
 export async function bothRouters(setup: Setup) {
-	const site = await startSite(setup);
+	const site = await Site.start(setup);
 	for (const board of site.boards.all) assert.equal(give(board), DONE);
 	addRouter(site.boards, 1 + (setup.seed % 11));
 	await site.pass(AFTER_MS);

@@ -16,7 +16,6 @@ import {
 	oneCable,
 	prepared,
 	replaceRouter,
-	startSite,
 	wrongPassword,
 } from "../../../scripts/verify/router/replacement";
 import { checkOut } from "../../release/builds";
@@ -30,7 +29,7 @@ function networksOf({ chip: { nvs } }: Board): string[] {
 }
 
 async function withSecond(setup = {}, words: readonly string[] = ADDED): Promise<Site> {
-	const site = await startSite({ ...THREE, ...setup });
+	const site = await Site.start({ ...THREE, ...setup });
 	for (const board of site.boards.all) assert.equal(give(board, words), DONE);
 	return site;
 }
@@ -105,7 +104,7 @@ describe("boards with a second network", () => {
 	});
 
 	it("show the password in no frame, line or journal, and take no replayed offer", async () => {
-		const site = await startSite(THREE);
+		const site = await Site.start(THREE);
 		const [cabled, other] = site.boards.all;
 		const frames: Uint8Array[] = [];
 		const hear = other.chip.hearFrame.bind(other.chip);
