@@ -4,12 +4,12 @@ import { CHANGE, type Line, STANDING, stampOf } from "../../../core/application/
 import { type Edit, linesOf, withChange, withLine } from "../../../core/application/events/room";
 
 /** @param steps "a+1" raises alarm a on board 1, and "a-1" ends it @returns the alarms that outlast many other events */
-function keptAfter(steps: string, mayDropActive = true): string {
+function keptAfter(steps: string): string {
 	const shards: (readonly Line[])[] = [[], [], [], []];
 	const apply = ({ lines, shard }: Edit = assert.fail()) => (shards[shard] = lines);
 	let serial = 0;
 	const add = (line: Omit<Line, "begin" | "text">) =>
-		apply(withLine(shards, { begin: stampOf(++serial, 0), text: "look at it", ...line }, mayDropActive));
+		apply(withLine(shards, { begin: stampOf(++serial, 0), text: "look at it", ...line }));
 	for (const [name, sign, id] of steps.split(" ")) {
 		const line = linesOf(shards).find((one) => one.name === name && one.board === +id && one.end === STANDING);
 		if (sign === "+") add({ kind: "1", board: +id, name, end: STANDING });
@@ -26,10 +26,6 @@ describe("the newest four alarms in a full list of events", () => {
 	it("stay when a board drops out of an alarm that another one keeps, and raises it again", () => {
 		assert.match(keptAfter("a+1 a-1 b+1 b-1 x+2 x+1 c+1 c-1 x-1 x+1"), /^abcx/);
 		assert.match(keptAfter("a+1 a-1 b+1 b-1 x+1 x+2 x+3 c+1 c-1 x-1 x-3 x+1 x+3 x-1 x-2 x-3"), /^abcx/);
-	});
-
-	it("also stay then below level 7", () => {
-		assert.match(keptAfter("a+1 a-1 b+1 b-1 x+2 x+1 c+1 c-1 x-1 x+1", false), /^abcx/);
 	});
 
 	it("stay when boards that were cut off add their lines of an alarm that has ended", () => {

@@ -91,7 +91,6 @@ describe("fairShare on several limits", () => {
 		await reach("6,7,19");
 		const prefix = keyOf("fuse/r", "");
 		const stored = Array.from(leader.runtime.view(prefix).entries(prefix), ({ value }) => textOf(value));
-		// Release 0.5.0 takes a claim with anything after the board's id for the whole budget.
 		assert.deepEqual(stored, [
 			`6 of 6-6, board ${leader.id}`,
 			`7 of 6-7, board ${second.id}, on L2 l1`,

@@ -1,6 +1,5 @@
 /** A plant whose stations are chargers that share the budget "fuse". */
 import { type FairShare, type FairShareOptions, fairShare } from "../../../core/application/recipes/all";
-import { SITE_LEVEL } from "../../../core/level";
 import { withPins } from "./pins";
 import { Plant, type Station } from "./plant";
 
@@ -8,8 +7,8 @@ export const SAFE = { 1: 6, 2: 6, 3: 6 };
 /** After this time, a load is no longer rising. */
 export const RISEN_MS = 6000;
 
-export async function site(common: Partial<FairShareOptions> = {}, count = 3, level = SITE_LEVEL) {
-	const plant = new Plant(count, { level });
+export async function site(common: Partial<FairShareOptions> = {}, count = 3) {
+	const plant = new Plant(count);
 	const [leader, second, third] = await plant.elect();
 	const cars: { mine: FairShare; confirms: boolean; reads(): number }[] = [];
 	function plug(station: Station, options: Partial<FairShareOptions> = {}) {

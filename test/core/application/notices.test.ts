@@ -35,7 +35,6 @@ describe("a board's notices for the list of events", () => {
 	it("leave it to that member also if its line was evicted, so that they cannot end the member's own alarm", () => {
 		const line = standing("ALARM", 1, "cold");
 		const notices = new Notices(2);
-		notices.hasPriorities = true;
 		notices.readLines([line], [2, 3], 0);
 		notices.readLines([{ ...line, begin: stampOf(9, 0) }], [1, 2, 3], 0);
 		assert.deepEqual(notices.all, []);

@@ -6,6 +6,7 @@ import { RemoteLink } from "../../../core/application/remote/link";
 import { Runtime } from "../../../core/application/runtime";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import { SECRET_BYTES } from "../../../core/journal/secret";
+import { HIGHEST_LEVEL } from "../../../core/level";
 import { type Limits, PROFILE_A } from "../../../core/limits";
 import type { Network } from "../../../core/ports";
 import { LEADER } from "../../../core/raft/data/role";
@@ -33,7 +34,6 @@ export interface Datagram {
 interface Shape {
 	/** By default `RESTORED`. A cluster with a `machine` begins at index 0. */
 	readonly age?: Age;
-	readonly level?: number;
 	readonly hasKey?: boolean;
 	readonly limits?: Limits;
 	readonly machine?: () => StateMachine;
@@ -164,7 +164,7 @@ export class Plant {
 	constructor(count: number, shape: Shape = {}) {
 		const members = new Configuration(count);
 		for (let id = 1; id <= count; id++) members.add(id, 1, ROLE_VOTER, id, PORT);
-		members.level = shape.level ?? members.level;
+		members.level = HIGHEST_LEVEL;
 		this.shape = shape;
 		for (let id = 1; id <= count; id++) this.stations.push(new Station(this, id, members));
 	}

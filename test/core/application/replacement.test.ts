@@ -4,13 +4,12 @@ import { ownProblems } from "../../../core/application/problems/own";
 import { lookForProblems } from "../../../core/application/problems/reporter";
 import { alarm, problems } from "../../../core/application/recipes/all";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
-import { FITNESS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level";
 import { formatNode, joiningConfiguration } from "../../../core/replica/format";
 import { SAFE, site } from "./fair-site";
 import { PORT, Station } from "./plant";
 
-async function replacing(level?: number) {
-	const chargers = await site({ safe: SAFE }, 3, level);
+async function replacing() {
+	const chargers = await site({ safe: SAFE });
 	const { plant, second: old } = chargers;
 	const settings = new Map<string, string>();
 	Object.assign(old, { memos: { read: (key: string) => settings.get(key) ?? "", write: settings.set.bind(settings) } });
@@ -50,32 +49,22 @@ describe("a board that waits to be added", () => {
 });
 
 describe("a holder that was removed, and keeps its power", () => {
-	async function removed(level: number) {
-		const { change, leader, old, plant } = await replacing(level);
+	it("leaves the job to a member, and does not queue again", async () => {
+		const { change, leader, old, plant } = await replacing();
 		const held = old.cluster.lead("pump");
 		await plant.until(() => held.token > 0);
 		const standby = leader.cluster.lead("pump");
 		await plant.advance(1000);
 		await change();
 		await plant.advance(4000);
-		return { held, plant, standby };
-	}
-
-	it("leaves the job to a member from level 8 on, and does not queue again", async () => {
-		const { held, plant, standby } = await removed(FITNESS_LEVEL);
 		assert.deepEqual([held.token, standby.token > 0], [0, true]);
 		standby.close();
 		await plant.advance(20_000);
 		assert.equal(held.token, 0);
 	});
 
-	it("keeps the job below that level", async () => {
-		const { held, standby } = await removed(OPERATIONS_LEVEL);
-		assert.deepEqual([held.token > 0, standby.token], [true, 0]);
-	});
-
 	it("keeps its safe amount, and runs a job that needs no majority", async () => {
-		const { change, old, plant, plug } = await replacing(FITNESS_LEVEL);
+		const { change, old, plant, plug } = await replacing();
 		const { told } = plug(old);
 		let isRunning = false;
 		const callbacks = { onStart: () => (isRunning = true), onStop: () => (isRunning = false) };

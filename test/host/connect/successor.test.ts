@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { Computer, serialPortOf } from "../../site/computer";
 import { Dice } from "../../site/dice";
-import { AT_LEVEL_7, start } from "../testing/alert-site";
+import { start } from "../testing/alert-site";
 
 describe("a client that knows a replaced board", () => {
 	it("finds the successor, which leads from a new address", async function () {
 		this.timeout(120_000);
-		const { boards } = await start(AT_LEVEL_7);
+		const { boards } = await start();
 		const { network } = boards;
 		const { cluster, members } = boards.all[0].chip.config;
 		const computer = new Computer(network, new Dice(1, "computer"));

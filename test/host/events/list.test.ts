@@ -5,25 +5,25 @@ import { bytesOfLines, linesOf, withLine } from "../../../core/application/event
 import { eventsIn, withPowerCuts } from "../../../host/entities/events";
 import type { Board } from "../../../host/testing/board";
 import { Random } from "../../../sim/random";
-import { AT_LEVEL_6, AT_LEVEL_7, MINUTE_MS, start } from "../testing/alert-site";
+import { MINUTE_MS, start } from "../testing/alert-site";
 import type { Kit } from "../testing/problem-site";
 
 const BOOTS = [1, 2, 3].map((id) => `Board ${id} started when its power came on`);
 
-async function site(
-	{ more = (_: Kit): unknown => 0, ofSite = false, isKept = (): boolean => true } = {},
-	level = AT_LEVEL_6,
-) {
-	const started = await start(level, {
-		mute: [1, 2, 3],
-		ofSite,
-		entities: { speed: { type: "number", min: 0, max: 9 } },
-		more(kit) {
-			if (isKept()) kit.keepEvents(kit.cluster);
-			kit.timeOfDay(kit.cluster);
-			more(kit);
+async function site({ more = (_: Kit): unknown => 0, ofSite = false, isKept = (): boolean => true } = {}) {
+	const started = await start(
+		{},
+		{
+			mute: [1, 2, 3],
+			ofSite,
+			entities: { speed: { type: "number", min: 0, max: 9 } },
+			more(kit) {
+				if (isKept()) kit.keepEvents(kit.cluster);
+				kit.timeOfDay(kit.cluster);
+				more(kit);
+			},
 		},
-	});
+	);
 	await started.boards.advance(20_000);
 	const events = async () => eventsIn((await started.page(started.site.leader)).events ?? "");
 	return { ...started, events, words: async () => (await events()).map(({ message }) => message) };
@@ -191,7 +191,7 @@ describe("the list of events", function () {
 	});
 
 	it("has a flood although smaller alarms fill the list, and lists none of those twice", async () => {
-		const { alarm, boards, words } = await site({}, AT_LEVEL_7);
+		const { alarm, boards, words } = await site();
 		for (const id of [1, 2, 3]) for (const name of "abcd") alarm(id, name, "needs service ".repeat(4));
 		await boards.advance(30_000);
 		alarm(3, "pit", "the water does not fall");
@@ -213,7 +213,7 @@ describe("the list of events", function () {
 
 	it("has one event for each outage of the router, and keeps the flood before them", async () => {
 		const more = ({ cluster }: Kit) => cluster.lead("fan", { allowManyHoldersAfterMs: 4000 });
-		const { alarm, boards, events } = await site({ more }, AT_LEVEL_7);
+		const { alarm, boards, events } = await site({ more });
 		alarm(3, "pit", "full");
 		for (let outage = 0; outage < 3; outage++) {
 			boards.setWifi(false);
@@ -232,13 +232,13 @@ describe("the list of events", function () {
 		for (let board = 1; board <= 30; board++) {
 			const event = board > 27 ? { kind: "T", end: "" } : { kind: "1", end: STANDING };
 			const line = { ...event, board, name: "the pump in the lower pit", text: "", begin: stampOf(board, 1.8e12) };
-			const { lines, shard } = withLine(lists, line, true) ?? assert.fail();
+			const { lines, shard } = withLine(lists, line) ?? assert.fail();
 			lists[shard] = lines;
 		}
 		assert.equal(linesOf(lists).filter(({ kind }) => kind === "T").length, 3);
 	});
 
-	it("takes any line at level 7, and always keeps the newest four alarms", () => {
+	it("takes any line, and always keeps the newest four alarms", () => {
 		const shards: (readonly Line[])[] = [[], [], [], []];
 		const random = new Random(1);
 		const alarms: Line[] = [];
@@ -246,7 +246,7 @@ describe("the list of events", function () {
 			const begin = stampOf(serial, 1.8e12);
 			const [kind, end] = [random.below(4) ? "11" : "1", random.below(4) ? begin : STANDING];
 			const line = { kind, board: 1, name: `${serial}`, text: "x".repeat(Math.min(64, random.below(99))), begin, end };
-			const { lines, shard } = withLine(shards, line, true) ?? assert.fail();
+			const { lines, shard } = withLine(shards, line) ?? assert.fail();
 			shards[shard] = lines;
 			if (kind === "1") alarms.push(line);
 			assert.ok([line, ...alarms.slice(-4)].every((one) => linesOf(shards).includes(one)));

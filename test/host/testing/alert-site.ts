@@ -9,9 +9,6 @@ import { askPage, tokensFor } from "../../../host/testing/page";
 import { type Kit, ProblemSite } from "./problem-site";
 
 export const MINUTE_MS = 60_000;
-export const AT_LEVEL_6 = { wire: ({ chip }: Board) => (chip.config = { ...chip.config, clusterLevel: "6" }) };
-export const AT_LEVEL_7 = { wire: ({ chip }: Board) => (chip.config = { ...chip.config, clusterLevel: "7" }) };
-export const AT_LEVEL_8 = { wire: ({ chip }: Board) => (chip.config = { ...chip.config, clusterLevel: "8" }) };
 
 interface Program {
 	/** The ids of the boards whose program does not call `sendAlerts`. */

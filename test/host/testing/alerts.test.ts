@@ -7,7 +7,7 @@ import type { sendAlerts } from "../../../host/exports/alerts";
 import type { Board } from "../../../host/testing/board";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { Random } from "../../../sim/random";
-import { AT_LEVEL_8, MINUTE_MS, start } from "./alert-site";
+import { MINUTE_MS, start } from "./alert-site";
 import type { Kit } from "./problem-site";
 
 const SEEDS = Number(process.env["BALSA_ALERT_SEEDS"] ?? 3);
@@ -74,9 +74,9 @@ describe("sendAlerts", () => {
 		await site.shows("ALARM pit at 1");
 	});
 
-	it("does not wait for a member without a sender from level 8 on, but for one that gets it later", async () => {
+	it("does not wait for a member without a sender, but for one that gets it later", async () => {
 		const mute = [1];
-		const { alarm, boards, posted, taken } = await start(AT_LEVEL_8, { mute });
+		const { alarm, boards, posted, taken } = await start({}, { mute });
 		await boards.advance(5000);
 		alarm(3, "pit", "full");
 		await posted("pit: full (board 3)", 8000);
@@ -93,7 +93,7 @@ describe("sendAlerts", () => {
 	});
 
 	it("posts an end although the store has no room for the list of senders", async () => {
-		const { alarm, boards, fill, posted } = await start({ ...AT_LEVEL_8, boards: 1 });
+		const { alarm, boards, fill, posted } = await start({ boards: 1 });
 		alarm(1, "pit", "full");
 		await posted("pit: full (board 1)");
 		await boards.advance(3000);
@@ -109,7 +109,7 @@ describe("sendAlerts", () => {
 
 	for (const members of [1, 3])
 		it(`posts once that a board of ${members} keeps restarting, and sends no signs of life meanwhile`, async () => {
-			const { boards, messages, taken } = await start({ ...AT_LEVEL_8, boards: members });
+			const { boards, messages, taken } = await start({ boards: members });
 			for (let boot = 1; boot <= 20; boot++) {
 				if (boot === 6) taken.splice(0, Infinity, ...taken.filter(({ state }) => state !== "alive"));
 				boards.all[0].powerOn();
@@ -244,15 +244,6 @@ describe("sendAlerts", () => {
 		await posted("key: new (board 2)");
 		assert.deepEqual([tries.at(-1)?.url, first.inside(({ host }) => clusterKeysOf(host)?.ids[0])], [URL_OF_TEST, 2]);
 		assert.doesNotMatch(boards.all.flatMap(({ lines }) => lines).join(), /secret-topic|phone/);
-	});
-
-	it("lets each board post its own problems at once below level 5", async () => {
-		const wire = ({ chip }: Board) => (chip.config = { ...chip.config, clusterLevel: "3" });
-		const { alarm, boards, messages, posted } = await start({ wire });
-		alarm(3, "pit", "full");
-		await posted("pit: full (board 3)", 5000);
-		await boards.advance(2 * MINUTE_MS);
-		assert.equal(messages().length, 1);
 	});
 
 	it("refuses a second call", async () => {

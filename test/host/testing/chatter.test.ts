@@ -3,7 +3,7 @@
  * BALSA_CHATTER_HOURS=24 spreads them over a whole day, and prints its posts.
  */
 import assert from "node:assert/strict";
-import { AT_LEVEL_6, AT_LEVEL_7, MINUTE_MS, start } from "./alert-site";
+import { MINUTE_MS, start } from "./alert-site";
 
 const HOURS = process.env["BALSA_CHATTER_HOURS"];
 const MINUTES = 60 * Number(HOURS ?? 0.75);
@@ -45,24 +45,20 @@ function slam({ alarm, boards }: Site, doors: number, ids: readonly number[], op
 }
 
 describe("each of ten floods is told within six minutes", () => {
-	for (const [doors, level] of [
-		[1, AT_LEVEL_7],
-		[3, AT_LEVEL_6],
-		[10, {}],
-	] as const)
+	for (const doors of [1, 3, 10])
 		it(`beside ${doors} chattering alarms`, async () => {
-			const site = await start({ ...level, boards: 2 }, { alerts: { remindMinutes: 5 } });
+			const site = await start({ boards: 2 }, { alerts: { remindMinutes: 5 } });
 			await floodBeside(site, slam(site, doors, [1]));
 		});
 
 	it("beside ten alarms that chatter on each of three boards", async () => {
-		const site = await start(AT_LEVEL_7);
+		const site = await start();
 		await floodBeside(site, slam(site, 10, [1, 2, 3]), [1, 2, 3]);
 	});
 
 	for (const isDead of [false, true])
 		it(`beside ten chattering alarms, while the pit's alarm stands on a ${isDead ? "dead" : "living"} board`, async () => {
-			const site = await start(AT_LEVEL_7);
+			const site = await start();
 			const doors = slam(site, 10, [1]);
 			await floodBeside(site, async (minute) => {
 				// The dead board's alarm is new at the first flood.
@@ -73,12 +69,12 @@ describe("each of ten floods is told within six minutes", () => {
 		});
 
 	it("beside three chattering alarms of the site, which do not keep the pit from ending", async () => {
-		const site = await start({ ...AT_LEVEL_7, boards: 2 }, { ofSite: true });
+		const site = await start({ boards: 2 }, { ofSite: true });
 		await floodBeside(site, slam(site, 3, [1]));
 	});
 
 	it("beside ten alarms of the site that return every 70 s, which get few posts and writes", async () => {
-		const site = await start({ ...AT_LEVEL_7, boards: 1 }, { ofSite: true });
+		const site = await start({ boards: 1 }, { ofSite: true });
 		// A board stores one alarm a second.
 		const doors = slam(site, 10, [1], 12_000);
 		let nextMs = 0;
@@ -96,7 +92,7 @@ describe("each of ten floods is told within six minutes", () => {
 	});
 
 	it("beside chattering alarms of the site, which do not delay the pit's ends in the list", async () => {
-		const site = await start({ ...AT_LEVEL_7, boards: 1 }, { ofSite: true });
+		const site = await start({ boards: 1 }, { ofSite: true });
 		const doors = slam(site, 3, [1]);
 		const isListed = () =>
 			site.site.lists
@@ -119,14 +115,14 @@ describe("each of ten floods is told within six minutes", () => {
 	});
 
 	it("by the last living board, beside three chattering alarms", async () => {
-		const site = await start({ ...AT_LEVEL_7, boards: 5 });
+		const site = await start({ boards: 5 });
 		for (const board of site.boards.all) if (board.id !== 2) board.cutPower();
 		await floodBeside(site, slam(site, 3, [2]));
 	});
 
 	for (const minutes of HOURS ? [1, 12] : [1])
 		it(`beside five boards that are off in turn, for ${minutes} minutes each`, async () => {
-			const site = await start({ ...AT_LEVEL_7, boards: 5 }, { ofSite: true });
+			const site = await start({ boards: 5 }, { ofSite: true });
 			const { all } = site.boards;
 			const flap = (minute: number) => {
 				if (minute % minutes > 0) return;

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import type { Job } from "../../../core/application/job/campaign";
 import type { Output } from "../../../core/application/job/output";
-import { FITNESS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level";
 import type { Board } from "../../../host/testing/board";
 import type { BoardsOptions } from "../../../host/testing/boards";
 import { CONTACT, type Kit, ProblemSite } from "./problem-site";
@@ -12,19 +11,16 @@ const PIN = 4;
 type Open = (kit: Kit) => Pick<Job, "output" | "fault" | "setFault" | "close">;
 
 interface Setup extends Partial<BoardsOptions> {
-	readonly level?: number;
 	readonly open?: Open;
 	readonly watchdogMs?: number;
 }
 
 /** Each board asks for one job, and writes its output once a second unless its loop has ended. */
-async function start({ level = FITNESS_LEVEL, open = ({ cluster }) => cluster.lead("heat"), ...rest }: Setup = {}) {
-	const { watchdogMs, ...options } = rest;
+async function start({ open = ({ cluster }) => cluster.lead("heat"), watchdogMs, ...options }: Setup = {}) {
 	const jobs = new Map<Board, ReturnType<Open>>();
 	const outputs = new Map<Board, Output>();
 	const ended = new Set<Board>();
-	const wire = ({ chip }: Board) => (chip.config = { ...chip.config, clusterLevel: `${level}` });
-	const site = await ProblemSite.start({ wire, rule: (boards) => boards.high(PIN).length <= 1, ...options }, (made) => {
+	const site = await ProblemSite.start({ rule: (boards) => boards.high(PIN).length <= 1, ...options }, (made) => {
 		made.main = (kit, board) => {
 			const job = open(kit);
 			const output = job.output(PIN, watchdogMs ? { watchdogMs } : {});
@@ -97,14 +93,6 @@ describe("a fault at a job", () => {
 		boards.split(one);
 		await boards.advance(8000);
 		assert.equal(problemsAt(one)?.[0].isWarning, undefined);
-	});
-
-	it("is JOB_FAILS below level 8", async () => {
-		const { boards, setFault, site } = await start({ level: OPERATIONS_LEVEL });
-		await setFault(boards.all[0], "blind");
-		await site.shows("JOB_FAILS heat at 1");
-		await setFault(boards.all[0]);
-		await site.shows("");
 	});
 
 	it("stops a board that runs the job without a majority, which runs it again when it is fit", async () => {
@@ -402,12 +390,5 @@ describe("a board that keeps restarting", () => {
 		await restart(site, boards.all, 2, DEEP_SLEEP);
 		await site.restart(boards.all[0]);
 		assert.equal(boards.all[0].chip.nvs.get("restarts"), "0");
-	});
-
-	it("writes and reports nothing below level 8", async () => {
-		const { boards, site } = await start({ boards: 1, level: OPERATIONS_LEVEL });
-		await restart(site, boards.all, 6);
-		await site.shows("");
-		assert.equal(boards.all[0].chip.nvs.get("restarts"), undefined);
 	});
 });

@@ -1,10 +1,10 @@
-/** At level 7, boards whose store is full tell each other what they have posted. */
+/** Boards whose store is full tell each other what they have posted. */
 import assert from "node:assert/strict";
 import { NO_CONNECTION } from "../../../core/application/alerts/post";
-import { AT_LEVEL_7, MINUTE_MS, start } from "./alert-site";
+import { MINUTE_MS, start } from "./alert-site";
 
 async function startFull(boards = 3, remindMinutes = 2) {
-	const site = await start({ ...AT_LEVEL_7, boards }, { alerts: { remindMinutes }, entities: {}, ofSite: true });
+	const site = await start({ boards }, { alerts: { remindMinutes }, entities: {}, ofSite: true });
 	await site.fill();
 	/** Each post about the alarm "pit", as in "1 begun". */
 	const told = () =>

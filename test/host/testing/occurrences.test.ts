@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { NO_CONNECTION, NO_STATUS } from "../../../core/application/alerts/post";
 import { POSTED } from "../../../core/application/alerts/records";
-import { AT_LEVEL_6, AT_LEVEL_7, MINUTE_MS, start } from "./alert-site";
+import { MINUTE_MS, start } from "./alert-site";
 import type { Kit } from "./problem-site";
 
 type Site = Awaited<ReturnType<typeof start>>;
@@ -29,7 +29,7 @@ async function tapSeen({ ask, boards, page }: Site): Promise<void> {
 describe("an occurrence of an alarm", () => {
 	for (const returns of [true, false])
 		it(`that is posted late, without a majority, ${returns ? "does not hide the next one" : "gets its end"}`, async () => {
-			const { alarm, boards, messages, posted, server } = await start(AT_LEVEL_7, { ofSite: true });
+			const { alarm, boards, messages, posted, server } = await start({}, { ofSite: true });
 			server.answer = () => 504;
 			for (const text of ["full", undefined]) {
 				alarm(1, "pit", text);
@@ -48,7 +48,7 @@ describe("an occurrence of an alarm", () => {
 		});
 
 	it('ends its "Seen", although the limit holds its end back', async () => {
-		const site = await start(AT_LEVEL_6, { ...WITH_REMINDERS, ofSite: true });
+		const site = await start({}, { ...WITH_REMINDERS, ofSite: true });
 		const { alarm, boards, messages, posted } = site;
 		await spendTokens(site, 40);
 		alarm(2, "pit", "full");
@@ -62,7 +62,7 @@ describe("an occurrence of an alarm", () => {
 	});
 
 	it("is posted at each return, although the limit holds its end back", async () => {
-		const site = await start(AT_LEVEL_6);
+		const site = await start();
 		await spendTokens(site, 40);
 		for (let flood = 1; flood <= 4; flood++) {
 			site.alarm(2, "pit", `flood ${flood}`);
@@ -78,7 +78,7 @@ describe("an occurrence of an alarm", () => {
 
 	for (const waitMs of [0, 2000])
 		it(`is covered by a "Seen" that comes ${waitMs} ms after the page has first listed it`, async () => {
-			const { alarm, ask, boards, messages, page } = await start(AT_LEVEL_7, WITH_REMINDERS);
+			const { alarm, ask, boards, messages, page } = await start({}, WITH_REMINDERS);
 			const [board] = boards.all;
 			alarm(2, "pit", "full");
 			let state = await page(board);
@@ -91,7 +91,7 @@ describe("an occurrence of an alarm", () => {
 		});
 
 	it('keeps a "Seen" that comes before its post', async () => {
-		const site = await start({ ...AT_LEVEL_6, boards: 1 }, WITH_REMINDERS);
+		const site = await start({ boards: 1 }, WITH_REMINDERS);
 		site.server.answer = () => 500;
 		site.alarm(1, "pit", "full");
 		await tapSeen(site);
@@ -101,7 +101,7 @@ describe("an occurrence of an alarm", () => {
 	});
 
 	it("gets its begin, reminder and end ten times", async () => {
-		const site = await start({ ...AT_LEVEL_7, boards: 1 }, WITH_REMINDERS);
+		const site = await start({ boards: 1 }, WITH_REMINDERS);
 		const { alarm, boards, messages, posted } = site;
 		for (let flood = 1; flood <= 10; flood++) {
 			alarm(1, "pit", `flood ${flood}`);
@@ -113,7 +113,7 @@ describe("an occurrence of an alarm", () => {
 	});
 
 	it("is slowed down if it chatters, also through restarts, and another alarm is still news", async () => {
-		const { alarm, boards, messages, posted } = await start({ ...AT_LEVEL_7, boards: 1 });
+		const { alarm, boards, messages, posted } = await start({ boards: 1 });
 		for (let flap = 1; flap <= 60; flap++) {
 			alarm(1, "door", flap % 2 === 1 ? "open" : undefined);
 			await boards.advance(flap % 2 === 1 ? 10_000 : 50_000);
@@ -125,7 +125,7 @@ describe("an occurrence of an alarm", () => {
 	});
 
 	it("is repeated in time by the last living board, which also posts the next one", async () => {
-		const site = await start(AT_LEVEL_7, WITH_REMINDERS);
+		const site = await start({}, WITH_REMINDERS);
 		const { alarm, boards, posted } = site;
 		await spendTokens(site, 24);
 		for (const board of boards.all.slice(0, 2)) board.cutPower();
@@ -138,7 +138,7 @@ describe("an occurrence of an alarm", () => {
 	});
 
 	it("is repeated although a board that was cut off has sent a reminder of the one before", async () => {
-		const { alarm, boards, posted } = await start(AT_LEVEL_7, { ...WITH_REMINDERS, ofSite: true });
+		const { alarm, boards, posted } = await start({}, { ...WITH_REMINDERS, ofSite: true });
 		alarm(1, "pit", "full");
 		await boards.advance(20_000);
 		boards.split(boards.all[2]);
@@ -155,7 +155,7 @@ describe("an occurrence of an alarm", () => {
 
 	for (const lone of [1, 3])
 		it(`that board ${lone} has posted alone is posted again if the others have ended it`, async () => {
-			const { alarm, boards, messages, posted } = await start(AT_LEVEL_7, { ofSite: true });
+			const { alarm, boards, messages, posted } = await start({}, { ofSite: true });
 			await boards.advance(30_000);
 			boards.split(boards.all[lone - 1]);
 			for (const id of [lone, 2]) alarm(id, "pit", "full");
@@ -170,7 +170,7 @@ describe("an occurrence of an alarm", () => {
 		});
 
 	it("that a board has posted alone is not posted again if the others were off", async () => {
-		const { alarm, boards, messages } = await start(AT_LEVEL_7, { ofSite: true });
+		const { alarm, boards, messages } = await start({}, { ofSite: true });
 		for (const board of boards.all.slice(1)) board.cutPower();
 		alarm(1, "pit", "full");
 		await boards.advance(MINUTE_MS);
@@ -184,7 +184,7 @@ describe("an occurrence of an alarm", () => {
 		[5, [1, 2, 3]],
 	] as const)
 		it(`is posted after a door has opened ${doors} times on ${ids.length} boards, and so is the next one`, async () => {
-			const { alarm, boards, posted } = await start(AT_LEVEL_7);
+			const { alarm, boards, posted } = await start();
 			for (let flap = 0; flap < 2 * doors; flap++) {
 				for (const id of ids) alarm(id, "door", flap % 2 === 0 ? "open" : undefined);
 				await boards.advance(flap % 2 === 0 ? 5000 : 40_000);
@@ -197,23 +197,22 @@ describe("an occurrence of an alarm", () => {
 			}
 		});
 
-	for (const level of [AT_LEVEL_6, AT_LEVEL_7])
-		it(`has its text if it lasts 300 ms, on any board at level ${level === AT_LEVEL_6 ? 6 : 7}`, async () => {
-			const { boards, messages, site } = await start({ ...level, boards: 5 });
-			for (const board of boards.all) {
-				for (const text of [`open at ${board.id}`, undefined]) {
-					await site.on(board, ({ alarm, cluster }) => alarm(cluster, "gate", text, { site: true }));
-					await boards.advance(300);
-				}
-				await boards.advance(60_100 + 30_000 * board.id);
-				assert.match(messages().join(), new RegExp(`gate: open at ${board.id}`));
+	it("has its text if it lasts 300 ms, on any board", async () => {
+		const { boards, messages, site } = await start({ boards: 5 });
+		for (const board of boards.all) {
+			for (const text of [`open at ${board.id}`, undefined]) {
+				await site.on(board, ({ alarm, cluster }) => alarm(cluster, "gate", text, { site: true }));
+				await boards.advance(300);
 			}
-			assert.ok(messages().length <= 6, `${messages()}`);
-		});
+			await boards.advance(60_100 + 30_000 * board.id);
+			assert.match(messages().join(), new RegExp(`gate: open at ${board.id}`));
+		}
+		assert.ok(messages().length <= 6, `${messages()}`);
+	});
 
 	// Seed 938106749 of the sites.
 	it("has its text in its end, although the first board lacks that and keeps posting about others", async () => {
-		const { alarm, boards, messages } = await start(AT_LEVEL_7);
+		const { alarm, boards, messages } = await start();
 		for (const text of ["full", undefined]) {
 			alarm(3, "pit", text);
 			if (text) boards.all[0].cutPower();
@@ -234,7 +233,7 @@ describe("an occurrence of an alarm", () => {
 
 	// Seed 442027293 of the sites.
 	it("gets its end within six minutes if all of seven boards lack its text, and the first keeps posting", async () => {
-		const { alarm, boards, messages, server } = await start({ ...AT_LEVEL_7, boards: 7 });
+		const { alarm, boards, messages, server } = await start({ boards: 7 });
 		server.answer = () => 503;
 		for (const text of ["full", undefined]) {
 			alarm(2, "pit", text);
@@ -256,7 +255,7 @@ describe("an occurrence of an alarm", () => {
 			cluster.watch(POSTED, (key, text) => {
 				if (text === "=1 ALARM pit" && ++records) void cluster.put(key, "+1 ALARM pit");
 			});
-		const site = await start({ ...AT_LEVEL_7, boards: 1 }, { ...WITH_REMINDERS, more });
+		const site = await start({ boards: 1 }, { ...WITH_REMINDERS, more });
 		site.alarm(1, "pit", "full");
 		await site.boards.advance(8000);
 		const [board] = site.boards.all;
@@ -266,7 +265,7 @@ describe("an occurrence of an alarm", () => {
 	});
 
 	it("has its text in its end if it came and went without the internet", async () => {
-		const { alarm, boards, posted } = await start({ ...AT_LEVEL_7, boards: 1 });
+		const { alarm, boards, posted } = await start({ boards: 1 });
 		boards.setInternet(false);
 		for (const text of ["full", undefined]) {
 			alarm(1, "pit", text);
@@ -277,7 +276,7 @@ describe("an occurrence of an alarm", () => {
 	});
 
 	it("is posted late if it came and went while its board had neither the internet nor a majority", async () => {
-		const { alarm, boards, posted } = await start(AT_LEVEL_7);
+		const { alarm, boards, posted } = await start();
 		boards.setInternet(false);
 		for (const board of boards.all.slice(0, 2)) board.cutPower();
 		for (const text of ["full", undefined]) {
@@ -290,7 +289,7 @@ describe("an occurrence of an alarm", () => {
 
 	for (const laterMs of [2000, 25_000])
 		it(`is posted by a board that raises it again ${laterMs} ms after it was cut off, and ended later`, async () => {
-			const { alarm, boards, posted, site, taken } = await start(AT_LEVEL_6);
+			const { alarm, boards, posted, site, taken } = await start();
 			const lone = boards.all[site.leader.id === 3 ? 1 : 2];
 			const lastWord = () => taken.filter(({ name }) => name === "pit").at(-1)?.message;
 			alarm(lone.id, "pit", "full");
@@ -310,9 +309,9 @@ describe("an occurrence of an alarm", () => {
 		});
 });
 
-describe("Balsa's own problems at level 7", () => {
+describe("Balsa's own problems", () => {
 	it("have a post for each further dead board, although the limit is used up", async () => {
-		const site = await start({ ...AT_LEVEL_7, boards: 5 });
+		const site = await start({ boards: 5 });
 		await spendTokens(site, 36);
 		for (const board of site.boards.all.slice(3)) {
 			board.cutPower();
@@ -325,7 +324,7 @@ describe("Balsa's own problems at level 7", () => {
 			keepEvents(cluster);
 			cluster.lead("fan", { allowManyHoldersAfterMs: 4000 });
 		}
-		const { boards, page, taken } = await start(AT_LEVEL_7, { entities: {}, more });
+		const { boards, page, taken } = await start({}, { entities: {}, more });
 		const told = [];
 		for (const aloneMs of [10_000, 40_000]) {
 			boards.split(boards.all[0]);
@@ -346,7 +345,7 @@ describe("Balsa's own problems at level 7", () => {
 		function more({ cluster }: Kit): void {
 			if (cluster.id === 1) cluster.lead("fan", { allowManyHoldersAfterMs: 4000 });
 		}
-		const { boards, messages } = await start(AT_LEVEL_7, { alerts: { site: "Barn" }, more });
+		const { boards, messages } = await start({}, { alerts: { site: "Barn" }, more });
 		boards.split(boards.all[0]);
 		await boards.advance(MINUTE_MS);
 		assert.deepEqual(
@@ -381,7 +380,7 @@ describe("posts that fail", () => {
 	});
 
 	it("stop being a problem when the server is back, although the limit holds ends back", async () => {
-		const site = await start({ ...AT_LEVEL_6, boards: 1 });
+		const site = await start({ boards: 1 });
 		await spendTokens(site, 40);
 		site.server.answer = () => 500;
 		site.alarm(1, "pit", "full");
@@ -393,7 +392,7 @@ describe("posts that fail", () => {
 	});
 
 	it("do not flood a server that never answers while an alarm flaps", async () => {
-		const { alarm, boards, messages, posted, server } = await start({ ...AT_LEVEL_7, boards: 1 });
+		const { alarm, boards, messages, posted, server } = await start({ boards: 1 });
 		server.answer = () => NO_STATUS;
 		for (let flap = 1; flap <= 80; flap++) {
 			alarm(1, "door", flap % 2 === 1 ? "open" : undefined);

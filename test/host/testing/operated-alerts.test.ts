@@ -10,7 +10,7 @@ import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { ImageFlash } from "../../../platform/node/member/image";
 import { profileOf } from "../../../platform/node/member/profile";
 import { imageWith } from "../../../platform/node/member/restored-image";
-import { AT_LEVEL_6, MINUTE_MS, start } from "./alert-site";
+import { MINUTE_MS, start } from "./alert-site";
 import { CONTACT } from "./problem-site";
 
 const OLD = { id: 1, bytes: new Uint8Array(32).fill(0xab) };
@@ -121,7 +121,7 @@ describe("the alerts of a restored cluster", () => {
 	}
 
 	it("do not wait for a witness with the lowest id", async () => {
-		const { alarm, boards, posted, site } = await start(AT_LEVEL_6, { mute: [1] });
+		const { alarm, boards, posted, site } = await start({}, { mute: [1] });
 		await boards.advance(3000);
 		restore(boards.all, site.leader.chip.flash.bytes.slice(), RECOVERY_STEP, 1);
 		await boards.advance(30_000);
@@ -132,7 +132,7 @@ describe("the alerts of a restored cluster", () => {
 
 	for (const ofSite of [false, true])
 		it(`end an alarm of ${ofSite ? "the site" : "a board"} that began after the backup, but not before it is cleared`, async () => {
-			const { alarm, alarms, boards, posted, site, taken } = await start(AT_LEVEL_6, { ofSite });
+			const { alarm, alarms, boards, posted, site, taken } = await start({}, { ofSite });
 			const states = () => taken.filter(({ name }) => name === "pit").map(({ state }) => state);
 			await boards.advance(3000);
 			const backup = site.leader.chip.flash.bytes.slice();
@@ -155,7 +155,7 @@ describe("the alerts of a restored cluster", () => {
 		it(`post an alarm that has returned since the backup, and forget its "Seen", ${title}`, async () => {
 			const mute: number[] = [];
 			const program = { alerts: { remindMinutes: 5 }, entities: {}, mute };
-			const { alarm, ask, boards, messages, page, posted, site, taken } = await start(AT_LEVEL_6, program);
+			const { alarm, ask, boards, messages, page, posted, site, taken } = await start({}, program);
 			alarm(3, "pit", "full");
 			await posted("pit: full (board 3)");
 			await boards.advance(10_000);

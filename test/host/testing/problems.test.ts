@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import type { Board } from "../../../host/testing/board";
 import { Random } from "../../../sim/random";
-import { AT_LEVEL_6, AT_LEVEL_7, start } from "./alert-site";
+import { start } from "./alert-site";
 import { CONTACT, type Kit, ProblemSite } from "./problem-site";
 
 const seed = Number(process.env["BALSA_SEED"] ?? 1);
@@ -119,7 +119,7 @@ describe("the list of problems and the fault contacts", () => {
 	});
 
 	it("have a dead member although no leader lasts, but not a living one that never reports", async () => {
-		const s = await ProblemSite.start({ ...AT_LEVEL_7, boards: 5, seed }, (one) => one.deaf.add(4));
+		const s = await ProblemSite.start({ boards: 5, seed }, (one) => one.deaf.add(4));
 		const listeners = s.boards.all.slice(0, 3);
 		const changeLeaders = async (count: number) => {
 			for (let round = 0; round < count; round++) {
@@ -139,7 +139,7 @@ describe("the list of problems and the fault contacts", () => {
 	});
 
 	it("keep the contact of a restarted leader open while a member is dead", async () => {
-		const s = await ProblemSite.start({ ...AT_LEVEL_7, boards: 5, seed });
+		const s = await ProblemSite.start({ boards: 5, seed });
 		const [dead] = s.boards.all.filter((board) => board !== s.leader);
 		const living = s.boards.all.filter((board) => board !== dead);
 		dead.cutPower();
@@ -266,25 +266,12 @@ describe("the list of problems and the fault contacts", () => {
 		assert.deepEqual([lengths.includes(0), lengths.at(-1)], [false, 1]);
 	});
 
-	it("have only a board's own problems below level 5, and the board says so", async () => {
-		const atLevel4 = ({ chip }: Board) => Object.assign(chip.config, { clusterLevel: "4" });
-		const s = await ProblemSite.start({ seed, wire: atLevel4 });
-		const [sick, other] = s.boards.all;
-		await s.on(sick, ({ alarm, cluster }) => alarm(cluster, "cellar", "too warm"));
-		await s.boards.advance(20_000);
-		await s.shows(`ALARM cellar at ${sick.id}`, [sick], 0);
-		await s.shows("", [other], 0);
-		assert.equal(other.lines.filter((line) => line.includes("only from cluster level 5")).length, 1);
-	});
-
-	it("have the later kinds of problem only from level 6 on", async () => {
-		for (const clusterLevel of ["5", "6"]) {
-			const s = await ProblemSite.start({ seed, wire: ({ chip }) => Object.assign(chip.config, { clusterLevel }) });
-			const problem = () => ({ code: "STALE_TOTAL", name: "fuse", text: "" }) as const;
-			s.boards.all[0].inside((runtime) => runtime.begin({ isOver: false, turn: () => Infinity, close() {}, problem }));
-			await s.boards.advance(15_000);
-			await s.shows(clusterLevel === "6" ? "STALE_TOTAL fuse at 1" : "", s.boards.all, 0);
-		}
+	it("have the problem that an activity reports", async () => {
+		const s = await ProblemSite.start({ seed });
+		const problem = () => ({ code: "STALE_TOTAL", name: "fuse", text: "" }) as const;
+		s.boards.all[0].inside((runtime) => runtime.begin({ isOver: false, turn: () => Infinity, close() {}, problem }));
+		await s.boards.advance(15_000);
+		await s.shows("STALE_TOTAL fuse at 1", s.boards.all, 0);
 	});
 
 	it("cost no request while no program follows the list and all is well", async () => {
@@ -303,37 +290,36 @@ describe("the list of problems and the fault contacts", () => {
 		assert.equal(await requestsIn(20_000), 0);
 	});
 
-	for (const [level, wiring] of Object.entries({ 6: AT_LEVEL_6, 7: AT_LEVEL_7 }))
-		it(`keep the contacts closed, and give nothing to post, for ${MINUTES} minutes of loss, elections and rolling restarts at level ${level}`, async function () {
-			this.timeout(60_000 + 1000 * MINUTES);
-			let restarting: Board | undefined;
-			let isWatching = false;
-			const rule = (): boolean =>
-				!isWatching || s.boards.all.every((board) => board === restarting || board.pin(CONTACT) === 1);
-			const options = { ...wiring, seed, radio: "realistic" as const, rule };
-			const posting = await start(options, {
-				alerts: { remindMinutes: 1 },
-				more: ({ cluster }) => cluster.lead("pump"),
-			});
-			const s: ProblemSite = posting.site;
-			const { boards } = s;
-			const random = new Random(seed);
-			for (const board of boards.all) board.setLink({ loss: 0.05 });
-			await s.shows("");
-			isWatching = true;
-			for (const endMs = boards.nowMs + 60_000 * MINUTES; boards.nowMs < endMs; ) {
-				const { leader } = s;
-				leader?.setLink({ loss: 1 });
-				await boards.advance(random.between(3000, 6000));
-				leader?.setLink({ loss: 0.05 });
-				await boards.advance(random.between(10_000, 60_000));
-				for (restarting of boards.all) {
-					await s.restart(restarting);
-					await boards.until(() => restarting?.pin(CONTACT) === 1);
-				}
-				restarting = undefined;
-				await boards.advance(random.between(10_000, 60_000));
-			}
-			assert.deepEqual(posting.messages(), []);
+	it(`keep the contacts closed, and give nothing to post, for ${MINUTES} minutes of loss, elections and rolling restarts`, async function () {
+		this.timeout(60_000 + 1000 * MINUTES);
+		let restarting: Board | undefined;
+		let isWatching = false;
+		const rule = (): boolean =>
+			!isWatching || s.boards.all.every((board) => board === restarting || board.pin(CONTACT) === 1);
+		const options = { seed, radio: "realistic" as const, rule };
+		const posting = await start(options, {
+			alerts: { remindMinutes: 1 },
+			more: ({ cluster }) => cluster.lead("pump"),
 		});
+		const s: ProblemSite = posting.site;
+		const { boards } = s;
+		const random = new Random(seed);
+		for (const board of boards.all) board.setLink({ loss: 0.05 });
+		await s.shows("");
+		isWatching = true;
+		for (const endMs = boards.nowMs + 60_000 * MINUTES; boards.nowMs < endMs; ) {
+			const { leader } = s;
+			leader?.setLink({ loss: 1 });
+			await boards.advance(random.between(3000, 6000));
+			leader?.setLink({ loss: 0.05 });
+			await boards.advance(random.between(10_000, 60_000));
+			for (restarting of boards.all) {
+				await s.restart(restarting);
+				await boards.until(() => restarting?.pin(CONTACT) === 1);
+			}
+			restarting = undefined;
+			await boards.advance(random.between(10_000, 60_000));
+		}
+		assert.deepEqual(posting.messages(), []);
+	});
 });

@@ -4,10 +4,10 @@ import { DONE } from "../../../core/reasons";
 import { workProblems } from "../../../host/admin/work-problems";
 import type { Board } from "../../../host/testing/board";
 import { readProblems } from "../../../platform/node/client/problems";
-import { AT_LEVEL_6, AT_LEVEL_7, MINUTE_MS, start } from "./alert-site";
+import { MINUTE_MS, start } from "./alert-site";
 
 const KEY = "balsa/alerts/site/pit";
-const startSite = (options = {}) => start({ ...AT_LEVEL_6, ...options }, { ofSite: true });
+const startSite = (options = {}) => start(options, { ofSite: true });
 
 describe("an alarm of the site", () => {
 	it("begins once, outlasts its board and a power cut, and ends when another board clears it", async () => {
@@ -88,12 +88,15 @@ describe("an alarm of the site", () => {
 	});
 
 	it("is not ended by a board that has yet to learn the keys", async () => {
-		const { boards, messages, put } = await start(AT_LEVEL_6, {
-			more({ alarm, cluster }) {
-				alarm(cluster, "pit", cluster.get("cause"), { site: true });
-				cluster.watch("once", (_, text) => text && alarm(cluster, "pit", text, { site: true }));
+		const { boards, messages, put } = await start(
+			{},
+			{
+				more({ alarm, cluster }) {
+					alarm(cluster, "pit", cluster.get("cause"), { site: true });
+					cluster.watch("once", (_, text) => text && alarm(cluster, "pit", text, { site: true }));
+				},
 			},
-		});
+		);
 		for (const text of ["full", ""]) await put("once", text);
 		await boards.advance(10_000);
 		for (const board of boards.all) board.powerOn();
@@ -132,7 +135,7 @@ describe("an alarm of the site", () => {
 	for (const trouble of ["no majority", "a full store"])
 		for (const isDry of [false, true])
 			it(`outlasts a power cut of all boards with ${trouble}, ${isDry ? "and ends without a new begin if it is cleared at once" : "until it is cleared"}`, async () => {
-				const { alarm, alarms, boards, fill, posted, site, taken } = await startSite(AT_LEVEL_7);
+				const { alarm, alarms, boards, fill, posted, site, taken } = await startSite();
 				if (trouble === "a full store") await fill();
 				else for (const board of boards.all.slice(0, 2)) board.cutPower();
 				alarm(3, "pit", "full");
@@ -161,7 +164,7 @@ describe("an alarm of the site", () => {
 			});
 
 	it("bounds its writes while it flaps", async () => {
-		const { alarm, boards } = await start({ ...AT_LEVEL_6, boards: 1 }, { ofSite: true, mute: [1] });
+		const { alarm, boards } = await start({ boards: 1 }, { ofSite: true, mute: [1] });
 		const revision = () => boards.all[0].inside(({ side }) => side.applied);
 		const before = revision();
 		for (let flap = 0; flap < 160; flap++) {
@@ -172,12 +175,15 @@ describe("an alarm of the site", () => {
 	});
 
 	it("does not hide a plain alarm from the other boards while its end waits for the limit", async () => {
-		const { alarm, boards, put, site } = await start(AT_LEVEL_6, {
-			ofSite: true,
-			more({ alarm, cluster }) {
-				cluster.watch("smoke", (_, text) => cluster.id === 1 && alarm(cluster, "smoke", text));
+		const { alarm, boards, put, site } = await start(
+			{},
+			{
+				ofSite: true,
+				more({ alarm, cluster }) {
+					cluster.watch("smoke", (_, text) => cluster.id === 1 && alarm(cluster, "smoke", text));
+				},
 			},
-		});
+		);
 		const listed = () => site.lists.get(boards.all[1])?.at(-1) ?? [];
 		for (const [round, text] of ["cold", undefined, "cold", undefined].entries())
 			for (let room = 0; room < 16; room++) {
@@ -206,7 +212,7 @@ describe("an alarm of the site", () => {
 		{ members: 3, rooms: 16, raisers: [1, 2], clearers: [], isFull: true },
 	])
 		it(`ends alone among ${rooms} whose names fit no report of ${members} boards`, async () => {
-			const { alarm, boards, fill, site } = await start({ ...AT_LEVEL_6, boards: members }, { ofSite: true });
+			const { alarm, boards, fill, site } = await start({ boards: members }, { ofSite: true });
 			const names = Array.from({ length: rooms }, (_, at) => `the sensor in the room number ${10 + at}`);
 			const listed = () =>
 				Array.from(site.lists.values(), (lists) => lists[lists.length - 1].filter(({ code }) => code === "ALARM"));
@@ -229,17 +235,15 @@ describe("an alarm of the site", () => {
 });
 
 describe("the problems of a node", () => {
-	it("have a worn flash, from level 6 on", async () => {
-		for (const options of [{}, AT_LEVEL_6]) {
-			const { boards, messages } = await start(options);
-			Object.defineProperty(boards.all[1].member?.journal.medium, "isWorn", { value: true });
-			await boards.advance(20_000);
-			assert.deepEqual(messages(), options === AT_LEVEL_6 ? ["FLASH_WORN: replace the board (board 2)"] : []);
-		}
+	it("have a worn flash", async () => {
+		const { boards, messages } = await start();
+		Object.defineProperty(boards.all[1].member?.journal.medium, "isWorn", { value: true });
+		await boards.advance(20_000);
+		assert.deepEqual(messages(), ["FLASH_WORN: replace the board (board 2)"]);
 	});
 
 	it("have a broken spare path, but not that to a dead board", async () => {
-		const { boards, site } = await start({ ...AT_LEVEL_6, key: true, spareChannel: 6 });
+		const { boards, site } = await start({ key: true, spareChannel: 6 });
 		const [first, second, third] = boards.all;
 		third.cutPower();
 		await boards.advance(MINUTE_MS);

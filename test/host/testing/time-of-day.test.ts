@@ -168,15 +168,6 @@ describe("the time of day", () => {
 		assertRight(leader(), 1000);
 	});
 
-	it("comes only from the server below level 4, and the board says so", async () => {
-		await start({ wire: ({ chip }) => delete chip.config["clusterLevel"] });
-		for (const board of boards.all) assertRight(board);
-		assert.match(follower().lines.join(), /only from cluster level 4/);
-		await assert.rejects(boards.wait(withClock(follower(), (clock) => clock.set(START_MS))), {
-			code: "LEVEL_NOT_SPOKEN",
-		});
-	});
-
 	it("reaches a sensor from the leader, and the sensor cannot set it for others", async () => {
 		const program = programOf(`const clock = timeOfDay(cluster, { zone: "IST-5:30" });
 			const { hour } = await clock.ready();

@@ -3,21 +3,18 @@ import assert from "node:assert/strict";
 import { sealUrl, URLS } from "../../../core/application/alerts/records";
 import { EVENTS } from "../../../core/application/events/lines";
 import { LINKS_KEY, type LoneState } from "../../../core/application/page/protocol";
-import { HIGHEST_LEVEL } from "../../../core/level";
 import { decodeReport } from "../../../core/text/problem-report";
 import { eventsIn } from "../../../host/entities/events";
 import type { sendAlerts } from "../../../host/exports/alerts";
 import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
-import { AT_LEVEL_6, MINUTE_MS, start } from "./alert-site";
+import { MINUTE_MS, start } from "./alert-site";
 import { CONTACT, type Kit } from "./problem-site";
-
-const NEWEST = { wire: ({ chip }: Board) => (chip.config = { ...chip.config, clusterLevel: `${HIGHEST_LEVEL}` }) };
 
 describe("a long report of alarms of the site", () => {
 	it("ends none of them while it is cut off", async () => {
-		const { alarm, boards, messages, site } = await start(AT_LEVEL_6, { ofSite: true });
+		const { alarm, boards, messages, site } = await start({}, { ofSite: true });
 		const names = Array.from({ length: 14 }, (_, at) => `the sensor in the room ${10 + at}`);
 		for (const name of names) for (const id of [1, 2, 3]) alarm(id, name, id === 3 ? "cold" : undefined);
 		await boards.advance(MINUTE_MS);
@@ -30,7 +27,7 @@ describe("a long report of alarms of the site", () => {
 	});
 
 	it("lets one end if only the texts are long", async () => {
-		const { alarm, boards, site } = await start({ ...AT_LEVEL_6, boards: 5 }, { ofSite: true });
+		const { alarm, boards, site } = await start({ boards: 5 }, { ofSite: true });
 		for (const name of "abcd") for (const { id } of boards.all) alarm(id, name, "x".repeat(120));
 		await site.shows(/^(ALARM . at 0(, )?){4}$/);
 		for (const { id } of boards.all) alarm(id, "a");
@@ -40,7 +37,7 @@ describe("a long report of alarms of the site", () => {
 
 describe("a dead board", () => {
 	it("keeps the contacts open when a lost majority returns", async () => {
-		const { boards, site } = await start(NEWEST);
+		const { boards, site } = await start();
 		const [first, second, third] = boards.all;
 		third.cutPower();
 		await site.shows("NO_ANSWER at 3", [first, second]);
@@ -55,19 +52,22 @@ describe("a dead board", () => {
 
 describe("the meters of a fair share", () => {
 	/** Board 3 has the load, and cannot post. */
-	async function startLoad(level: typeof NEWEST, terms: object) {
+	async function startLoad(terms: object) {
 		const car = { isThere: true, isMeasured: true };
-		const site = await start(level, {
-			alerts: { boards: {} },
-			mute: [3],
-			more({ cluster, fairShare, keepEvents, Timer }, { id }) {
-				keepEvents(cluster);
-				if (id !== 3 || !car.isThere) return;
-				const mine = fairShare(cluster, "fuse", { total: 16, least: 6, safe: { 3: 6 }, onAmount() {}, ...terms });
-				mine.output(4).write(1);
-				Timer.repeat(() => (car.isThere ? car.isMeasured && mine.confirm(0) : mine.close()), 500);
+		const site = await start(
+			{},
+			{
+				alerts: { boards: {} },
+				mute: [3],
+				more({ cluster, fairShare, keepEvents, Timer }, { id }) {
+					keepEvents(cluster);
+					if (id !== 3 || !car.isThere) return;
+					const mine = fairShare(cluster, "fuse", { total: 16, least: 6, safe: { 3: 6 }, onAmount() {}, ...terms });
+					mine.output(4).write(1);
+					Timer.repeat(() => (car.isThere ? car.isMeasured && mine.confirm(0) : mine.close()), 500);
+				},
 			},
-		});
+		);
 		const shards = () => [0, 1, 2, 3].map((at) => site.boards.all[0].cluster.get(EVENTS + at)).join("\n");
 		const events = () => eventsIn(shards()).flatMap(({ code, message }) => (code ? message : []));
 		return { ...site, car, events };
@@ -75,7 +75,7 @@ describe("the meters of a fair share", () => {
 	const STALE = "fuse has no recent reading of its meter (board 3)";
 
 	it("are stale through a power cut, until a fresh total comes", async () => {
-		const { boards, events, messages, posted, put } = await startLoad(AT_LEVEL_6, { maxAgeMs: MINUTE_MS });
+		const { boards, events, messages, posted, put } = await startLoad({ maxAgeMs: MINUTE_MS });
 		await posted(STALE, 2 * MINUTE_MS);
 		await boards.advance(5000);
 		for (const board of boards.all) board.powerOn();
@@ -87,7 +87,7 @@ describe("the meters of a fair share", () => {
 
 	for (const isOff of [false, true])
 		it(`are no longer watched when the car leaves${isOff ? " in a power cut" : ""}`, async () => {
-			const { boards, car, events, messages, posted, site } = await startLoad(AT_LEVEL_6, { maxAgeMs: 10_000 });
+			const { boards, car, events, messages, posted, site } = await startLoad({ maxAgeMs: 10_000 });
 			await posted(STALE);
 			await boards.advance(5000);
 			car.isThere = false;
@@ -98,41 +98,42 @@ describe("the meters of a fair share", () => {
 			assert.deepEqual(events(), messages());
 		});
 
-	it("include that of a load that is no longer confirmed, from level 7 on", async () => {
-		for (const level of [AT_LEVEL_6, NEWEST]) {
-			const { boards, car, site } = await startLoad(level, { tolerance: 1 });
-			car.isMeasured = false;
-			await boards.advance(40_000);
-			await site.shows(level === NEWEST ? "STALE_LOAD fuse at 3" : "", boards.all, 0);
-			assert.equal(boards.all[2].pin(4), 1);
-			car.isMeasured = true;
-			await site.shows("");
-		}
+	it("include that of a load that is no longer confirmed", async () => {
+		const { boards, car, site } = await startLoad({ tolerance: 1 });
+		car.isMeasured = false;
+		await boards.advance(40_000);
+		await site.shows("STALE_LOAD fuse at 3", boards.all, 0);
+		assert.equal(boards.all[2].pin(4), 1);
+		car.isMeasured = true;
+		await site.shows("");
 	});
 
 	/** Board 3 has two loads. The second asks for the budget `other`, gets nothing, and has a silent meter. */
-	async function startLoads(level: typeof NEWEST, other: string, terms: object) {
+	async function startLoads(other: string, terms: object) {
 		const car = { isMeasured: true };
-		const site = await start(level, {
-			alerts: { boards: {} },
-			mute: [3],
-			more({ cluster, fairShare, Timer }, { id }) {
-				if (id !== 3) return;
-				const common = { total: 16, least: 10, onAmount() {}, ...terms };
-				const mine = fairShare(cluster, "fuse", common);
-				Timer.repeat(() => car.isMeasured && mine.confirm(0), 500);
-				Timer.set(() => {
-					const waiting = fairShare(cluster, other, { ...common, maxAgeMs: 10_000 });
-					if (other === "fuse") waiting.confirm(0);
-				}, 5000);
+		const site = await start(
+			{},
+			{
+				alerts: { boards: {} },
+				mute: [3],
+				more({ cluster, fairShare, Timer }, { id }) {
+					if (id !== 3) return;
+					const common = { total: 16, least: 10, onAmount() {}, ...terms };
+					const mine = fairShare(cluster, "fuse", common);
+					Timer.repeat(() => car.isMeasured && mine.confirm(0), 500);
+					Timer.set(() => {
+						const waiting = fairShare(cluster, other, { ...common, maxAgeMs: 10_000 });
+						if (other === "fuse") waiting.confirm(0);
+					}, 5000);
+				},
 			},
-		});
+		);
 		return { ...site, car };
 	}
 
 	for (const other of ["fuse", "night"])
 		it(`tell of each failure of one load's meter, while another load waits for the budget ${other}`, async () => {
-			const { boards, car, messages } = await startLoads(NEWEST, other, { tolerance: 1 });
+			const { boards, car, messages } = await startLoads(other, { tolerance: 1 });
 			for (const isMeasured of [true, false, true, false]) {
 				car.isMeasured = isMeasured;
 				await boards.advance(MINUTE_MS);
@@ -143,7 +144,7 @@ describe("the meters of a fair share", () => {
 		});
 
 	it("end for one budget, while the total of another stays stale", async () => {
-		const { boards, messages, put } = await startLoads(AT_LEVEL_6, "night", { maxAgeMs: 20_000 });
+		const { boards, messages, put } = await startLoads("night", { maxAgeMs: 20_000 });
 		await boards.advance(MINUTE_MS);
 		for (let reading = 0; reading < 12; reading++, await boards.advance(5000)) await put("fuse/total", "16");
 		await boards.advance(MINUTE_MS);
@@ -152,7 +153,7 @@ describe("the meters of a fair share", () => {
 	});
 
 	it("have words for a total below the safe amounts", async () => {
-		const { boards, messages, put } = await startLoad(AT_LEVEL_6, {});
+		const { boards, messages, put } = await startLoad({});
 		await put("fuse/total", "3");
 		await boards.advance(15_000);
 		assert.deepEqual(messages(), ["fuse has too little left for its loads, and may be overloaded (board 3)"]);
@@ -160,7 +161,7 @@ describe("the meters of a fair share", () => {
 });
 
 describe("a warning", () => {
-	const RADIO = { ...NEWEST, key: true, spareChannel: 6 };
+	const RADIO = { key: true, spareChannel: 6 };
 	type Site = Awaited<ReturnType<typeof start>>;
 
 	function assertWarns({ boards, site }: Site, wanted: string): void {
@@ -224,15 +225,18 @@ describe("a warning", () => {
 });
 
 describe("a program that a control crashes", () => {
-	async function startCrashing(level: typeof NEWEST, ids: number[]) {
-		const site = await start(level, {
-			entities: { speed: { type: "number", min: 0, max: 99 } },
-			more({ cluster, Timer }, { id }) {
-				Timer.repeat(() => {
-					if (ids.includes(id) && Number(cluster.get("speed")) > 0) throw new Error("planted");
-				}, 100);
+	async function startCrashing(ids: number[]) {
+		const site = await start(
+			{},
+			{
+				entities: { speed: { type: "number", min: 0, max: 99 } },
+				more({ cluster, Timer }, { id }) {
+					Timer.repeat(() => {
+						if (ids.includes(id) && Number(cluster.get("speed")) > 0) throw new Error("planted");
+					}, 100);
+				},
 			},
-		});
+		);
 		const [board] = site.boards.all;
 		const setOnPage = async (value: number) =>
 			site.ask(board, "POST /control", { key: "speed", value, seen: (await site.page(board)).uptimeMs });
@@ -242,7 +246,7 @@ describe("a program that a control crashes", () => {
 	}
 
 	it("is tried at once after the first change and after each on the page, and else with a backoff", async () => {
-		const { boards, setOnPage } = await startCrashing(AT_LEVEL_6, [2, 3]);
+		const { boards, setOnPage } = await startCrashing([2, 3]);
 		const [healthy, sick] = boards.all;
 		const tried: number[] = [];
 		for (let step = 0; step < 8; step++) {
@@ -255,7 +259,7 @@ describe("a program that a control crashes", () => {
 	});
 
 	it("gets no new post of a crash when the change is taken back, and a failed try closes no contact", async () => {
-		const { boards, messages, setOnPage, site } = await startCrashing(NEWEST, [1, 2, 3]);
+		const { boards, messages, setOnPage, site } = await startCrashing([1, 2, 3]);
 		const { length } = messages();
 		await setOnPage(2);
 		assert.equal(await boards.pass(() => boards.high(CONTACT).length > 0, 30_000), false);
@@ -296,10 +300,13 @@ describe("boards that wait to be adopted", () => {
 
 describe("the page of the last living board", () => {
 	it("shows its alarms and its outputs to a valid link, also after a restart", async () => {
-		const { alarm, ask, boards, put } = await start(NEWEST, {
-			entities: { mode: { type: "switch", name: "Fans", job: "fans" } },
-			more: ({ cluster }) => cluster.lead("fans", { allowManyHoldersAfterMs: 4000 }).output(4).write(1),
-		});
+		const { alarm, ask, boards, put } = await start(
+			{},
+			{
+				entities: { mode: { type: "switch", name: "Fans", job: "fans" } },
+				more: ({ cluster }) => cluster.lead("fans", { allowManyHoldersAfterMs: 4000 }).output(4).write(1),
+			},
+		);
 		const [last, ...others] = boards.all;
 		await boards.advance(25_000);
 		for (const board of others) board.cutPower();

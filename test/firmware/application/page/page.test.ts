@@ -41,12 +41,11 @@ describe("the page of simulated boards", () => {
 		await boards.advance(3000);
 	}
 
-	async function startWith(text: string, options: Partial<BoardsOptions> = {}, clusterLevel = "5"): Promise<void> {
+	async function startWith(text: string, options: Partial<BoardsOptions> = {}): Promise<void> {
 		const folder = mkdtempSync(join(tmpdir(), "balsa-page-"));
 		const imports =
 			'import Cluster from "balsa"; import { servePage } from "balsa/page"; const cluster = new Cluster();';
 		writeFileSync(join(folder, "main.js"), imports + text);
-		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ config: { clusterLevel } }));
 		boards = await Boards.start({ program: join(folder, "main.js"), ...options }).finally(() =>
 			rmSync(folder, { recursive: true }),
 		);
@@ -218,15 +217,13 @@ describe("the page of simulated boards", () => {
 		assert.ok(Number(counts.get("200")) > 2000 && Number(counts.get("403")) > 500, JSON.stringify([...counts]));
 	});
 
-	it("says what is wrong with the call, the key or the level", async () => {
+	it("says what is wrong with the call or the key", async () => {
 		await assert.rejects(startWith('servePage(cluster, "Pump.local", {})'), /needs a name such as "pump"/);
 		await assert.rejects(startWith('servePage(cluster, "pump")'), /needs an object with the entities/);
 		await assert.rejects(startWith('servePage(cluster, "a", { b: { type: "switch", of: "0" } })'), /"b".* has no "of"/);
 		await assert.rejects(startWith('servePage(cluster, "a", {}); servePage(cluster, "b", {})'), /only once/);
 		await startWith('servePage(cluster, "pump", {})', { key: false });
 		assert.match((await ask("")).text, /needs a cluster with a key/);
-		await startWith('servePage(cluster, "pump", {})', {}, "4");
-		await assert.rejects(boards.usePage(one), /balsa member set --level 5/);
 		await startWith('const all = { a: { type: "sensor" } }; servePage(cluster, "pump", all); all.a.job = "\\ud800"');
 		await assert.rejects(boards.usePage(one));
 		assert.equal(one.boots, 1);
