@@ -229,6 +229,14 @@ describe("architecture", () => {
 		assert.deepEqual(wrong, []);
 	});
 
+	it("the application layer never reads the cluster's level, so that it has one behaviour", () => {
+		const isOfLayer = (path: string) => /^(core|firmware)\/application\//.test(path);
+		const importers = IMPORTS.filter(({ from, target }) => isOfLayer(from) && /\/levels?$/.test(target));
+		const readsField = (path: string) =>
+			/\.level\b|\blevel\b[^{}\n]*\} = /.test(readFileSync(join(ROOT, path), "utf8"));
+		assert.deepEqual([importers, SOURCES.filter(isOfLayer).filter(readsField)], [[], []]);
+	});
+
 	it("only the runtime chooses between a member and a client, and all others ask its side", () => {
 		const isSide = (file: string) => /^core\/application\/(member\/|remote\/|runtime\b)/.test(file);
 		const users = SOURCES.filter((path) => path.startsWith("core/application/") && !isSide(path));

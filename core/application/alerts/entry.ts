@@ -15,7 +15,7 @@
 import type { Problem } from "../../wire/problems";
 
 // The states that say which posts about a problem have been sent. Each value is the character that marks the
-// state in the store (shards.ts). Below cluster level 6, only the first three exist.
+// state in the store (shards.ts).
 export const UNSENT = "";
 export const UNCERTAIN = "?";
 export const SENT = "+";

@@ -1,6 +1,6 @@
 /**
  * Tells the other boards which posts this board has sent while the store cannot record that,
- * so that they send no duplicates. The leader relays these reports, from cluster level 7 on. A report has one
+ * so that they send no duplicates. The leader relays these reports. A report has one
  * line per post, newest first, in the format of shards.ts: the alert's state, such as "+" for sent, and the
  * problem's id. In addition, "-" says that the post of a problem's end has been sent:
  *

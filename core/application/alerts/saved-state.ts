@@ -17,8 +17,8 @@ const ENTRIES_MAX = 12;
 const EMPTY = "[[0,0,[],1],[],0,0,0,null,[],null]";
 
 /**
- * The setting, as JSON. Releases up to 0.7.0 keep their limit in the unnamed places. An entry's `sentMs` is the time of
- * its problem's last post, or 0 if the store has not recorded the problem.
+ * The setting, as JSON. The unnamed places are unused, and keep the others where stored settings have them.
+ * An entry's `sentMs` is the time of its problem's last post, or 0 if the store has not recorded the problem.
  */
 type Saved = { 1: [id: string, sentMs: number][]; 5?: SavedPace; 6?: string[][]; 7?: string };
 

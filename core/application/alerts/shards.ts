@@ -5,8 +5,7 @@
  *   ?3 NO_ANSWER
  *
  * The first key is never deleted, and the others hold the lines that do not fit into it. A line that the store refuses
- * stays in RAM, and is shared through the leader (gossip.ts). Below cluster level 7 it is not shared, so each board
- * posts that problem.
+ * stays in RAM, and is shared through the leader (gossip.ts).
  */
 import { bytesOf } from "../../client/recipes/names";
 import { textOf } from "../data";

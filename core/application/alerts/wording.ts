@@ -14,7 +14,7 @@ export interface AlertOptions {
 	readonly boards?: Readonly<Record<string, string>>;
 	/**
 	 * Sends a reminder of an active problem after this many minutes, from 1 to 1440, and then daily, until the owner taps
-	 * "Seen" on the web page that the boards serve. It needs cluster level 6.
+	 * "Seen" on the web page that the boards serve.
 	 */
 	readonly remindMinutes?: number;
 }

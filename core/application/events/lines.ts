@@ -9,7 +9,7 @@
  *   T     1      c.tnq5a9                  sump                   a takeover
  *   C     3      d.tnq600                  sump/mode  off         a value changed on the boards' web page
  *
- * From cluster level 7 on, a problem that several boards have from one cause has a single line, with board 0.
+ * A problem that several boards have from one cause has a single line, with board 0.
  *
  * `begin` and `end` are stamps: a serial number, a dot, and the seconds since 1970 (0 if unknown), both in base 36.
  */

@@ -7,8 +7,8 @@
  *   POST /control?token=&key=&value=&seen=   sets an entity; `seen` is the `uptimeMs` of the state that the person saw
  *   POST /seen?token=&seen=                  ends the reminders of the problems in that state
  *
- * Status 503 says that the board has no majority. Its header `balsa-members` has the addresses of the members. From
- * cluster level 7 on, a board without a leader answers /state with 503 and a `LoneState`, if the token is valid.
+ * Status 503 says that the board has no majority. Its header `balsa-members` has the addresses of the members.
+ * A board without a leader answers /state with 503 and a `LoneState`, if the token is valid.
  */
 import { bytesOf } from "../../client/recipes/names";
 import type { Cipher } from "../../ports";

@@ -71,8 +71,8 @@ export function noteLasting(
 }
 
 /**
- * Adds the marker by which a board tells the others of a pending fault. Its code is SITE_CLEARED, so that release 0.6.0
- * does not show it. The name of a budget is its text, which release 0.7.0 ignores.
+ * Adds the marker by which a board tells the others of a pending fault. It travels as SITE_CLEARED, which no list
+ * shows, with a tab and the fault's code as its name. For a fault of a meter, its text is the name of the budget.
  */
 export function withMarker(found: readonly Finding[], { code, name }: ProblemSource): readonly Finding[] {
 	const marker: Finding = { code: "SITE_CLEARED", name: `\t${code}`, text: METER_CODES.includes(code) ? name : "" };

@@ -110,8 +110,7 @@ class Contact extends Follower {
  * @param text says what is wrong, in up to 120 bytes. `undefined` says that the cause is gone. For an alarm of the site,
  * `null` says that this board cannot judge: it no longer raises the alarm, and does not end it
  * @param options with `site`, all boards share one alarm of this name, which outlasts failovers, and power cuts unless
- * the store is full. It ends when for 15 s a board says that the cause is gone, and no board raises it. That needs
- * cluster level 6
+ * the store is full. It ends when for 15 s a board says that the cause is gone, and no board raises it.
  * @example
  * import { alarm } from "balsa/recipes";
  *
@@ -140,9 +139,9 @@ export function alarm(
  * Follows the problems of the whole cluster: alarms, silent members, failed programs, jobs that cannot start, and more
  * (docs/debugging.md). A board that cannot reach a leader lists its own problems and `NO_MAJORITY`.
  *
- * A change on another board arrives in about three seconds, from cluster level 5 on. Each board can report 320 bytes
- * of problems, or fewer if five or more boards have problems. So with many problems the texts are shortened, and then
- * the last problems are left out.
+ * A change on another board arrives in about three seconds. Each board can report 320 bytes of problems, or fewer if
+ * five or more boards have problems. So with many problems the texts are shortened, and then the last problems are
+ * left out.
  *
  * A member reports the dead-letter items of the 16 queues that it has opened last. If only clients work on a
  * queue, call `new Queue` in the members' program too. The problem `JOB_FAILS` ignores jobs with `keepOnError`. That

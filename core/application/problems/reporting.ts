@@ -6,10 +6,7 @@
  */
 export const OWN_ALARM = "balsa/alerts";
 
-/**
- * @returns for how long after a boot a problem with this code is normal. From cluster level 7 on, it causes no alert
- * and no event in that time
- */
+/** @returns for how long after a boot a problem with this code is normal, and so causes no alert and no event */
 export function bootDelayMsOf(code: string): number {
 	return code === "JOB_WITHOUT_MAJORITY" ? 30_000 : 0;
 }

@@ -3,7 +3,7 @@
  * a list begins with a summary, which has a short hash for each alarm that the board raises or clears. So a reader
  * still learns the state of an alarm whose own entry was cut off.
  *
- * The summary is sent as the name of a SITE_CLEARED entry. Release 0.6.0 ignores that entry.
+ * The summary is sent as the name of a SITE_CLEARED entry, which no list shows.
  */
 import { crc32c } from "../../bytes";
 import { countedBytes, NAME_BYTES_MAX } from "../../text/problem-report";

@@ -30,7 +30,7 @@ import { TICKET, Tickets, ticketFor } from "./tickets";
 
 /**
  * The first character of a receipt (idempotency record) that other writers may delete, because its owner detects the
- * deletion. Release 0.3.0 writes its receipts without this character, so other writers leave them alone.
+ * deletion. An old store may hold receipts without this character, which other writers leave alone.
  */
 const SWEEPABLE = "~";
 /** The upper bound of the random backoff after a transaction has repeatedly conflicted with another writer's. */

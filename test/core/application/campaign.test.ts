@@ -419,6 +419,7 @@ describe("lead", () => {
 		assert.equal(fourth.cluster.isReady, false);
 		for (const role of [ROLE_LEARNER, ROLE_VOTER]) {
 			const next = membersOf({ 1: ROLE_VOTER, 2: ROLE_VOTER, 3: ROLE_VOTER, 4: role });
+			next.copyNumbers(leader.member.raft.configuration);
 			if (role === ROLE_VOTER) next.priorities[3] = 3;
 			assert.ok(leader.member.changeConfiguration(next, leader.member.raft.configuration.index) >= 0);
 			await plant.advance(3000);

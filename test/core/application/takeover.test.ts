@@ -1,8 +1,8 @@
 /** How soon the job of a dead board moves: exact leases, and a Raft leader that holds no job. */
 import assert from "node:assert/strict";
 import type { LeadOptions } from "../../../core/application/job/campaign";
+import { CHECKPOINT } from "../../../core/command";
 import { Configuration } from "../../../core/configuration";
-import { OPENINGS_LEVEL, SHORT_LEASES_LEVEL } from "../../../core/level";
 import { NO_CALL } from "../../../core/raft/data/proposals";
 import { CANDIDATE, LEADER, PRE_CANDIDATE } from "../../../core/raft/data/role";
 import { LOG_FULL } from "../../../core/reasons";
@@ -47,9 +47,8 @@ async function assertStays(plant: Plant, leader: Station): Promise<void> {
 
 describe("an exact lease", () => {
 	/** A follower holds the job, and the other one waits for it. */
-	async function pumps(options: Partial<LeadOptions>, level = SHORT_LEASES_LEVEL) {
+	async function pumps(options: Partial<LeadOptions>) {
 		const { leader, plant, second, third } = await elected();
-		await change(plant, (next) => (next.level = level));
 		await hold(plant, second, options, "pump");
 		const next = third.cluster.lead("pump", options);
 		const assertMovesAfter = async (expectedMs: number) => {
@@ -67,15 +66,13 @@ describe("an exact lease", () => {
 		return { plant, leader, holder: second, waiter: third, assertMovesAfter, dieAfterRenewal };
 	}
 
-	for (const [title, options, level, expectedMs] of [
-		["lasts its seconds and the drift", EXACT, SHORT_LEASES_LEVEL, 3060],
-		["has the floor below its level", EXACT, OPENINGS_LEVEL, 4800],
-		["may last two seconds", { seconds: 2, exact: true }, SHORT_LEASES_LEVEL, 2040],
-		["of two seconds has the floor below its level", { seconds: 2, exact: true }, OPENINGS_LEVEL, 4800],
-		["is not given to a program that does not ask", { seconds: 3 }, SHORT_LEASES_LEVEL, 4800],
+	for (const [title, options, expectedMs] of [
+		["lasts its seconds and the drift", EXACT, 3060],
+		["may last two seconds", { seconds: 2, exact: true }, 2040],
+		["is not given to a program that does not ask", { seconds: 3 }, 4800],
 	] as const)
 		it(title, async () => {
-			const { assertMovesAfter, dieAfterRenewal } = await pumps(options, level);
+			const { assertMovesAfter, dieAfterRenewal } = await pumps(options);
 			await dieAfterRenewal();
 			await assertMovesAfter(expectedMs);
 		});
@@ -87,15 +84,14 @@ describe("an exact lease", () => {
 		assert.throws(() => cluster.lead("pump", { seconds: 1, exact: true }), /from 2 to 300/);
 	});
 
-	it("loses the floor when the level is raised, for one entry", async () => {
-		const { assertMovesAfter, dieAfterRenewal, leader, plant } = await pumps(EXACT, OPENINGS_LEVEL);
-		await plant.advance(1000);
-		const { lastIndex } = leader.member.raft.log;
-		await change(plant, (next) => (next.level = SHORT_LEASES_LEVEL));
-		await dieAfterRenewal();
-		// The configuration, and two leases.
-		assert.equal(leader.member.raft.log.lastIndex, lastIndex + 3);
-		await assertMovesAfter(3060);
+	it("costs one entry more than another lease, however often it is renewed", async () => {
+		const entriesOf = async (options: Partial<LeadOptions>) => {
+			const { leader, plant } = await pumps(options);
+			await plant.advance(7000);
+			return leader.member.raft.log.lastIndex;
+		};
+		// The holder and the waiter have a lease each.
+		assert.equal(await entriesOf(EXACT), (await entriesOf({ seconds: 3 })) + 2);
 	});
 
 	it("gets its whole time from a new leader, and no floor", async () => {
@@ -114,11 +110,14 @@ describe("an exact lease", () => {
 	});
 
 	it("is renewed although the log has no room for its checkpoint", async () => {
-		const { leader, plant } = await pumps(EXACT, OPENINGS_LEVEL);
-		await plant.advance(1000);
-		leader.member.raft.propose = () => LOG_FULL;
-		await change(plant, (next) => (next.level = SHORT_LEASES_LEVEL));
+		const { leader, plant, second } = await elected();
+		const { raft } = leader.member;
+		const propose = raft.propose.bind(raft);
+		raft.propose = (type, bytes, offset, ...rest) =>
+			bytes[offset + 1] === CHECKPOINT ? LOG_FULL : propose(type, bytes, offset, ...rest);
+		await hold(plant, second, EXACT);
 		await assertStays(plant, leader);
+		assert.equal(leader.member.store.leases.remaining.filter(Boolean).length, 0);
 	});
 });
 

@@ -60,15 +60,13 @@ describe("an item that boards take and release", () => {
 		assert.equal((await plant.wait(queueOf(second).take({ timeoutMs: 500 }))).deliveries, 10);
 	});
 
-	it("has a note that release 0.4.0 reads, and counts the takes in a note of that release as failures", async () => {
+	it("counts the takes in a stored note of release 0.4.0 as failures", async () => {
 		const { leader, plant } = await filled("a", 1, { ttlSeconds: 600 });
 		const [, key] = keysOf(leader, "q/");
-		const released = /^(\d+) takes(?: (\S+) (\d+))?/;
-		const [, , clock, end] = released.exec(noteAt(leader) ?? "") ?? assert.fail();
+		const [, clock, end] = /^\d+ takes (\S+) (\d+)/.exec(noteAt(leader) ?? "") ?? assert.fail();
 		await plant.wait(leader.cluster.put(key, `2 takes ${clock} ${end}`));
 		await plant.wait(queueOf(leader).take());
 		assert.equal(noteAt(leader), `3 takes ${clock} ${end},3:1`);
-		assert.deepEqual(released.exec(noteAt(leader) ?? "")?.slice(1), ["3", clock, end]);
 		assert.deepEqual(
 			Array.from(leader.cluster.list("q/"), ([name]) => name.slice(14)),
 			["", "/taken"],

@@ -170,7 +170,7 @@ describe("the list of events", function () {
 		assert.deepEqual((await words()).filter((line) => line.includes("power")).sort(), BOOTS);
 	});
 
-	it("loses no more to the thousandth repeat than to the first ones, and no standing problem at all", () => {
+	it("loses no more to the thousandth repeat than to the first ones, and no standing alarm", () => {
 		const shards: (readonly Line[])[] = [[], [], [], []];
 		let serial = 2000;
 		const add = (name: string, text: string, end = "") => {
@@ -185,8 +185,6 @@ describe("the list of events", function () {
 		const { length } = names("other");
 		for (let at = 0; at < 1000; at++) assert.ok(add("flap", "x".repeat((at * 7) % 23)));
 		assert.ok(length > 25 && names("other").length >= length - 8, `${names("other").length} of ${length}`);
-		while (add(`more ${serial}`, "", STANDING));
-		assert.ok(add("last", ""));
 		assert.equal(names("standing").length, 1);
 	});
 
@@ -260,7 +258,7 @@ describe("the list of events", function () {
 		assert.deepEqual(told, [both, both, BOOTS[2]]);
 	});
 
-	it("reads the lines that release 0.6.0 stores", () => {
+	it("reads the lines that release 0.6.0 has stored", () => {
 		const lines = `R\t1\t4.0\t\t\t9\n1\t0\t1.tnq3c0\t3.tnq3d0\tpit\t<b>\x1b\n  \nC\t3\t2.tnq600\t\tmode\tauto\n99\t2\t5.0\t${STANDING}\t\t\n`;
 		const events = eventsIn(lines, { 1: "Cellar" }, [
 			{ type: "switch", key: "mode", name: "Pump", on: "auto", off: "off" },

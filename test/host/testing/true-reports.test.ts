@@ -6,7 +6,6 @@ import { LINKS_KEY, type LoneState } from "../../../core/application/page/protoc
 import { decodeReport } from "../../../core/text/problem-report";
 import { eventsIn } from "../../../host/entities/events";
 import type { sendAlerts } from "../../../host/exports/alerts";
-import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { MINUTE_MS, start } from "./alert-site";

@@ -5,8 +5,7 @@
  *   10 of 6-16, board 2               counts against all limits of the budget
  *   10 of 6-16, board 2, on L1 L2     counts against these limits, here two mains phases
  *
- * A board that cannot parse a value treats it as a claim of the whole budget. `share` cannot parse either form, and
- * release 0.5.0 cannot parse the second.
+ * A board that cannot parse a value treats it as a claim of the whole budget. `share` cannot parse either form.
  */
 import type { Call } from "../../../client/call";
 import type { Client } from "../../../client/client";
