@@ -6,6 +6,7 @@
 
 import { assert } from "./assert";
 import { Columns } from "./columns";
+import { HIGHEST_LEVEL } from "./level";
 
 /** Not a member. In a joint configuration: not a member of this half. */
 export const ROLE_NONE = 0;
@@ -78,9 +79,9 @@ export class Configuration {
 	readonly ports: Uint16Array;
 	/**
 	 * The cluster level: the version of messages, entries and snapshots that all members speak
-	 * (core/raft/data/levels.ts).
+	 * (core/raft/data/levels.ts). A new cluster has the highest, and an older one raises itself.
 	 */
-	level = 1;
+	level: number = HIGHEST_LEVEL;
 	heartbeatMs = 150;
 	/** An election timeout is drawn from [electionMsMin, electionMsMax). */
 	electionMsMin = 1200;

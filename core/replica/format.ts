@@ -14,6 +14,7 @@ import { planLayout, sectorRoomBytes } from "../journal/medium/layout";
 import type { Secrets } from "../journal/secret";
 import { checkLimits, type Limits } from "../limits";
 import type { Flash } from "../ports";
+import { FIRST_LEVEL } from "../raft/data/levels";
 import { STORAGE_RESERVE_BYTES } from "../raft/data/proposals";
 import { atOnce, between, type Slices } from "../slices";
 import { Store } from "../store/store";
@@ -36,6 +37,8 @@ export function checkLogRoom(sectors: number, sectorSize: number, limits: Limits
  */
 export function joiningConfiguration(identity: Identity, isWitness = false): Configuration {
 	const configuration = new Configuration(1);
+	// The node learns the cluster's level from its leader, and must use nothing of a higher one until then.
+	configuration.level = FIRST_LEVEL;
 	const role = isWitness ? ROLE_WITNESS_LEARNER : ROLE_LEARNER;
 	configuration.add(identity.id, identity.incarnation, role, 0, 0);
 	return configuration;

@@ -54,8 +54,6 @@ export interface ClusterOptions {
 	readonly members: readonly number[];
 	/** Of a new cluster; by default those of boards. */
 	readonly timeouts?: Timeouts | undefined;
-	/** Of a new cluster. */
-	readonly level?: number | undefined;
 	/** The boards of a new cluster begin blank, for `balsa adopt`. */
 	readonly isBlank?: boolean;
 	/** Creates the flash content of a new member. */
@@ -131,7 +129,7 @@ export class Cluster {
 		let sockets: string | undefined;
 		try {
 			removeLeftovers(folder);
-			const identity = ensureIdentity(folder, options.members, options.timeouts, options.level, options.isBlank);
+			const identity = ensureIdentity(folder, options.members, options.timeouts, options.isBlank);
 			sockets = mkdtempSync(join(tmpdir(), FOLDER_PREFIX));
 			checkSocketPath(join(sockets, "99.machine"));
 			const members = boardsOf(identity).filter((board) => board.isGone !== true);

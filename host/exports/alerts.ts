@@ -27,8 +27,7 @@ export type { AlertOptions };
  * 3. A site makes fewer than 250 posts a day, apart from signs of life, while it has a majority and the server answers.
  *
  * - The living member with the lowest id posts a problem. If it has not succeeded after 30 s, the next member tries too.
- *   Nobody waits for a witness, or from cluster level 8 on for a member that has never made this call. Below level 5, each
- *   board posts only its own problems, so nobody posts a dead board.
+ *   Nobody waits for a witness, or for a member that has never made this call.
  * - An end is posted when the problem has been gone for 30 s, and there is a majority. The alarms of a silent board do not
  *   end. An alarm that came and went before it was posted gets only its end, with its text, or a late begin if the end
  *   cannot be posted yet. Only a board that has seen the alarm since its boot has that text. Such boards go first, but one
@@ -44,11 +43,9 @@ export type { AlertOptions };
  * - Only a status from 200 to 299 counts as a success, and a redirect is not followed. The board retries one failed post
  *   after 5 s, and doubles the pause up to five minutes. Boards that reach the server in vain take turns, and the first
  *   success releases the other posts. Failed posts do not count towards the limit, unless the board restarts without an answer.
- * - A message may come more than once if a sender dies, an answer is lost, or the store is full. From level 7 on, boards
+ * - A message may come more than once if a sender dies, an answer is lost, or the store is full. Boards
  *   with a full store tell each other what they post, so a message is repeated only by a board that has missed that or has
  *   restarted. If no remaining member knows of a post, the problem gets no end.
- * - Below level 7, each member sends its own copy of a post that a full store cannot record. The third promise then
- *   wins, and chattering alarms can delay others.
  *
  * A URL has at most 234 bytes. HTTPS needs TLS 1.2, and a certificate for the server's name that leads to one of the roots
  * in ESP-IDF's bundle. The certificate's dates are not checked, because a board may not know the date. A post begins only

@@ -4,7 +4,7 @@ import { clockWarning, firstRevision } from "../../platform/node/member/first-re
 import type { Profile } from "../../platform/node/member/profile";
 import { lastIndexOf, restoredImage, storeOf } from "../../platform/node/member/restored-image";
 import { Refusal } from "../../platform/node/refusal";
-import { readBackupFile, SHARED_NUMBERS } from "../admin/backup/file";
+import { readBackupFile, restoreNumbers } from "../admin/backup/file";
 import type { FirstImage } from "../emulator/local-cluster";
 import { hasCluster } from "../emulator/project";
 
@@ -37,7 +37,7 @@ export function imagesOfBackup(
 	const warning = first.warning || clockWarning(backup.taken);
 	if (warning !== "") warn(`balsa: warning: ${warning}`);
 	return (identity, configuration, secrets) => {
-		for (const name of SHARED_NUMBERS) configuration[name] = backup.configuration[name];
+		restoreNumbers(configuration, backup);
 		return restoredImage(backup, identity, configuration, profile, secrets, first.revision);
 	};
 }

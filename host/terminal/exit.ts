@@ -87,7 +87,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	NOT_READY:
 		"the leader is new: it has not applied its log yet, or has committed no entry of its term; try again. `balsa status` shows how far it has applied. If that number does not rise, the leader cannot reach a majority",
 	LEVEL_NOT_SPOKEN:
-		"a member does not speak that level, or did not answer; update it, or start it again (docs/decisions/0013-levels.md)",
+		"a member does not answer, has an image on trial, or runs too old a release; start or update it, or remove it if it is dead (docs/decisions/0013-levels.md)",
 	QUORUM_AT_RISK:
 		"after this change, too few of the voters would answer for the cluster to go on, so nothing was changed. `balsa status` shows which member does not answer: start it again, or remove it first",
 	TRANSFERRING: "the leader is handing over; try again",
@@ -101,7 +101,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	OTHER_LIMITS:
 		"the member has other limits than the others, so it refuses to serve; ask another, and give it the others' build. Formatting erases a member's keys, so copy its flash before you change its profile with `balsa format --profile`",
 	OTHER_MEMBERS:
-		"the member was formatted with other members, timeouts or another level than the others, so it refuses to serve; ask another. Balsa 0.1.0 formats at level 1, and later releases at level 3. Formatting erases a member's keys, so if it has ever served, stop it and copy its flash first. Then format it with the others' --peers, and with --level 1 if 0.1.0 has formatted or runs one of them",
+		"the member was formatted with other members or timeouts than the others, or by another release, so it refuses to serve; ask another. Formatting erases a member's keys, so if it has ever served, stop it and copy its flash first. Then format it with the others' --peers, and with --level 3 if Balsa 0.8.0 has formatted them",
 	STATE_DIFFERS:
 		"the member's state differs from that of most members, so it refuses to serve until it is repaired; ask another, and see `balsa status`",
 	OTHER_KEY:

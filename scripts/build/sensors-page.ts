@@ -1,7 +1,6 @@
 /** Makes projects of the examples in docs/sensors.md. */
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { HIGHEST_LEVEL } from "../../core/level";
 import { ROOT } from "../../host/paths";
 
 const IMPORT = /^import .*\n/gm;
@@ -30,7 +29,6 @@ export function writeSensorProject(folder: string, readings: readonly (keyof typ
 	const code = ["Sensors", ...readings.map((name) => EXAMPLES[name][0])].map(blockOf).join("");
 	const manifest = {
 		...JSON.parse(blockOf("Drivers")),
-		config: { clusterLevel: String(HIGHEST_LEVEL) },
 		balsa: { target: "esp32/esp32c6" },
 	};
 	const main = `import Cluster from "balsa"; ${code.match(IMPORT)?.join("")} export default function main() {

@@ -281,10 +281,7 @@ const {
 		"--program",
 		"measure each call and recipe, the page and the idle examples: instructions, longest turn and stack",
 	)
-	.option(
-		"--project",
-		"time the tests and `balsa esp32 memory` of a new site, beside release 0.6.0; takes some minutes",
-	)
+	.option("--project", "time the tests and `balsa esp32 memory` of a new site; takes some minutes")
 	.option("--scans", "measure what `list`, a queue and `lastKnown` cost a program, in instructions and reads of flash")
 	.option("--store", "measure the LSM tree of profile F when it is full, and its filters")
 	.option(

@@ -1,15 +1,11 @@
-/**
- * Measures what a user waits for in the project of `balsa new --site`, with today's package and with that of 0.6.0. Both
- * get the project as 0.6.0 writes it, so that they do the same work.
- */
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+/** Measures what a user waits for in the project of `balsa new --site`. */
+import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setUpBoards } from "../../host/build/emulated/set-up";
 import { inFolder } from "../../host/build/toolchain/bytecode";
 import { BUILD, ROOT, VERSION } from "../../host/paths";
 import { must } from "../../host/system/process";
 
-const BASE = { commit: "24c49dbc", version: "0.6.0" };
 const TIMEOUT_MS = 1_800_000;
 const BALSA = "node node_modules/balsa/host/cli/balsa.mjs";
 const HOUR = `import { Boards } from "balsa/testing";
@@ -22,13 +18,13 @@ const COMMANDS = {
 	"esp32 memory, with its first build": `${BALSA} esp32 memory`,
 };
 
-/** Installs the package of some sources. Its cache has the downloads, but nothing that is compiled. */
-async function install(root: string, version: string, project: string): Promise<void> {
+/** Installs today's package. Its cache has the downloads, but nothing that is compiled. */
+async function install(project: string): Promise<void> {
 	const installed = join(project, "node_modules/balsa");
 	mkdirSync(installed, { recursive: true });
-	await must("node", ["scripts/build/package/make.mjs", project], { cwd: root });
-	await must("tar", ["-xzf", join(project, `balsa-${version}.tgz`), "-C", installed, "--strip-components=1"]);
-	cpSync(join(BUILD, "vendor"), join(project, "cache/balsa", version, "vendor"), { recursive: true });
+	await must("node", ["scripts/build/package/make.mjs", project], { cwd: ROOT });
+	await must("tar", ["-xzf", join(project, `balsa-${VERSION}.tgz`), "-C", installed, "--strip-components=1"]);
+	cpSync(join(BUILD, "vendor"), join(project, "cache/balsa", VERSION, "vendor"), { recursive: true });
 }
 
 /** @returns the processor time of a command, with that of the processes for which it waits */
@@ -41,22 +37,15 @@ async function secondsOf(command: string, cwd: string): Promise<number> {
 
 export function benchProject(): Promise<void> {
 	setUpBoards(process.stderr);
-	return inFolder(async (folder) => {
-		const [sources, before, today] = ["sources", "before", "today"].map((name) => join(folder, name));
-		console.error(`building the packages of ${BASE.version} and of today`);
-		await must("git", ["archive", "--prefix=sources/", "-o", `${sources}.tar`, BASE.commit], { cwd: ROOT });
-		await must("tar", ["-xf", `${sources}.tar`], { cwd: folder });
-		symlinkSync(join(ROOT, "node_modules"), join(sources, "node_modules"));
-		await install(sources, BASE.version, before);
-		await must("sh", ["-c", `${BALSA} new . --site`], { cwd: before });
-		writeFileSync(join(before, "hour.mjs"), HOUR);
-		cpSync(before, today, { recursive: true, filter: (path) => !/(node_modules|cache)$/.test(path) });
-		await install(ROOT, VERSION, today);
+	return inFolder(async (project) => {
+		console.error("building the package");
+		await install(project);
+		await must("sh", ["-c", `${BALSA} new . --site`], { cwd: project });
+		writeFileSync(join(project, "hour.mjs"), HOUR);
 		for (const [row, command] of Object.entries(COMMANDS)) {
 			console.error(`measuring ${row}`);
-			const [old, now] = [await secondsOf(command, before), await secondsOf(command, today)];
-			const [seconds, base_seconds, ratio] = [now, old, now / old].map((figure) => Number(figure.toFixed(2)));
-			console.log(JSON.stringify({ bench: "project", row, seconds, base: BASE.commit, base_seconds, ratio }));
+			const seconds = Number((await secondsOf(command, project)).toFixed(2));
+			console.log(JSON.stringify({ bench: "project", row, seconds }));
 		}
 	});
 }

@@ -5,7 +5,7 @@ import { runSensors } from "./sleeping-sensors";
 const { minutes, scan, sensors } = npmCommand("check -- sensors", "Measures sleeping sensors on simulated boards.")
 	.option("--sensors <count>", "how many boards are only clients", Number, 30)
 	.option("--minutes <count>", "of simulated time", Number, 24 * 60)
-	.option("--scan", "scan all channels and check the address at each waking, as 0.3.0 does")
+	.option("--scan", "scan all channels and check the address at each waking")
 	.parse()
 	.opts<{ minutes: number; scan?: true; sensors: number }>();
 

@@ -1,7 +1,5 @@
 /** `npm run check -- rights`: long runs of the simulator with users, and with clients that vanish (docs/simulator.md). */
 import { Command } from "commander";
-import { OPENINGS_LEVEL } from "../../core/level";
-import { FIRST_LEVEL } from "../../core/raft/data/levels";
 import { integer } from "../../host/terminal/parse";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { runCrowd } from "../../sim/rights/crowd";
@@ -11,7 +9,7 @@ const COUNT = integer(0, 1e9);
 const { clients, from, seeds } = new Command("rights")
 	.option("--from <seed>", "the first seed", COUNT, 1)
 	.option("--seeds <n>", "seeds with several users", COUNT, 200)
-	.option("--clients <n>", "clients that write once and vanish, in each of four clusters", COUNT, 0)
+	.option("--clients <n>", "clients that write once and vanish, in each of two clusters", COUNT, 0)
 	.parse()
 	.opts<{ clients: number; from: number; seeds: number }>();
 
@@ -28,7 +26,7 @@ for (let seed = from; seed < from + seeds; seed++) {
 if (seeds > 0) console.log(`${seeds} seeds: ${JSON.stringify(totals)}`);
 
 const BUSY = { atOnce: 8, residents: 4, pauseMs: 200, network: { duplicatePermille: 20, lossPermille: 2 } };
-for (const level of clients === 0 ? [] : [OPENINGS_LEVEL, FIRST_LEVEL]) {
-	console.log(`level ${level}, idle: ${JSON.stringify(runCrowd({ clients, level }))}`);
-	console.log(`level ${level}, busy: ${JSON.stringify(runCrowd({ clients, level, ...BUSY }))}`);
+if (clients > 0) {
+	console.log(`idle: ${JSON.stringify(runCrowd({ clients }))}`);
+	console.log(`busy: ${JSON.stringify(runCrowd({ clients, ...BUSY }))}`);
 }

@@ -7,7 +7,6 @@
 import { Configuration, NOBODY } from "../../core/configuration";
 import { EVENT_CONFIGURATION } from "../../core/events";
 import { LEVEL_NOT_SPOKEN as STATUS_LEVEL } from "../../core/journal/status";
-import { BUILD } from "../../core/raft/data/levels";
 import { NO_CALL } from "../../core/raft/data/proposals";
 import { LEADER } from "../../core/raft/data/role";
 import { DONE, LEVEL_NOT_SPOKEN } from "../../core/reasons";
@@ -128,7 +127,7 @@ export class Updater {
 	/** Restarts the board with one of the two builds. */
 	private run(node: SimulatedNode, isNext: boolean): void {
 		if (node.isWiped) return;
-		node.build = isNext ? NEXT_BUILD : BUILD;
+		node.build = isNext ? NEXT_BUILD : this.world.build;
 		if (isNext) this.updated.add(node);
 		if (isNext) this.services.updates++;
 		else this.services.updatesTakenBack++;

@@ -5,10 +5,8 @@
 import { TransactionBuilder } from "../../core/client/transaction-builder";
 import { DELETE, DELETE_RANGE, GRANT, PUT, PUT_LEASED, REVOKE, TRANSACTION } from "../../core/command";
 import { ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
-import { OPENINGS_LEVEL } from "../../core/level";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
 import type { Cipher } from "../../core/ports";
-import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import { MemoryFlash } from "../flash/memory-flash";
 import { SECRET } from "../world/sealing";
 import { formatted } from "./node";
@@ -43,7 +41,6 @@ export interface WorstCase {
 		| "16 leases that are revoked"
 		| "16 small leases that are revoked"
 		| "16 leases with writes between their ends";
-	readonly level: number;
 	/** True for as many writes at once as the leader takes. Else one client waits for each answer. */
 	readonly isSaturated?: boolean;
 	/** True for the boot of a follower that was slower than its leader. */
@@ -51,49 +48,44 @@ export interface WorstCase {
 }
 
 export const WORST_CASES: readonly WorstCase[] = Object.freeze([
-	{ profile: "M", load: "single writes", level: MOVING_SLOTS_LEVEL },
-	{ profile: "M", load: "deletions and new keys", level: MOVING_SLOTS_LEVEL },
-	{ profile: "M", load: "a session for each write", level: OPENINGS_LEVEL },
-	{ profile: "M", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL },
-	{ profile: "M", load: "a lease with 256 keys", level: MOVING_SLOTS_LEVEL },
-	{ profile: "F", load: "single writes", level: MOVING_SLOTS_LEVEL },
-	{ profile: "F", load: "deletions and new keys", level: MOVING_SLOTS_LEVEL },
-	{ profile: "F", load: "a session for each write", level: OPENINGS_LEVEL },
-	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL },
-	{ profile: "F", load: "a lease with 256 keys", level: MOVING_SLOTS_LEVEL },
-	{ profile: "F", load: "10,000 tombstones", level: MOVING_SLOTS_LEVEL },
-	{ profile: "M", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL },
-	{ profile: "F", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL },
-	{ profile: "F", load: "16 leases that are revoked", level: MOVING_SLOTS_LEVEL },
-	{ profile: "F", load: "16 small leases that are revoked", level: MOVING_SLOTS_LEVEL },
-	{ profile: "F", load: "16 leases with writes between their ends", level: MOVING_SLOTS_LEVEL },
-	{ profile: "F", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL, isFollower: true },
-	{ profile: "M", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true },
-	{ profile: "M", load: "deletions and new keys", level: MOVING_SLOTS_LEVEL, isSaturated: true },
-	{ profile: "M", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true },
-	{ profile: "F", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true },
-	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true },
-	{ profile: "M", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
-	{ profile: "M", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
-	{ profile: "F", load: "single writes", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
-	{ profile: "F", load: "transactions of 16 puts", level: MOVING_SLOTS_LEVEL, isSaturated: true, isFollower: true },
-	{ profile: "F", load: "16 leases that expire", level: MOVING_SLOTS_LEVEL, isSaturated: true },
+	{ profile: "M", load: "single writes" },
+	{ profile: "M", load: "deletions and new keys" },
+	{ profile: "M", load: "a session for each write" },
+	{ profile: "M", load: "transactions of 16 puts" },
+	{ profile: "M", load: "a lease with 256 keys" },
+	{ profile: "F", load: "single writes" },
+	{ profile: "F", load: "deletions and new keys" },
+	{ profile: "F", load: "a session for each write" },
+	{ profile: "F", load: "transactions of 16 puts" },
+	{ profile: "F", load: "a lease with 256 keys" },
+	{ profile: "F", load: "10,000 tombstones" },
+	{ profile: "M", load: "16 leases that expire" },
+	{ profile: "F", load: "16 leases that expire" },
+	{ profile: "F", load: "16 leases that are revoked" },
+	{ profile: "F", load: "16 small leases that are revoked" },
+	{ profile: "F", load: "16 leases with writes between their ends" },
+	{ profile: "F", load: "16 leases that expire", isFollower: true },
+	{ profile: "M", load: "single writes", isSaturated: true },
+	{ profile: "M", load: "deletions and new keys", isSaturated: true },
+	{ profile: "M", load: "transactions of 16 puts", isSaturated: true },
+	{ profile: "F", load: "single writes", isSaturated: true },
+	{ profile: "F", load: "transactions of 16 puts", isSaturated: true },
+	{ profile: "M", load: "single writes", isSaturated: true, isFollower: true },
+	{ profile: "M", load: "transactions of 16 puts", isSaturated: true, isFollower: true },
+	{ profile: "F", load: "single writes", isSaturated: true, isFollower: true },
+	{ profile: "F", load: "transactions of 16 puts", isSaturated: true, isFollower: true },
+	{ profile: "F", load: "16 leases that expire", isSaturated: true },
 	// This one misses the bound (docs/internals/design.md#a-boot).
-	{ profile: "F", load: "10,000 tombstones", level: MOVING_SLOTS_LEVEL, isSaturated: true },
-	// Here a node takes its snapshots by the count of entries alone.
-	{ profile: "M", load: "single writes", level: FIRST_LEVEL },
-	{ profile: "M", load: "transactions of 16 puts", level: FIRST_LEVEL },
-	{ profile: "F", load: "single writes", level: FIRST_LEVEL },
-	{ profile: "F", load: "transactions of 16 puts", level: FIRST_LEVEL },
+	{ profile: "F", load: "10,000 tombstones", isSaturated: true },
 ]);
 
 const LIMITS = Object.freeze({ M: PROFILE_M, F: PROFILE_F });
 
 /** Under single writes the cluster has a key. */
-function flashOf({ level, load, profile }: WorstCase, id: number): MemoryFlash {
+function flashOf({ load, profile }: WorstCase, id: number): MemoryFlash {
 	const flash = new MemoryFlash(profile === "F" ? PROFILE_F_PARTITION_BYTES : M_PARTITION_BYTES, SECTOR_BYTES);
 	const secrets = load === "single writes" ? [SECRET] : [];
-	return formatted(flash, LIMITS[profile], { level, roles: [ROLE_VOTER, ROLE_LEARNER], secrets }, id);
+	return formatted(flash, LIMITS[profile], { roles: [ROLE_VOTER, ROLE_LEARNER], secrets }, id);
 }
 
 class Aging {

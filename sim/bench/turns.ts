@@ -4,8 +4,8 @@
  */
 import { DELETE_RANGE, GRANT, PUT, PUT_LEASED, REGISTER, REVOKE } from "../../core/command";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../core/configuration";
+import { HIGHEST_LEVEL } from "../../core/level";
 import { type Limits, PROFILE_F } from "../../core/limits";
-import { MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import { DONE } from "../../core/reasons";
 import { LsmReplica } from "../../core/replica/lsm/replica";
 import { ChipFlash } from "./chip-flash";
@@ -108,7 +108,7 @@ export class TimedCluster {
 	/** @param processor the time that the processor has worked, in microseconds */
 	constructor(flashBytes: number, processor: () => number, shape: Shape = {}) {
 		const {
-			level = MOVING_SLOTS_LEVEL,
+			level = HIGHEST_LEVEL,
 			limits = PROFILE_F,
 			role = ROLE_LEARNER,
 			valueBytes = VALUE_BYTES,

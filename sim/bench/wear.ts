@@ -5,9 +5,8 @@
 import { PUT, REGISTER } from "../../core/command";
 import { gapEnd, movesMax } from "../../core/journal/slot-moves";
 import { ERASES_MAX } from "../../core/journal/wear";
-import { OPENINGS_LEVEL, SITE_LEVEL } from "../../core/level";
+import { HIGHEST_LEVEL } from "../../core/level";
 import { PROFILE_A, PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_M } from "../../core/limits";
-import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import { LsmReplica } from "../../core/replica/lsm/replica";
 import { MemoryFlash } from "../flash/memory-flash";
 import { Random } from "../random";
@@ -23,7 +22,8 @@ const STAY_ROUNDS_MAX = 50;
 
 export interface WearLoad {
 	readonly profile: keyof typeof PROFILES;
-	readonly level: number;
+	/** By default the highest. Tests of stored data give a low one. */
+	readonly level?: number;
 	readonly valueBytes: number;
 	/** Each put is of one of so many keys, drawn at random. */
 	readonly keys: number;
@@ -42,18 +42,14 @@ const PROFILES = Object.freeze({
 
 /** The keys fill most of each store. */
 export const WEAR_LOADS: readonly WearLoad[] = Object.freeze([
-	...(
-		[
-			{ profile: "M", valueBytes: 8, keys: 200 },
-			{ profile: "M", valueBytes: 256, keys: 50 },
-			{ profile: "A", valueBytes: 8, keys: 100 },
-			{ profile: "A", valueBytes: 256, keys: 25 },
-			{ profile: "F", valueBytes: 8, keys: 8000 },
-			{ profile: "F", valueBytes: 256, keys: 1200 },
-		] as const
-	).flatMap((load) => [FIRST_LEVEL, MOVING_SLOTS_LEVEL].map((level) => ({ ...load, level }))),
-	{ profile: "M", valueBytes: 8, keys: 200, level: OPENINGS_LEVEL, opensSessions: true },
-	{ profile: "A, 1 MiB", valueBytes: 8, keys: 100, level: SITE_LEVEL },
+	{ profile: "M", valueBytes: 8, keys: 200 },
+	{ profile: "M", valueBytes: 256, keys: 50 },
+	{ profile: "A", valueBytes: 8, keys: 100 },
+	{ profile: "A", valueBytes: 256, keys: 25 },
+	{ profile: "F", valueBytes: 8, keys: 8000 },
+	{ profile: "F", valueBytes: 256, keys: 1200 },
+	{ profile: "M", valueBytes: 8, keys: 200, opensSessions: true },
+	{ profile: "A, 1 MiB", valueBytes: 8, keys: 100 },
 ]);
 
 /** A node that is a majority alone, and takes one put a second. */
@@ -67,7 +63,7 @@ export class WearingNode extends BenchNode<MemoryFlash> {
 
 	/** @param limits and `bytes` of the partition: by default those of the load's profile */
 	constructor(load: WearLoad, limits = PROFILES[load.profile].limits, bytes = PROFILES[load.profile].bytes) {
-		super(formatted(new MemoryFlash(bytes, SECTOR_BYTES), limits, { level: load.level }), limits);
+		super(formatted(new MemoryFlash(bytes, SECTOR_BYTES), limits, { level: load.level ?? HIGHEST_LEVEL }), limits);
 		this.load = load;
 		this.value = new Uint8Array(load.valueBytes);
 		this.boot();
@@ -146,7 +142,6 @@ export function measureWear(load: WearLoad): string {
 	return JSON.stringify({
 		bench: "wear at one write a second",
 		profile: load.profile,
-		level: load.level,
 		value_bytes: load.valueBytes,
 		keys: load.keys,
 		opens_sessions: load.opensSessions ?? false,

@@ -13,6 +13,7 @@ import {
 	ROLE_VOTER,
 	ROLE_WITNESS,
 } from "../../core/configuration";
+import { FIRST_LEVEL } from "../../core/raft/data/levels";
 import { ConfigurationCodec } from "../../core/wire/configuration";
 
 const ROLE_BITS = 2;
@@ -93,6 +94,7 @@ export function membersOf(configuration: Configuration): number {
 /** @param configuration gets the members, in ascending order */
 export function fillConfiguration(configuration: Configuration, members: number): void {
 	configuration.clear();
+	configuration.level = FIRST_LEVEL;
 	for (let slot = 0; members >>> (NODE_BITS * slot) > 0; slot++) {
 		const role = roleAt(members, slot);
 		const outgoingRole = outgoingRoleAt(members, slot);

@@ -34,7 +34,7 @@ import { Table } from "./table";
 /** The consensus of a node before its first step. */
 function blankRaft(limits: Limits, configuration: Configuration, slot: number): Raft {
 	// Reports of levels would multiply the states, and no scope raises the level.
-	const build = { ...BUILD, highest: FIRST_LEVEL };
+	const build = { ...BUILD, highest: FIRST_LEVEL, base: FIRST_LEVEL };
 	return new Raft({
 		limits,
 		configuration,

@@ -6,7 +6,7 @@
 
 import { SNAPSHOT_HEADER_BYTES, sectorRoomBytes, snapshotBytesMax } from "../../core/journal/medium/layout";
 import { WINDOWS_MIN } from "../../core/journal/slot-moves";
-import { OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../core/level";
+import { HIGHEST_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../core/level";
 import { type Limits, PROFILE_S } from "../../core/limits";
 import { FIRST_LEVEL, MOVING_SLOTS_LEVEL } from "../../core/raft/data/levels";
 import { STORAGE_RESERVE_BYTES } from "../../core/raft/data/proposals";
@@ -59,6 +59,8 @@ export interface Options extends ServiceOptions {
 	readonly sectorBytes: number;
 	/** The level at which the cluster begins. */
 	readonly level: number;
+	/** As in `WorldOptions`. */
+	readonly raisesItself: boolean;
 	/** True if the nodes use up their sectors quickly, so that their slots move often. */
 	readonly turnsRings: boolean;
 	readonly network: NetworkFaults;
@@ -101,6 +103,8 @@ const NODES_MAX = 7;
 const FIXED_SECTORS = 8;
 const LOG_SECTORS_MIN = 6;
 const EDGES = [0x80000000, 0x100000000];
+/** The levels at which the rules of the journal or the store change. */
+const LOW_LEVELS = [FIRST_LEVEL, MOVING_SLOTS_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL];
 const AGED_PERMILLE = 150;
 const CROWDED_PERMILLE = 70;
 /** The time that the past of an aged run may take. */
@@ -151,7 +155,8 @@ export function drawOptions(seed: number, overrides: Overrides = {}): Options {
 		aging,
 		start: aging === null ? drawn.start : { ...drawn.start, clockMs: Math.max(drawn.start.clockMs, PAST_MS) },
 		...services,
-		...drawLevel(seed, limits, sectorBytes, drawn.flashBytes, crowd !== null),
+		...drawLevel(seed),
+		...drawRing(seed, limits, sectorBytes, drawn.flashBytes),
 		...(overrides.strikes === undefined ? {} : { strikes: overrides.strikes }),
 		seed,
 		pace: drawPace(seed),
@@ -270,18 +275,22 @@ function slotSectors(limits: Limits, sectorBytes: number): number {
 }
 
 /**
- * A quarter of the clusters begins at a level at which slots move. Their log is just large enough for that.
- * @param isCrowded most of these runs have a level at which a write opens its own session, with either set of rules
+ * Three of four clusters begin at the highest level, as new ones do. The others have the stored data of an earlier
+ * release. Half of those raise themselves, and the rest stay, so that the rules of each low level are tried too.
  */
-function drawLevel(seed: number, limits: Limits, sectorBytes: number, flashBytes: number, isCrowded: boolean) {
+function drawLevel(seed: number) {
+	const random = new Random(seed ^ 0x5be0cd19);
+	if (random.chance(750)) return { level: HIGHEST_LEVEL, raisesItself: true };
+	return { level: LOW_LEVELS[random.below(LOW_LEVELS.length)], raisesItself: random.chance(500) };
+}
+
+/** A quarter of the clusters gets a log that is just large enough for the snapshot slots to move. */
+function drawRing(seed: number, limits: Limits, sectorBytes: number, flashBytes: number) {
 	const random = new Random(seed ^ 0x1f83d9af);
-	if (!random.chance(isCrowded ? 850 : 250)) return { level: FIRST_LEVEL, turnsRings: false };
+	if (!random.chance(250)) return { turnsRings: false };
 	const slot = slotSectors(limits, sectorBytes);
 	const bytes = (FIXED_SECTORS + (2 + WINDOWS_MIN) * slot + random.below(3 * slot)) * sectorBytes;
-	const turnsRings = random.chance(800);
-	const hasOpenings = random.chance(500) || isCrowded;
-	const level = !hasOpenings ? MOVING_SLOTS_LEVEL : random.chance(500) ? OPENINGS_LEVEL : OPERATIONS_LEVEL;
-	return { level, turnsRings, flashBytes: Math.max(flashBytes, bytes) };
+	return { turnsRings: random.chance(800), flashBytes: Math.max(flashBytes, bytes) };
 }
 
 /** Draws a log on flash of a few sectors, which is full most of the time, or of many. */

@@ -9,7 +9,8 @@ import { put } from "./verbs";
 
 export interface CrowdOptions {
 	readonly clients: number;
-	readonly level: number;
+	/** By default the highest. */
+	readonly level?: number;
 	/** How many of them live at once, and how often each writes; default 1. */
 	readonly atOnce?: number;
 	readonly writes?: number;

@@ -5,7 +5,7 @@
 import type { Call } from "../../core/client/call";
 import { grant, revoke } from "../../core/client/store-calls";
 import { GRANT } from "../../core/command";
-import { OPENINGS_LEVEL } from "../../core/level";
+import { HIGHEST_LEVEL, OPENINGS_LEVEL } from "../../core/level";
 import { type Limits, PROFILE_S } from "../../core/limits";
 import type { Cipher } from "../../core/ports";
 import { FIRST_LEVEL } from "../../core/raft/data/levels";
@@ -87,7 +87,7 @@ class Trial {
 			limits: LIMITS,
 			flashBytes: 96 * 1024,
 			network: { ...CALM, ...(random.chance(400) ? faults : {}), delayMsMax: random.between(2, 25) },
-			level: random.chance(600) ? OPENINGS_LEVEL : FIRST_LEVEL,
+			level: [FIRST_LEVEL, OPENINGS_LEVEL][random.below(8)] ?? HIGHEST_LEVEL,
 			treeOf: (id) => (hasTree && id === 3 ? drawTree(seed, id, LIMITS, 4096) : null),
 			cipher,
 		});

@@ -3,13 +3,14 @@
  *
  *   faults    clients make calls while the seed's faults happen
  *   quorum    a random majority is repaired and must make progress; all other nodes stay dead
- *   heal      all nodes return, answer every call, and agree
+ *   heal      all nodes return, answer every call, agree, and reach the base level
  *   judgement the clients' history must be linearizable
  *
  * A run with hints ends with a trial of the rules that they switch on (placement-trial.ts).
  * An aged run has a past before them (past.ts). All invariants are checked after every event. The same options give the same trace hash on every engine.
  */
 import type { Configuration } from "../../core/configuration";
+import { BASE_LEVEL } from "../../core/level";
 import { VAIN_TIMEOUTS } from "../../core/raft/hand-over";
 import { Administrator, Changes } from "../actors/administrator";
 import { Probe } from "../actors/probe";
@@ -166,6 +167,7 @@ export class Run implements Watcher {
 		if (this.administrator !== null) this.settleMembers(this.administrator);
 		this.quorum();
 		this.heal();
+		this.awaitRaise();
 		if (tryPlacement(this.world, this.options)) this.attendance.services.placementTrials++;
 		this.judgement();
 	}
@@ -324,6 +326,14 @@ export class Run implements Watcher {
 			if (outcome !== "done") throw new Error(`liveness: a healed cluster refuses to read: ${reason}`);
 		}
 		for (const node of nodes) this.checkEnd(node);
+	}
+
+	/** Once all members answer, a cluster of our build must reach the base level without being told. */
+	private awaitRaise(): void {
+		const { level, raisesItself } = this.options;
+		if (level >= BASE_LEVEL || !raisesItself || this.world.nodes.some((node) => node.isWiped)) return;
+		const isRaised = () => (this.configuration()?.level ?? level) >= BASE_LEVEL && this.agree();
+		this.await(isRaised, ANSWER_TIMEOUTS, "a healed cluster does not raise its level");
 	}
 
 	private checkEnd(node: SimulatedNode): void {

@@ -7,7 +7,7 @@ import { Configuration, DRIFT_PER_MILLE, ROLE_NONE, ROLE_VOTER, ROLE_WITNESS } f
 import type { Identity } from "../../core/journal/identity";
 import type { Limits } from "../../core/limits";
 import { type Cipher, type Entropy, FLASH_WORN_TEXT, type Gauges, type Trace } from "../../core/ports";
-import { speaks } from "../../core/raft/data/levels";
+import { BUILD, type Build, speaks } from "../../core/raft/data/levels";
 import { LEADER } from "../../core/raft/data/role";
 import { formatNode, joiningConfiguration } from "../../core/replica/format";
 import { LsmReplica } from "../../core/replica/lsm/replica";
@@ -20,7 +20,7 @@ import { SimulatedFlash } from "../flash/simulated-flash";
 import { type TreeLimits, treeFlashBytes } from "../options/engines";
 import { Links, type MessageFault, type NetworkFaults } from "../options/links";
 import { Random } from "../random";
-import { NEXT_BUILD, NEXT_LEVEL, teachNextLevel } from "./builds";
+import { NEXT_BUILD, NEXT_LEVEL, STAYING_BUILD, teachNextLevel } from "./builds";
 import { EventQueue } from "./events";
 import { type Datagram, SimulatedNetwork } from "./network";
 import { SimulatedNode } from "./node";
@@ -60,8 +60,10 @@ export interface WorldOptions {
 	readonly leaseMs?: number;
 	readonly driftPerMille?: number;
 	readonly quietAfterMs?: number;
-	/** The level at which the cluster begins; default 1. */
-	readonly level?: number;
+	/** The level at which the cluster begins; default the highest. */
+	readonly level?: number | undefined;
+	/** True if the nodes raise a low `level` by themselves, as ours do. By default the cluster stays at it. */
+	readonly raisesItself?: boolean;
 	/** Clocks do not count pauses; the drivers report them. */
 	readonly uncountedPauses?: boolean;
 	/** Whether the nodes get hints about jobs, and about the router; default none. */
@@ -151,6 +153,11 @@ export class World {
 		return (this.options.priorities ?? []).length > 0;
 	}
 
+	/** The build with which each board begins. */
+	get build(): Build {
+		return this.options.raisesItself ? BUILD : STAYING_BUILD;
+	}
+
 	private board(): SimulatedNode {
 		const { flashBytes, limits, sectorBytes = SECTOR_BYTES, treeOf } = this.options;
 		const id = this.nodes.length + 1;
@@ -159,6 +166,7 @@ export class World {
 		const tree = treeOf?.(id) ?? null;
 		const flash = new SimulatedFlash(flashBytes + treeFlashBytes(limits, tree, sectorBytes), sectorBytes);
 		const node = new SimulatedNode(id, address, network, this, flash, tree);
+		node.build = this.build;
 		this.nodes.push(node);
 		this.router.add(node);
 		return node;

@@ -53,6 +53,8 @@ function isIdle(node: RaftState): boolean {
 	const { configuration, log, progress } = node;
 	if (node.quiescence.leases.count > 0) return false;
 	if (node.change.isUnderWay || node.change.isWaiting || node.levels.isAsking) return false;
+	// A quiesced leader would put off its raise of the level.
+	if (configuration.level < (node.build.base ?? 0)) return false;
 	if (node.commitIndex !== log.lastIndex || node.proposals.count > 0 || node.reads.count > 0) return false;
 	// A quiesced leader does not know whether it still leads, and a watch must not wait at a deposed leader.
 	if (node.quiescence.watches > 0) return false;

@@ -14,6 +14,7 @@
  */
 import { crc32c } from "../../../core/bytes";
 import type { Configuration } from "../../../core/configuration";
+import { BASE_LEVEL } from "../../../core/level";
 import type { Pair } from "../../../platform/node/client/client";
 import { hex32 } from "../../../platform/node/drivers/cluster-id";
 import { readLimited } from "../../../platform/node/files/limited-file";
@@ -45,6 +46,12 @@ export const SHARED_NUMBERS = [
 
 export function sharedNumbers(configuration: Configuration): Settings["configuration"] {
 	return Object.fromEntries(SHARED_NUMBERS.map((name) => [name, configuration[name]])) as Settings["configuration"];
+}
+
+/** Gives a new cluster the numbers of a backup. It has no older members, so it begins at the base level at least. */
+export function restoreNumbers(configuration: Configuration, backup: Settings): void {
+	for (const name of SHARED_NUMBERS) configuration[name] = backup.configuration[name];
+	configuration.level = Math.max(configuration.level, BASE_LEVEL);
 }
 
 /** What made the cluster. Backups of commit 2337fb36 lack the optional fields. */

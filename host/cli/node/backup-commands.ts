@@ -26,9 +26,9 @@ async function backUp(path: string, options: ConnectionOptions, output: Output):
 }
 
 /** @returns the settings that the backup knows, each after a comma */
-function settingsOf({ configuration, hasKey, profile }: Backup): string {
+function settingsOf({ hasKey, profile }: Backup): string {
 	const key = hasKey === undefined ? "" : `, ${hasKey ? "with" : "without"} a key`;
-	return `${profile === undefined ? "" : `, profile ${profile}`}, level ${configuration.level}${key}`;
+	return `${profile === undefined ? "" : `, profile ${profile}`}${key}`;
 }
 
 function verify(path: string, output: Output): void {

@@ -106,6 +106,7 @@ export const STATUS_TABLE: readonly StatusColumn[] = [
 	{ column: wire.STATUS_DROPS + 3, name: "droppedMisdirected", bits: 48, drop: "misdirected" },
 	{ column: wire.STATUS_DROPS + 4, name: "droppedTag", bits: 48, drop: "tag" },
 	{ column: wire.STATUS_DROPS + 5, name: "droppedReplay", bits: 48, drop: "replay" },
+	// No member counts these any more. Scripts and dashboards may still read the field.
 	{ column: wire.STATUS_DROPS + 6, name: "droppedOldRelease", bits: 48, drop: "oldrelease" },
 	{ column: wire.STATUS_START_PERCENT, name: "startPercent", bits: 8 },
 ];

@@ -2,9 +2,6 @@
  * The settings, in an EEPROM on an I2C bus that the processor drives bit by bit (Arm SBCon). They are keys and texts in
  * turn, each with a zero behind it, and an empty key ends them (host/emulator/settings-file.ts). QEMU writes the EEPROM to
  * its file in one piece when a transfer ends, so a power cut leaves the old settings or the new ones.
- *
- * The launcher of release 0.4.0 gives its boards no EEPROM, but may get this firmware as an update. Then the settings last
- * until the power is cut.
  */
 #include "../../native/inline-xsmc.h"
 

@@ -3,7 +3,6 @@ import { join } from "node:path";
 import type { Plugin } from "esbuild";
 import { Configuration, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
 import { SECRET_BYTES } from "../../../core/journal/secret";
-import { HIGHEST_LEVEL } from "../../../core/level";
 import { buildBoard } from "../../../host/build/emulated/build";
 import { defaultCreation } from "../../../host/build/moddable/manifest";
 import { KEYED_MEMORY, SLOT_BYTES } from "../../../host/build/toolchain/memory";
@@ -32,12 +31,11 @@ export function namesOf(balsa: string, program: string): Plugin {
 }
 
 /** All members but one are learners, so that one board has a majority. A node takes its memory for seven either way. */
-export function imageOf(profile: string, level = 1, count?: number): Uint8Array {
+export function imageOf(profile: string, count?: number): Uint8Array {
 	const { limits, partitionBytes } = profileNamed(profile);
 	const members = new Configuration(limits.members);
 	for (let id = 1; id <= (count ?? limits.members); id++)
 		members.add(id, 1, id === 1 ? ROLE_VOTER : ROLE_LEARNER, id, 7070);
-	members.level = level;
 	const secrets = [{ id: 1, bytes: new Uint8Array(SECRET_BYTES) }];
 	return formattedImage(IDENTITY, members, limits, partitionBytes, 0, secrets);
 }
@@ -57,7 +55,7 @@ export async function measureProblems(): Promise<Record<string, number>[]> {
 		memory: { ...KEYED_MEMORY, ...poolsOf("A", "esp32/esp32c6"), isLarge: true },
 		plugins: [standIns(), namesOf(balsaOf("A"), PUMPS[0]), NO_UPDATES],
 	});
-	const output = await runOnBoard(path, imageOf("A", HIGHEST_LEVEL), undefined, true);
+	const output = await runOnBoard(path, imageOf("A"), undefined, true);
 	if (!output.includes('"problems":80')) throw new Error(`the problems did not get through:\n${output}`);
 	return (output.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line));
 }

@@ -4,7 +4,6 @@
  */
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
-import { HIGHEST_LEVEL } from "../../../core/level";
 import { type BuildResult, buildBoard } from "../../../host/build/emulated/build";
 import { inFolder } from "../../../host/build/toolchain/bytecode";
 import { KEYED_MEMORY } from "../../../host/build/toolchain/memory";
@@ -60,7 +59,7 @@ export function buildProgram(): Promise<BuildResult> {
 
 function flashOf(suite: Suite): Uint8Array {
 	const members = suite === "alerts" || suite === "events" ? 5 : 1;
-	return Buffer.concat([imageOf("A", HIGHEST_LEVEL, members), Buffer.from(suite.padEnd(4096))]);
+	return Buffer.concat([imageOf("A", members), Buffer.from(suite.padEnd(4096))]);
 }
 
 function rowsOf(output: string): Row[] {

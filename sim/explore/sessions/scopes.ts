@@ -1,5 +1,5 @@
 /** The bounds of the searches of the sessions. Each scope allows few things, so that its search ends. */
-import { OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level";
+import { HIGHEST_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level";
 import { FIRST_LEVEL } from "../../../core/raft/data/levels";
 
 export interface SessionBounds {
@@ -45,7 +45,9 @@ const PLAIN = {
 };
 
 /** The levels at which the rules of the sessions change. */
-const LEVELS = [FIRST_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL];
+const CHANGES = [OPENINGS_LEVEL, OPERATIONS_LEVEL];
+/** One level for each set of rules. */
+const LEVELS = [FIRST_LEVEL, OPENINGS_LEVEL, HIGHEST_LEVEL];
 
 type Given = Partial<SessionBounds> & Pick<SessionBounds, "clients" | "entries">;
 
@@ -54,7 +56,7 @@ function atEachLevel(given: Given): SessionBounds[] {
 }
 
 function atEachRaise(given: Given): SessionBounds[] {
-	return LEVELS.slice(1).map((raise) => ({ level: raise - 1, ...PLAIN, ...given, raise }));
+	return CHANGES.map((raise) => ({ level: raise - 1, ...PLAIN, ...given, raise }));
 }
 
 /** By name: the searches of a scope. The first scope is the smallest. */

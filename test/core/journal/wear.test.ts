@@ -33,7 +33,7 @@ function putting(node: WearingNode, work: () => void): () => number {
 
 describe("the flash of profile M, at one small write a second", () => {
 	for (const load of WEAR_LOADS.filter(({ profile, valueBytes }) => profile === "M" && valueBytes < 256))
-		it(`has no sector with 100,000 erases in 15 years, at level ${load.level}${load.opensSessions ? ", each in a new session" : ""}`, () => {
+		it(`has no sector with 100,000 erases in 15 years${load.opensSessions ? ", each in a new session" : ""}`, () => {
 			const years = countYears(new WearingNode(load));
 			assert.ok(Math.min(...Object.values(years)) >= 15 && years.log < 50, JSON.stringify(years));
 		});
@@ -44,7 +44,7 @@ describe("the forecast agrees with the erases that the flash counted", () => {
 	const often = { ...PROFILE_M, snapshotEvery: PROFILE_M.logEntries };
 
 	it("if a small, crowded ring keeps the slots from moving on", () => {
-		const node = new WearingNode({ ...load, level: 2 }, PROFILE_M, 512 * 1024);
+		const node = new WearingNode(load, PROFILE_M, 512 * 1024);
 		node.goRound(50);
 		assertForecast(
 			node,
@@ -55,7 +55,7 @@ describe("the forecast agrees with the erases that the flash counted", () => {
 	});
 
 	it("if the log wears first", () => {
-		const node = new WearingNode({ ...load, level: 2 }, { ...PROFILE_M, snapshotEvery: 700 });
+		const node = new WearingNode(load, { ...PROFILE_M, snapshotEvery: 700 });
 		assertForecast(
 			node,
 			putting(node, () => node.move(42)),
@@ -75,7 +75,7 @@ describe("the forecast agrees with the erases that the flash counted", () => {
 	});
 
 	it("if slots that move take many snapshots", () => {
-		const node = new WearingNode({ ...load, level: 2 }, often);
+		const node = new WearingNode(load, often);
 		// From here on, 40 moves take both slots once round the ring.
 		node.move(2);
 		assertForecast(
@@ -96,7 +96,7 @@ describe("the forecast agrees with the erases that the flash counted", () => {
 	});
 
 	it("if the tree wears first", () => {
-		// At level 2, a few rounds wear the windows that have had a slot more than the tree.
+		// Where slots move, a few rounds wear the windows that have had a slot more than the tree.
 		const node = new WearingNode({ profile: "F", level: 1, valueBytes: 256, keys: 1200 });
 		assertForecast(
 			node,

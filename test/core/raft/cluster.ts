@@ -89,7 +89,7 @@ export class Cluster {
 		this.seed = seed;
 		this.watcher = watcher;
 		this.invariants = new Invariants(this);
-		this.configuration = Object.assign(new Configuration(this.limits.members), numbers);
+		this.configuration = Object.assign(new Configuration(this.limits.members), { level: 1 }, numbers);
 		for (let slot = 0; slot < count; slot++) {
 			const role = slot < voters - witnesses ? ROLE_VOTER : slot < voters ? ROLE_WITNESS : ROLE_LEARNER;
 			this.configuration.add(slot + 1, 1, role, 0, 0);
@@ -102,7 +102,7 @@ export class Cluster {
 
 	/** Starts a node that was formatted to join a cluster. */
 	join(id: number, incarnation: number, isWitness = false): Member {
-		const alone = new Configuration(1);
+		const alone = Object.assign(new Configuration(1), { level: 1 });
 		alone.add(id, incarnation, isWitness ? ROLE_WITNESS_LEARNER : ROLE_LEARNER, 0, 0);
 		const member = new Member(this.members.length, id, incarnation, alone);
 		this.members.push(member);

@@ -67,7 +67,7 @@ export class Member {
 	raft!: Raft;
 	running = false;
 	/** The first level alone, so that no node reports its levels unless a test asks for that. */
-	build: Build = { ...BUILD, highest: 1 };
+	build: Build = { lowest: 1, highest: 1, entryLevels: BUILD.entryLevels };
 	/** The disk. */
 	term = 0;
 	votedFor = -1;
@@ -108,9 +108,9 @@ export class Member {
 	}
 
 	/** Gives the node another build; the next level has one more type of entry. */
-	speak(lowest: number, highest: number): void {
+	speak(lowest: number, highest: number, base?: number): void {
 		const entryLevels = highest > 1 ? [...BUILD.entryLevels, 2] : BUILD.entryLevels;
-		this.build = { lowest, highest, entryLevels };
+		this.build = { lowest, highest, entryLevels, ...(base && { base }) };
 		Object.assign(this.raft, { build: this.build });
 	}
 

@@ -24,7 +24,7 @@
  *   change N [heard] [from=INDEX] [lease=MS] [level=L] MEMBER …  asks N for these members: 1 is a voter, ~4 a learner,
  *                                !5 a witness, !~6 a witness that learns, 5.2 the second incarnation of 5, 3+2 has
  *                                priority 2; with `heard`, running nodes answer N's question despite all rules
- *   build N LOWEST HIGHEST       from now on N speaks these levels; level 2 adds a type of entry, new:TEXT
+ *   build N LOWEST HIGHEST [BASE]  from now on N speaks these levels; level 2 adds a type of entry, new:TEXT
  *   write N hold|run|start|finish  the writes of N: not started, started and completed, only started, completed
  *   crash N [written]            power fails; with `written` the write in flight reaches the disk
  *   start N                      N starts from its disk
@@ -153,7 +153,7 @@ export class Scenario {
 			case "change":
 				return this.change(this.member(words[0]), words.slice(1));
 			case "build":
-				this.member(words[0]).speak(Number(words[1]), Number(words[2]));
+				this.member(words[0]).speak(Number(words[1]), Number(words[2]), words[3] ? Number(words[3]) : undefined);
 				return;
 			case "start":
 				this.cluster.start(this.member(words[0]));

@@ -1,6 +1,6 @@
 /** A write that has timed out, and whose datagram arrives after its client has closed the session. */
 import assert from "node:assert/strict";
-import { HIGHEST_LEVEL, OPENINGS_LEVEL, SITE_LEVEL } from "../../../core/level";
+import { HIGHEST_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level";
 import { PROFILE_S } from "../../../core/limits";
 import { FIRST_LEVEL } from "../../../core/raft/data/levels";
 import { DONE, OUTCOME_UNKNOWN } from "../../../core/reasons";
@@ -56,8 +56,8 @@ describe("a late copy of a write", () => {
 		assert.equal(isAppliedLate(), false);
 	});
 
-	it("meets the released rule at level 6, where members of several releases must reach the same state", () => {
-		const { ask, store } = afterTimeout(SITE_LEVEL);
+	it("meets the old rule at level 6, because a stored log must replay to the same state", () => {
+		const { ask, store } = afterTimeout(OPERATIONS_LEVEL - 1);
 		const { lastIndex } = store.sessions.table[0];
 		ask(close);
 		assert.equal(store.sessions.forgottenIndex, lastIndex);

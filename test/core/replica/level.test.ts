@@ -3,96 +3,21 @@
  * that cannot read what the others write stops with a named error and leaves its flash unchanged.
  */
 import assert from "node:assert/strict";
-import { Configuration, NOBODY, ROLE_LEARNER } from "../../../core/configuration";
+import { Configuration, ROLE_LEARNER } from "../../../core/configuration";
 import { ENTRY_CONFIGURATION } from "../../../core/entry";
 import { LEVEL_NOT_SPOKEN as LEVEL_STATUS, READY, statusName } from "../../../core/journal/status";
-import { type Limits, PROFILE_S } from "../../../core/limits";
+import { PROFILE_S } from "../../../core/limits";
 import { APPEND_RESPONSE } from "../../../core/raft/data/messages";
 import { DONE, LEVEL_LOWERED, LEVEL_NOT_SPOKEN } from "../../../core/reasons";
 import { PeerRow } from "../../../core/replica/status/peer-row";
 import { ConfigurationCodec } from "../../../core/wire/configuration";
 import { DROP_CBOR, DROP_KIND } from "../../../core/wire/drops";
 import { PEER_ID, PEER_LEVEL } from "../../../core/wire/status";
-import { CALM } from "../../../sim/options/links";
 import { NEXT_BUILD, NEXT_ENTRY, NEXT_LEVEL } from "../../../sim/world/builds";
-import { PORT, type SimulatedNode, World } from "../../../sim/world/world";
+import { PORT } from "../../../sim/world/world";
 import { readyJournal } from "../journal/ready";
+import { Cluster, SMALL } from "./level-cluster";
 import { entry, LoneFollower, noOp } from "./lone-follower";
-
-const SMALL: Limits = { ...PROFILE_S, snapshotEvery: PROFILE_S.logEntries };
-
-class Cluster {
-	readonly world = new World({ seed: 5, nodes: 3, spares: 1, limits: SMALL, flashBytes: 256 * 1024, network: CALM });
-
-	constructor(updated: readonly number[]) {
-		for (const node of this.world.nodes) {
-			if (updated.includes(node.id)) node.build = NEXT_BUILD;
-			if (!node.joins) this.world.boot(node);
-		}
-		this.leader();
-	}
-
-	leader(): SimulatedNode {
-		const isServing = (): boolean => {
-			const raft = this.world.leader()?.replica?.member?.raft;
-			return raft !== undefined && raft.commitIndex >= raft.termStartIndex;
-		};
-		assert.ok(this.world.runUntil(isServing, this.world.nowMs + 20_000), "nobody leads");
-		return this.world.leader()!;
-	}
-
-	node(id: number): SimulatedNode {
-		return this.world.nodes[id - 1];
-	}
-
-	restart(node: SimulatedNode, build = node.build): void {
-		if (node.replica !== null) this.world.crash(node);
-		node.build = build;
-		this.world.boot(node);
-	}
-
-	/** @returns the outcome of the call, or the reason why it was refused at once */
-	change(edit: (next: Configuration) => void): number {
-		const leader = this.leader();
-		const current = leader.replica!.member!.raft.configuration;
-		const next = new Configuration(SMALL.members);
-		for (let slot = current.slotAfter(NOBODY); slot !== NOBODY; slot = current.slotAfter(slot))
-			next.add(current.ids[slot], current.incarnations[slot], current.roles[slot], current.addresses[slot], PORT);
-		next.copyNumbers(current);
-		edit(next);
-		let reason = -1;
-		leader.replica!.application = { answered: (_call, why) => (reason = why) };
-		const call = leader.replica!.changeConfiguration(next, current.index);
-		if (call < 0) return -call;
-		this.world.wake(leader, 0);
-		assert.ok(
-			this.world.runUntil(() => reason >= 0, this.world.nowMs + 10_000),
-			"the call is not answered",
-		);
-		return reason;
-	}
-
-	/** Writes entries of the next level until the log no longer holds the earlier ones. */
-	fill(): void {
-		const leader = this.leader();
-		const { raft } = leader.replica!.member!;
-		for (let entries = 0; entries < 2 * SMALL.snapshotEvery + 10; entries++) {
-			raft.propose(NEXT_ENTRY, new Uint8Array(8), 0, 8, 1000 + entries);
-			// The test does not wait for these calls.
-			raft.proposals.abandon(raft.completions);
-			while (raft.takeCompletion());
-			this.world.wake(leader, 0);
-			this.world.run(this.world.nowMs + 50);
-		}
-		assert.ok(raft.log.baseIndex > raft.configuration.index, "the log still holds the entry that raised the level");
-	}
-
-	raise(level: number): number {
-		return this.change((next) => {
-			next.level = level;
-		});
-	}
-}
 
 describe("levels of whole replicas", () => {
 	it("are raised once all members are updated, one after the other, and are never lowered", () => {
@@ -142,8 +67,8 @@ describe("levels of whole replicas", () => {
 		assert.equal(node.replica!.member, null);
 		cluster.world.run(cluster.world.nowMs + 2000);
 		assert.deepEqual(node.flash.bytes, before);
-		// A newer build that can no longer read level 1 fails too: the snapshot is of level 1.
-		cluster.restart(node, { lowest: 2, highest: 3, entryLevels: [1, 1, 1] });
+		// A newer build that can no longer read the level of the snapshot fails too.
+		cluster.restart(node, { lowest: NEXT_LEVEL, highest: NEXT_LEVEL + 1, entryLevels: [1, 1, 1] });
 		assert.equal(node.replica!.journalStatus, LEVEL_STATUS);
 		assert.deepEqual(node.flash.bytes, before);
 		cluster.restart(node, NEXT_BUILD);

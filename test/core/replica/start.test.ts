@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { Client } from "../../../core/client/client";
 import { askNode } from "../../../core/client/node-calls";
 import { READY, STARTING } from "../../../core/journal/status";
+import { HIGHEST_LEVEL } from "../../../core/level";
 import { DATAGRAM_BYTES, PROFILE_F, PROFILE_M } from "../../../core/limits";
 import { LsmReplica } from "../../../core/replica/lsm/replica";
 import { OPERATION_STATUS } from "../../../core/wire/client-messages";
@@ -19,7 +20,7 @@ import { clientNetwork } from "../../../sim/world/sealing";
 for (const load of ["single writes", "a lease with 256 keys"] as const)
 	describe(`a node of profile M that starts in slices, ${load === "single writes" ? "with" : "without"} a key`, () => {
 		it("says how far it is, and then serves the same client", () => {
-			const [image] = worstFlashes({ profile: "M", load, level: 1 }, NODE_CIPHER);
+			const [image] = worstFlashes({ profile: "M", load }, NODE_CIPHER);
 			const flash = new MemoryFlash(image.length, 4096);
 			flash.bytes.set(image);
 			const networks: BenchNetwork[] = [];
@@ -82,7 +83,7 @@ describe("the log that a node of profile F leaves to its next boot", () => {
 		return most;
 	}
 
-	it("is short where slots move", () => assert.ok(mostEntries(2) < 300));
+	it("is short where slots move", () => assert.ok(mostEntries(HIGHEST_LEVEL) < 300));
 	it("is as long as the limits allow where they would wear out", () =>
 		assert.ok(mostEntries(1) >= PROFILE_F.snapshotEvery - 1));
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { clusterLevelIn } from "../../../host/build/project";
+import { HIGHEST_LEVEL } from "../../../core/level";
 import { BoundedLog } from "../../../host/emulator/bounded-log";
 import { ensureFlash, FLASH_FILE_BYTES, writeEraseTime, writeSeed } from "../../../host/emulator/flash-file";
 import { ensureIdentity } from "../../../host/emulator/identity";
@@ -59,21 +59,11 @@ describe("cluster: files", () => {
 		assert.deepEqual(first, before);
 	});
 
-	it("gives a new cluster level 3, unless its program asks for another", () => {
+	it("gives a new cluster the highest level, and leaves an older one the level of its first members", () => {
+		const first = ensureIdentity(folder, [1]);
+		assert.equal(first.level, HIGHEST_LEVEL);
+		writeFileSync(join(folder, "identity.json"), JSON.stringify({ ...first, level: 3 }));
 		assert.equal(ensureIdentity(folder, [1]).level, 3);
-		assert.equal(ensureIdentity(folder, [1], undefined, 4).level, 3);
-		rmSync(join(folder, "identity.json"));
-		assert.equal(ensureIdentity(folder, [1], undefined, 4).level, 4);
-	});
-
-	it("takes that level from a manifest, as a text or a number", () => {
-		const levelOf = (clusterLevel: unknown) => {
-			writeFileSync(join(folder, "manifest.json"), `\ufeff${JSON.stringify({ config: { clusterLevel } })}\r\n`);
-			return clusterLevelIn(folder);
-		};
-		assert.deepEqual(["4", 4, undefined].map(levelOf), [4, 4, undefined]);
-		for (const bad of ["four", 0, 99, true, null])
-			assert.throws(() => levelOf(bad), /"clusterLevel" as a whole number/);
 	});
 
 	it("keeps the identity of a folder, and refuses the folder for other members", () => {

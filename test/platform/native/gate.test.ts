@@ -1,10 +1,9 @@
 /** The drivers' gate: it lets through what the frame accepts, and C and TypeScript agree on every datagram. */
 import assert from "node:assert/strict";
-import { ACCEPTED, DROP_OLD_RELEASE, DROP_RECEIVER, DROP_SENDER, DROP_TAG } from "../../../core/wire/drops";
-import { CLIENT_ID, Frame, HELLO_FLAG, SENDER_AT } from "../../../core/wire/frame";
+import { ACCEPTED, DROP_RECEIVER, DROP_SENDER, DROP_TAG } from "../../../core/wire/drops";
+import { CLIENT_ID, Frame, HELLO_FLAG } from "../../../core/wire/frame";
 import { CROWD, Gate, KNOWN, STRANGER, STRANGER_MS, STRANGERS_BURST } from "../../../platform/node/drivers/gate";
 import { Random } from "../../../sim/random";
-import { OLD_DATAGRAMS, oldReceiver } from "../../migration/old-datagrams";
 import { describeXs } from "../../xs-tools";
 import { cProgram } from "../c-program";
 
@@ -115,24 +114,6 @@ describe("the gate of drivers", () => {
 			}
 			assert.deepEqual(run(lines).map(Number), verdicts);
 			assert.ok(verdicts.includes(CROWD) && verdicts.includes(STRANGER) && verdicts.includes(DROP_TAG));
-		});
-
-		it("names the datagrams of de8e51d's members, but not damaged ones", () => {
-			const { incoming, memberSeed, seed } = oldReceiver();
-			const gate = new Gate();
-			gate.hear(incoming, seed, memberSeed);
-			const whole = OLD_DATAGRAMS.filter((bytes) => bytes[SENDER_AT] !== CLIENT_ID);
-			const all = [...whole, ...whole.map((bytes) => bytes.map((byte, at) => (at === 13 ? byte ^ 1 : byte)))];
-			const expected = [...whole.map(() => DROP_OLD_RELEASE), ...whole.map(() => DROP_TAG)];
-			const hear = `hear ${seed} ${memberSeed} ${Buffer.from(incoming).toString("hex")}`;
-			assert.deepEqual(
-				run([hear, ...all.map((bytes) => `0 ${Buffer.from(bytes).toString("hex")}`)]).map(Number),
-				expected,
-			);
-			assert.deepEqual(
-				all.map((bytes) => gate.judge(bytes, 0)),
-				expected,
-			);
 		});
 	});
 });

@@ -171,13 +171,6 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
 		],
 	},
 	{
-		id: "130r",
-		name: "a lease is exact at any level",
-		oracle: "L",
-		why: "leaders of an older build remove its checkpoint, and newer ones write it again",
-		edits: [{ in: "LeaseClock.keepAlive", find: "SHORT_LEASES_LEVEL", replace: "1" }],
-	},
-	{
 		id: "130s",
 		name: "the checkpoint of a lease of values is rounded down",
 		oracle: "S4",
