@@ -1,5 +1,4 @@
 /** The whole firmware of an ESP32, as the host of an application. */
-import config from "mc/config";
 import Timer from "timer";
 import type { Host, OutputDriver, TimeSocket } from "../../core/application/host";
 import type { ClusterOptions } from "../../core/application/options";
@@ -17,10 +16,7 @@ import { DeviceClock } from "../../platform/moddable/clock";
 import { DeviceEntropy } from "../../platform/moddable/entropy";
 import { chipName, outputDrive, outputOpen } from "../../platform/moddable/natives";
 import { Board } from "../board/board";
-import { firstBoot } from "../board/first-boot";
-import { parseIdentity } from "../board/identity";
 import { checkJournalVersion, followReturn, journalOwner, WIPING } from "../board/journal-owner";
-import { NEW_BOARD } from "../board/settings";
 import { messageOf } from "../board/text";
 import { entropyOfBoot } from "./boot-entropy";
 import { CHIP, marked, memberSupervisor, timeSocketOf } from "./chip";
@@ -86,16 +82,13 @@ export class ApplicationBoard extends Board implements Host {
 		else Timer.set(() => this.crashes.calm(), pauseMs);
 	}
 
-	/** @returns the id in the journal, or the id that this boot will give a new board by the values of its build, or 0 */
+	/** @returns the id in the journal, or 0 */
 	private storedId(): number {
 		try {
 			followReturn(this.settings, this.flash, this.limits, this.mac);
-			const owner = journalOwner(this.flash);
-			if (owner !== null) return owner.id;
-			const { cluster, members, node } = firstBoot(config);
-			return this.settings.admit(null, this.mac) === NEW_BOARD ? parseIdentity(cluster, node, members, this.mac).id : 0;
+			return journalOwner(this.flash)?.id ?? 0;
 		} catch {
-			// Most builds have no such values. For any other cause, the start of the node prints it.
+			// The start of the node prints the cause.
 			return 0;
 		}
 	}

@@ -6,7 +6,7 @@ import config from "mc/config";
 import Timer from "timer";
 import { NOBODY } from "../../core/configuration";
 import type { Identity } from "../../core/journal/identity";
-import { readSecrets, type Secrets } from "../../core/journal/secret";
+import { readSecrets } from "../../core/journal/secret";
 import { isFromAnotherVersion, READY, STARTING, statusName, UNFORMATTED } from "../../core/journal/status";
 import { DATAGRAM_BYTES, type Limits, PROFILE_M } from "../../core/limits";
 import type { Flash, Network, Trace } from "../../core/ports";
@@ -40,7 +40,6 @@ import { type AbortHook, printAbort, restartNow } from "./abort";
 import { countBoot } from "./boot-count";
 import { CALM_MS, type Crashes } from "./crashes";
 import { Discovery } from "./discovery";
-import { firstBoot } from "./first-boot";
 import { checkNew, formatJoiner, formatMember } from "./format";
 import { expectsDatagrams, heardLine, hearsNobody, progressOf } from "./heard";
 import { drawCluster, formatCluster, formatMac, parseAddress, parseMac } from "./identity";
@@ -166,13 +165,13 @@ export class Board implements Actions {
 
 	private startWhenFree(): void {
 		if (this.task.isBusy) Timer.set(() => this.startWhenFree(), STEP_MS);
-		else this.task.begin("first boot", this.startRadioAndNode());
+		else this.startRadioAndNode();
 	}
 
-	private *startRadioAndNode(): Slices<void> {
+	private startRadioAndNode(): void {
 		try {
 			this.settings.checkVersion();
-			yield* between(0, 1, this.applyFirstBoot());
+			this.takeNetworkOfBuild();
 			// Without enough memory ESP-IDF restarts the board and says nothing.
 			this.log(`the radio starts; if the board restarts now, this was too little: ${freeLine()}`);
 			consoleFlush();
@@ -350,17 +349,15 @@ export class Board implements Actions {
 		return journalOwner(this.flash);
 	}
 
-	/** Applies the build's settings: the network if none is set, the format if the board is new. */
-	private *applyFirstBoot(): Slices<void> {
+	/** A board without a network saves the one that its build names with `ssid` and `password`. */
+	private takeNetworkOfBuild(): void {
+		const { password = "", ssid = "" } = config;
+		if (ssid === "" || this.settings.ssid !== "") return;
 		try {
-			const { ssid, password, cluster, key, members, node } = firstBoot(config);
-			if (ssid !== "" && this.settings.ssid === "") this.settings.setNetwork(ssid, password);
-			if (cluster === "" || members === "") return;
-			if (this.settings.admit(this.journalOf(), this.mac) !== NEW_BOARD) return;
-			if (cluster === "new") throw new Error("each board would draw another id: give `cluster` 16 hexadecimal digits");
-			this.log(yield* between(0, 1, this.format(cluster, node, members, key === "" ? [] : [parseKey(key)])));
+			if (typeof ssid !== "string" || typeof password !== "string") throw new Error("give ssid and password as text");
+			this.settings.setNetwork(ssid, password);
 		} catch (error) {
-			this.log(`first boot: ${messageOf(error)}`);
+			this.log(`the network of the build is not used: ${messageOf(error)}`);
 		}
 	}
 
@@ -465,9 +462,9 @@ export class Board implements Actions {
 		return "the journal is blank; next: `format` or `join`";
 	}
 
-	format(cluster: string, node: string, members: string, secrets: Secrets = []): Slices<string> {
+	format(cluster: string, node: string, members: string): Slices<string> {
 		checkNew(this);
-		return formatMember(this, cluster === "new" ? drawCluster(random32) : cluster, node, members, secrets);
+		return formatMember(this, cluster === "new" ? drawCluster(random32) : cluster, node, members, []);
 	}
 
 	join(cluster: string, node: string, port: string): Slices<string> {

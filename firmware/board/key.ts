@@ -1,4 +1,4 @@
-/** The cluster's key, as a person gives it to a board: on the console, or in the build. */
+/** The cluster's key, as a person gives it to a board on the console. */
 import { crc32c } from "../../core/bytes";
 import { Medium } from "../../core/journal/medium/medium";
 import { changeSecrets, keyFileVersion, readSecrets, SECRET_BYTES, type Secret } from "../../core/journal/secret";

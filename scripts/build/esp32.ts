@@ -10,6 +10,7 @@ import { findUnchecked, INSTALL_IDF } from "../../host/build/moddable/release";
 import { manifestOf, type Variant } from "../../host/build/moddable/sdkconfig";
 import { interpreterOption, targetCommand, valuesArgument } from "../../host/build/moddable/target-command";
 import { FLASH_BAUD, prepareEspIdf, shellPrefix } from "../../host/build/moddable/tools";
+import { checkValues } from "../../host/build/moddable/values";
 import { BUILD, ROOT } from "../../host/paths";
 
 const command = targetCommand(
@@ -28,6 +29,7 @@ async function build(sdk: string, scratch: string): Promise<number> {
 	const unchecked = findUnchecked(sdk);
 	if (unchecked !== undefined && translated) throw new BuildFailed(unchecked);
 	const order = { ...options, target, values, manifest: join(ROOT, manifestOf(options)), warn: console.error };
+	checkValues(order);
 	const kind = (translated && "translated") || (interpreter && "interpreter");
 	const words = [basename(target), profile === "F" && "f", kind, flash && `${flash}mb`];
 	const folder = join(BUILD, "esp32", words.filter(Boolean).join("-"));

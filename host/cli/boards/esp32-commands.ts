@@ -16,6 +16,7 @@ import {
 	valuesArgument,
 } from "../../build/moddable/target-command";
 import { buildTools, FLASH_BAUD, flashTools, shellPrefix } from "../../build/moddable/tools";
+import { checkValues } from "../../build/moddable/values";
 import { targetIn } from "../../build/project";
 import { readJson } from "../../system/text-file";
 import { refused, usage } from "../../terminal/exit";
@@ -51,6 +52,7 @@ async function build(words: string[], options: BuildOptions, output: Output): Pr
 	if (/\s/.test(manifest))
 		throw refused(`BAD_PATH: the SDK's makefile cannot take the space in "${process.cwd()}": move the project`);
 	const order = { ...options, manifest, target, values, warn: (line: string) => output.error(line) };
+	checkValues(order);
 	const profile = layoutOf(order);
 	const { environment, sdk } = buildTools(process.cwd(), !options.check);
 	const scratch = mkdtempSync(join(tmpdir(), "balsa-moddable-"));

@@ -1,9 +1,14 @@
 /** A simulated ESP32 that runs the real firmware. Its power can fail in the middle of any write to flash or settings. */
 
 import type { Poster } from "../../../core/application/alerts/post";
+import type { Limits } from "../../../core/limits";
 import { FIRMWARE_RUNNING } from "../../../core/ports";
+import { Slicer } from "../../../core/slices";
 import { RESET_DEEP_SLEEP, RESET_POWER_ON, RESET_SOFTWARE } from "../../../core/text/resets";
 import type { AbortHook } from "../../../firmware/board/abort";
+import { formatMember } from "../../../firmware/board/format";
+import { parseKey } from "../../../firmware/board/key";
+import { NEW_BOARD, Settings } from "../../../firmware/board/settings";
 import type * as Natives from "../../../platform/moddable/natives";
 import type * as Page from "../../../platform/moddable/page/natives";
 import type * as Sleep from "../../../platform/moddable/sleep/natives";
@@ -35,7 +40,7 @@ export class Chip {
 	readonly pins: number[] = [];
 	/** As ESP-IDF names the kind of chip. */
 	name = "esp32c3";
-	/** The values of the build. */
+	/** The values of the build. On a first member it also has `cluster`, `node`, `members` and `key`, for `format`. */
 	config: Record<string, string> = {};
 	/** The id of the image that runs. */
 	image = 0;
@@ -81,6 +86,8 @@ export class Chip {
 	private bootMs = 0;
 	/** Nothing runs until then, because the flash works or the script is held up. */
 	busyUntilMs = 0;
+	/** The time that `format` has taken. It passes after the first turn, so that a program still begins at time 0. */
+	private formatMs = 0;
 	private isRestarting = false;
 
 	/**
@@ -126,6 +133,27 @@ export class Chip {
 		return this.isOn && !isDeaf ? channel : 0;
 	}
 
+	/**
+	 * Makes a new chip the first member that `config` names, as `balsa adopt` would. Call it before the first boot.
+	 */
+	format(limits: Limits): void {
+		const { config, flash, mac, nvs } = this;
+		const { cluster, key, members, node } = config;
+		const settings = new Settings({ read: (name) => nvs.get(name) ?? "", write: (name, text) => nvs.set(name, text) });
+		if (!cluster || settings.admit(null, mac) !== NEW_BOARD) return;
+		flash.powerOn();
+		const secrets = key ? [parseKey(key)] : [];
+		const slicer = new Slicer(formatMember({ flash, limits, mac, settings }, cluster, node, members, secrets));
+		let tookMs = 0;
+		for (let goesOn = true; goesOn; flash.busyMs = 0) {
+			goesOn = slicer.step();
+			// A board does one slice in each turn.
+			tookMs += Math.max(1, Math.ceil(flash.busyMs / TICK_MS)) * TICK_MS;
+		}
+		this.cutPower();
+		this.formatMs = tookMs;
+	}
+
 	/** Ends the connection to the access point. @param host the last byte of the address that the chip gets next */
 	disconnect(host = this.host): void {
 		this.host = this.radio.host = host;
@@ -161,6 +189,7 @@ export class Chip {
 	cutPower(): void {
 		this.flash.isOff = true;
 		this.wakeMs = Infinity;
+		this.formatMs = 0;
 	}
 
 	boot(resetReason = RESET_POWER_ON): void {
@@ -227,7 +256,8 @@ export class Chip {
 			this.radio.run();
 			this.timers.fire(TICK_MS);
 		});
-		this.busyUntilMs = this.turnMs + this.flash.busyMs;
+		this.busyUntilMs = this.turnMs + this.flash.busyMs + this.formatMs;
+		this.formatMs = 0;
 		if (this.isRestarting) this.boot(RESET_SOFTWARE);
 		return true;
 	}

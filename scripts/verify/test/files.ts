@@ -47,7 +47,7 @@ const MAIN_ON_HOST = [
 	...below("host/emulator", "application-lines dissect files requests switch/ view/"),
 	...below("host", "entities/entities-file entities/writer gateway/calls gateway/transactions mqtt/input"),
 	...below("host", "page/checks page/summary system/ update/image"),
-	...below("firmware/board", "adoption board console crashes first-boot identity improv key settings"),
+	...below("firmware/board", "adoption board console crashes identity improv key settings"),
 	...below("firmware/application", "id page/http start"),
 	...below("platform", "flash native/cipher-psa native/throttle"),
 	...below("platform/node", "cipher client clock durable-file network secret-file store"),

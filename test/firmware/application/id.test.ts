@@ -6,11 +6,10 @@ const program = new URL("./id.program.js", import.meta.url);
 const told = (lines: readonly string[]) => lines.filter((line) => /^(id|cluster\.id) /.test(line));
 
 describe("cluster.id on an ESP32", () => {
-	it("comes from the values of the build at the first boot, and later from the journal", async () => {
+	it("comes from the journal, at the first boot and at later ones", async () => {
 		const boards = await Boards.start({ program, boards: 2 });
 		const [, board] = boards.all;
 		await boards.until(() => told(board.lines).length > 0 && board.cluster.isReady);
-		board.chip.config = {};
 		board.powerOn();
 		await boards.advance(100);
 		assert.deepEqual(told(board.lines), ["id 2 2", "id 2 2"]);

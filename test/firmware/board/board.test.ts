@@ -23,11 +23,19 @@ describe("the firmware of an ESP32", () => {
 		assert.deepEqual(new Bench(3).form().roles().sort(), ["leads", "leads", "this leader"]);
 	});
 
-	it("makes a cluster from the values of its build", () => {
-		const members = "1=192.168.1.11/240ac4000001 2=192.168.1.12/240ac4000002";
-		const bench = new Bench(2, { ssid: "barn", password: "correct horse", cluster: CLUSTER, members, key: KEY });
-		bench.air.advance(10_000);
-		assert.deepEqual(bench.roles().sort(), ["leads", "this leader"]);
+	it("takes the network of its build only while it has none", () => {
+		const bench = new Bench(1, { ssid: "barn", password: "correct horse" });
+		const [chip] = bench.chips;
+		bench.air.advance(5000);
+		assert.equal(chip.address, "192.168.1.11");
+		bench.type(chip, "wifi shed\rrestart", 5000);
+		assert.deepEqual([chip.nvs.get("ssid"), chip.nvs.get("password")], ["shed", ""]);
+	});
+
+	it("does not format itself, whatever the values of its build say, because an erased member could vote twice", () => {
+		const bench = new Bench(1, { ssid: "barn", cluster: CLUSTER, node: "1", members: "1=192.168.1.11", key: KEY });
+		bench.air.advance(5000);
+		assert.match(bench.type(bench.chips[0], "show"), /journal +blank\s+node +.*UNFORMATTED/);
 	});
 
 	it("drops no byte of a pasted line, wherever a read of the port ends", () => {

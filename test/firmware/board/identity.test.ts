@@ -46,7 +46,7 @@ describe("the identity of a board", () => {
 		assert.throws(() => parseJoiner("new", "6"), BadIdentity);
 	});
 
-	it("is found by the board's MAC address, so that one binary serves five members", () => {
+	it("is found by the board's MAC address, so that all boards take the same line", () => {
 		assert.equal(parseIdentity(CLUSTER, "auto", FIVE, MAC).id, 2);
 		assert.throws(() => parseIdentity(CLUSTER, "auto", FIVE, "240ac4000009"), /no member has this board's MAC/);
 		assert.throws(() => parseIdentity(CLUSTER, "2", FIVE, "240ac4000009"), /belongs on the board 240ac4000002/);

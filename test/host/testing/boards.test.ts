@@ -45,10 +45,8 @@ describe("the pump", () => {
 		});
 
 	it("waits on a blank board, and runs when that is adopted", async () => {
-		const boards = await Boards.start({ program: PUMP, boards: 1 });
+		const boards = await Boards.start({ program: PUMP, boards: 1, wire: ({ chip }) => (chip.config = {}) });
 		const [board] = boards.all;
-		board.chip.config = {};
-		board.powerOn();
 		await boards.advance(20_000);
 		assert.deepEqual([pumps(boards), board.cluster.id, board.cluster.isReady], [0, 0, false]);
 		board.type(checkedLine(["1", "", "prepare", "5d1c0a7be2f94c36", "1", "1=192.168.1.11", "ab".repeat(32)]));
