@@ -47,7 +47,6 @@ describe("alerts from emulated boards", () => {
 	before(async () => {
 		folder = mkdtempSync(join(tmpdir(), "ba-"));
 		writeFileSync(join(folder, "main.js"), PROGRAM);
-		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ config: { clusterLevel: "5" } }));
 		await once(server.listen(0, "127.0.0.1"), "listening");
 		const options = ["--folder", join(folder, "cluster"), "--app", join(folder, "main.js")];
 		launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", ...options]);

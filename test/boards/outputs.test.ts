@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { HIGHEST_LEVEL } from "../../core/level";
 import { statePath } from "../../host/emulator/state";
 import { Program } from "./program";
 
@@ -57,7 +58,6 @@ describe("the outputs of a job on emulated boards", () => {
 	before(async () => {
 		folder = mkdtempSync(join(tmpdir(), "bo-"));
 		writeFileSync(join(folder, "main.js"), PROGRAM);
-		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ config: { clusterLevel: "4" } }));
 		const words = ["scripts/start/start.ts", "--folder", folder, "--app", join(folder, "main.js")];
 		launcher = new Program(process.execPath, ["--import", "tsx", ...words]);
 		await launcher.until(() => /^Ready after/m.test(launcher.output) || launcher.child.exitCode !== null);
@@ -69,11 +69,11 @@ describe("the outputs of a job on emulated boards", () => {
 		rmSync(folder, { recursive: true, force: true });
 	});
 
-	it("run at the cluster level of the program's manifest", async () => {
+	it("run at the highest level", async () => {
 		const words = ["host/cli/balsa.mjs", "member", "list", "--json", "--timeout", "60000"];
 		const list = new Program(process.execPath, words, { BALSA_STATE: statePath(folder) });
 		await list.ended();
-		assert.equal(JSON.parse(list.output).level, 4);
+		assert.equal(JSON.parse(list.output).level, HIGHEST_LEVEL);
 	});
 
 	it("go off in an endless loop, before the watchdog and before the next board's go on", async () => {

@@ -60,7 +60,6 @@ describeInBrowser("the owner of emulated boards", () => {
 	before(async () => {
 		folder = mkdtempSync(join(tmpdir(), "bo-"));
 		writeFileSync(join(folder, "main.js"), PROGRAM);
-		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ config: { clusterLevel: "6" } }));
 		const options = ["--folder", join(folder, "cluster"), "--app", join(folder, "main.js")];
 		launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", ...options]);
 		await launcher.until(() => /^Ready after/m.test(launcher.output) || launcher.child.exitCode !== null);

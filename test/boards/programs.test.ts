@@ -157,8 +157,7 @@ describe("the examples on emulated boards", () => {
 			readFileSync("examples/chargers/main.js", "utf8").replace("restMs: 30_000", "restMs: 2000"),
 		);
 		writeFileSync(napper, NAPPER);
-		// The client shares the time of day with the members, which needs level 4.
-		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ include: IO, config: { clusterLevel: "4" } }));
+		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ include: IO }));
 		await start("--app", chargers, "--client", napper);
 		for (const id of [1, 2, 3]) await balsa(`node pin ${id} 6 0`);
 		const limitOf = (id: number) => {

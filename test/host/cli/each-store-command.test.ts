@@ -7,13 +7,13 @@ import { mock } from "node:test";
 import { Client } from "../../../core/client/client";
 import * as storeCalls from "../../../core/client/store-calls";
 import { COMMANDS, COMPARE_AND_PUT, DELETE, PUT, PUT_LEASED } from "../../../core/command";
-import { HIGHEST_LEVEL } from "../../../core/level";
+import { BASE_LEVEL, HIGHEST_LEVEL } from "../../../core/level";
 import { LEVEL_NOT_SPOKEN } from "../../../core/reasons";
 import { checkSparesUsers } from "../../../host/cli/keys/reserved";
 import { ROOT } from "../../../host/paths";
 import { check } from "../../../host/terminal/key-output";
 import { refusal } from "../../../platform/node/client/answers";
-import { CALLED, LATER, nameOf, SAMPLES_FILE, sampleOf } from "../../core/store/command-samples";
+import { CALLED, nameOf, SAMPLES_FILE, sampleOf } from "../../core/store/command-samples";
 import { CLUSTER_ID, HostCluster } from "./host-cluster";
 import { runCommand } from "./in-process";
 
@@ -45,12 +45,15 @@ async function assertSends(operation: number, action: () => Promise<void>): Prom
 /** Clusters of one member that no test has used. They start together, so that the tests wait for only one election. */
 const unused: HostCluster[] = [];
 
-/** @returns a test that gets an empty cluster at a level, and must send the command to it */
-function withCluster(operation: number, level: number, test: (cluster: HostCluster) => Promise<void>) {
+/** @returns a test that gets an empty cluster, and must send the command to it */
+function withCluster(
+	operation: number,
+	test: (cluster: HostCluster) => Promise<void>,
+	start = async () => unused.pop(),
+) {
 	return async () => {
-		const cluster = unused.pop() ?? assert.fail("no cluster is left");
+		const cluster = (await start()) ?? assert.fail("no cluster is left");
 		try {
-			if (level > 1) assert.equal((await cluster.balsa("member", "set", "--level", `${level}`)).error, "");
 			await assertSends(operation, () => test(cluster));
 		} finally {
 			cluster.stop();
@@ -74,7 +77,7 @@ function describeCommand(operation: number): void {
 
 		it(
 			"has a method of BalsaClient",
-			withCluster(operation, level, async (cluster) => {
+			withCluster(operation, async (cluster) => {
 				const [name, values] = partOf(operation, "method");
 				const client = await cluster.client();
 				try {
@@ -88,17 +91,19 @@ function describeCommand(operation: number): void {
 
 		it(
 			"has a subcommand of balsa",
-			withCluster(operation, level, async (cluster) => {
+			withCluster(operation, async (cluster) => {
 				for (const [line, expected] of partOf(operation, "typed")) assert.match(await type(cluster, line), expected);
 			}),
 		);
 
-		if (!LATER.includes(operation)) return;
+		if (level <= BASE_LEVEL) return;
 		it(
 			"says what to do below its level",
-			withCluster(operation, level - 1, async (cluster) => {
-				assert.match(await type(cluster, partOf(operation, "typed")[0][0]), NEEDS_LEVEL);
-			}),
+			withCluster(
+				operation,
+				async (cluster) => assert.match(await type(cluster, partOf(operation, "typed")[0][0]), NEEDS_LEVEL),
+				() => HostCluster.start(1, 0, undefined, [], BASE_LEVEL),
+			),
 		);
 
 		it("is in the changelog", () => {
@@ -124,7 +129,7 @@ function page(path: string): string {
 
 describe("the clients of the store", () => {
 	before(async () => {
-		while (unused.length < 2 * CALLED.length + LATER.length) unused.push(await HostCluster.start(1));
+		while (unused.length < 2 * CALLED.length) unused.push(await HostCluster.start(1));
 	});
 	after(() => {
 		for (const cluster of unused.splice(0)) cluster.stop();

@@ -1,7 +1,6 @@
 /** Flash of a follower of profile M, for tests that read images. */
 import { REGION_LOG } from "../../../core/journal/medium/medium";
 import { PROFILE_M } from "../../../core/limits";
-import { MOVING_SLOTS_LEVEL } from "../../../core/raft/data/levels";
 import { PARTITION_BYTES } from "../../../platform/node/drivers/flash";
 import { WearingNode } from "../../../sim/bench/wear";
 import { LoneFollower, put, register } from "../../core/replica/lone-follower";
@@ -34,9 +33,9 @@ export function livedFlash(snapshots: number): Uint8Array {
 	return node.flash.bytes;
 }
 
-/** A node of level 2 whose slots have moved three times. The head of its log is in the gap of the last move. */
+/** A node whose slots have moved three times. The head of its log is in the gap of the last move. */
 export function movedFlash(): Uint8Array {
-	const node = new WearingNode({ profile: "M", level: MOVING_SLOTS_LEVEL, valueBytes: 256, keys: 20 });
+	const node = new WearingNode({ profile: "M", valueBytes: 256, keys: 20 });
 	const { hardState } = node.member.journal;
 	while (hardState.moves < 3 || hardState.headInGap < hardState.gapStart + 2) node.put();
 	return node.flash.bytes;

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { HIGHEST_LEVEL } from "../../../core/level";
 import { OTHER_MEMBERS } from "../../../core/reasons";
 import { explanationOf } from "../../../host/terminal/exit";
 import { NodeFlash } from "../../../platform/node/drivers/flash";
@@ -51,24 +52,27 @@ describe("balsa format", () => {
 		assert.equal(existsSync(join(folder, "1.flash")), false);
 	});
 
-	it("gives the timeouts of hosts only where no board and no earlier release can format a first member", async () => {
+	it("gives the timeouts of hosts only where no board can be a first member", async () => {
 		const fingerprint = async (peers: string, ...more: string[]) =>
 			(await format(peers, "--force", ...more)).out.match(/fingerprint (\w+)/)?.[1];
 		const defaults = [
 			["hosts", "1=127.0.0.1:1,2=127.0.0.1:2"],
 			["hosts", "1=10.0.0.1:1", "--profile", "L"],
 			["boards", "1=10.0.0.1:1"],
-			["boards", "1=127.0.0.1:1", "--level", "1"],
 		];
 		for (const [kind, peers, ...more] of defaults)
 			assert.equal(await fingerprint(peers, ...more), await fingerprint(peers, ...more, "--timeouts", kind), peers);
 		assert.notEqual(await fingerprint("1=10.0.0.1:1"), await fingerprint("1=10.0.0.1:1", "--timeouts", "hosts"));
 	});
 
-	it("names the level, and so does a member that the others refuse", async () => {
-		assert.match((await format("1=127.0.0.1:1,2=127.0.0.1:2")).out, /level 3.*0\.1\.0.*--level 1/);
-		assert.match((await format("1=127.0.0.1:1,2=127.0.0.1:2", "--force", "--level", "1")).out, /the same on all\n$/);
-		assert.match(explanationOf(OTHER_MEMBERS) ?? "", /0\.1\.0 formats at level 1.* level 3.*--level 1/);
+	it("gives the highest level, and a member that the others refuse names the level of 0.8.0", async () => {
+		const fingerprint = async (...more: string[]) =>
+			/fingerprint (\w+): it must be the same on all\n$/.exec(
+				(await format("1=127.0.0.1:1", "--force", ...more)).out,
+			)![1];
+		assert.equal(await fingerprint(), await fingerprint("--level", `${HIGHEST_LEVEL}`));
+		assert.notEqual(await fingerprint(), await fingerprint("--level", "3"));
+		assert.match(explanationOf(OTHER_MEMBERS) ?? "", /--level 3 if Balsa 0\.8\.0/);
 	});
 
 	it("accepts a host name with an underscore", async () => {

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import type { Secrets } from "../../../core/journal/secret";
+import { HIGHEST_LEVEL } from "../../../core/level";
 import { BalsaClient, type ClientOptions } from "../../../platform/node/client/client";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
 import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-file";
@@ -32,10 +33,20 @@ export class HostCluster {
 		this.#first = first;
 	}
 
-	/** @param spares number of members that may join later. @param secrets the cluster's keys, if it has some */
-	static async start(first: number, spares = 0, [profile] = PROFILES, secrets: Secrets = []): Promise<HostCluster> {
+	/**
+	 * @param spares number of members that may join later
+	 * @param secrets the cluster's keys, if it has some
+	 * @param level a low one rises as soon as all members answer
+	 */
+	static async start(
+		first: number,
+		spares = 0,
+		[profile] = PROFILES,
+		secrets: Secrets = [],
+		level = HIGHEST_LEVEL,
+	): Promise<HostCluster> {
 		const cluster = new HostCluster(await freePorts(first + spares), first);
-		const configuration = new Configuration(7);
+		const configuration = Object.assign(new Configuration(7), { level });
 		const ids = Array.from({ length: first }, (_, at) => at + 1);
 		for (const id of ids) configuration.add(id, 1, ROLE_VOTER, 0x7f000001, cluster.port(id));
 		for (const id of ids) {

@@ -208,7 +208,8 @@ describe("balsa member", () => {
 		assertDone(await balsa("set", "--lease", "900"), "done: leaseMs 900\n");
 		assert.equal((await list()).index, before);
 		assertDone(await balsa("set", "--lease", "0", "--quiet-after", "0"), /^done/);
-		assertDone(await balsa("set", "--level", "1"), "done: level 1\n");
+		assertDone(await balsa("set", "--level", `${HIGHEST_LEVEL}`), `done: level ${HIGHEST_LEVEL}\n`);
+		assertRefused(await balsa("set", "--level", "1"), "LEVEL_LOWERED");
 		assertRefused(await balsa("set", "--level", "99"), "LEVEL_NOT_SPOKEN");
 	});
 

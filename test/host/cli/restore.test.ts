@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { readSecrets } from "../../../core/journal/secret";
 import { STAYS_DOWN } from "../../../core/journal/superblock";
+import { BASE_LEVEL } from "../../../core/level";
 import { openSurvivor } from "../../../core/replica/recover";
 import { type Backup, backupText, readBackup, readBackupFile } from "../../../host/admin/backup/file";
 import { isUser } from "../../../host/admin/backup/users";
@@ -75,13 +76,13 @@ describe("a new cluster from old data", () => {
 		}
 	});
 
-	it("keeps key, profile, level, timeouts, priorities and users", async () => {
+	it("keeps key, profile, timeouts, priorities and users, and begins at the base level", async () => {
 		const { error, profile, secrets, survivor } = made(await withVariable(KEY, restore(takenAgo(0))));
 		const { leaseMs, level, priorities } = survivor.configuration;
 		assert.deepEqual([error, profile, secrets], ["", "A", [readSecretFile(KEY)]]);
-		assert.deepEqual([level, leaseMs, priorities[0], survivor.store.keys.count], [2, 500, 3, 3]);
+		assert.deepEqual([level, leaseMs, priorities[0], survivor.store.keys.count], [BASE_LEVEL, 500, 3, 3]);
 		const { out } = await runCommand(["backup", "verify", WITH_SETTINGS]);
-		assert.match(out, /profile A, level 2, with a key, revision 3, 2 keys, 1 lease, 1 user\n/);
+		assert.match(out, /profile A, with a key, revision 3, 2 keys, 1 lease, 1 user\n/);
 	});
 
 	it("loses its key or its profile only when it is told so", async () => {

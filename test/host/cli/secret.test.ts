@@ -77,7 +77,6 @@ describe("a cluster with a key", () => {
 		assert.equal((await cluster.balsa("backup", file("backup"), ...admin)).error, "");
 		const { pairs } = readBackup(readFileSync(file("backup")), "backup");
 		assert.equal(pairs.filter(({ key }) => key[0] === 0).length, 2, "a backup has the users");
-		assert.equal((await cluster.balsa("member", "set", "--level", "3", ...admin)).error, "");
 		assert.equal((await cluster.balsa("delete", "--prefix", "", ...admin)).error, "");
 		assert.equal((await as("door", "put", "door/1", "open")).error, "");
 		assert.equal((await as("viewer", "get", "--prefix", "")).out, "door/1\topen\n");

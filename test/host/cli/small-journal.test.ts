@@ -34,7 +34,7 @@ describe("the small journal of profile A", () => {
 	});
 
 	it("refuses no write of the largest key and value to a full store, while its log wraps and it reboots", () => {
-		const flash = formatted(new ImageFlash(undefined, SMALL_PARTITION_BYTES), PROFILE_A, { level: 3 });
+		const flash = formatted(new ImageFlash(undefined, SMALL_PARTITION_BYTES), PROFILE_A);
 		const node = new BenchNode(flash, PROFILE_A);
 		for (let boots = 0, puts = 0; boots < 3; boots++) {
 			node.start().lead();

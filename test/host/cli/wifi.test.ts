@@ -30,7 +30,7 @@ const LONGEST = { ssid: "é".repeat(16), password: "€".repeat(21) };
 		desk = await Desk.open(3);
 		sockets = await bridge(desk.air);
 		desk.air.setRouter("barn", 9);
-		for (const { chip } of desk.cables) Object.assign(chip.config, { clusterLevel: "6", sparePath: "1" });
+		for (const { chip } of desk.cables) Object.assign(chip.config, { sparePath: "1" });
 		const { ports, secretFile } = desk.adoption;
 		const boards = await adopt({ ...desk.adoption, network: desk.air, ports: ports.slice(0, 2) });
 		const members = boards.map(({ address, port }) => `${address}:${port}`).join();

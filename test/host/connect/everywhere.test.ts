@@ -53,7 +53,6 @@ describe("the Cluster of connect()", () => {
 	});
 
 	it("gets the time of day that another process has set", async () => {
-		await members.balsa("member", "set", "--level", "4");
 		await timeOfDay(other).set(Date.UTC(2040, 0, 1, 0, 30));
 		const clock = timeOfDay(own, { zone: "AEST-10AEDT,M10.1.0,M4.1.0/3" });
 		const { hour, year } = await clock.ready();
@@ -65,7 +64,6 @@ describe("the Cluster of connect()", () => {
 	});
 
 	it("goes by the computer's clock while the cluster knows no time, and does not pass it on", async () => {
-		await members.balsa("member", "set", "--level", "4");
 		for (const cluster of [own, other]) {
 			const [beforeMs, clock] = [Date.now(), timeOfDay(cluster)];
 			const { utcMs } = await clock.ready();

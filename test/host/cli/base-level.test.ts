@@ -1,0 +1,33 @@
+/** `balsa status` in a cluster of an earlier release. */
+import assert from "node:assert/strict";
+import { BASE_LEVEL } from "../../../core/level";
+import { raiseToBase } from "../../../host/admin/base-level";
+import { waitFor } from "../../../host/emulator/expect";
+import { HostCluster } from "./host-cluster";
+
+describe("a cluster below the base level, with a dead member", () => {
+	let cluster: HostCluster;
+	const status = async () => (await cluster.balsa("status", "--timeout", "2000")).out;
+	const level = async () => JSON.parse((await cluster.balsa("member", "list", "--json")).out).level;
+
+	before(async () => {
+		cluster = await HostCluster.start(3, 0, undefined, [], 3);
+		cluster.crash(3);
+		assert.equal((await cluster.balsa("put", "colour", "green")).error, "");
+	});
+	after(() => cluster.stop());
+
+	it("cannot be raised for an update, which says why", async () => {
+		const client = await cluster.client();
+		const failure = await raiseToBase(client, 30_000).finally(() => client.destroy());
+		assert.match(failure?.message ?? "", /^LEVEL_NOT_SPOKEN: a member does not answer/);
+	});
+
+	it("has an update that is not complete, until that member is back", async () => {
+		const says = (text: string) => /The update is not complete: start and update each member/.test(text);
+		await waitFor("the note", 30_000, status, says, String);
+		await cluster.boot(3);
+		await waitFor("the raise", 60_000, level, (found) => found === BASE_LEVEL, String);
+		assert.doesNotMatch(await status(), /level|update/i);
+	});
+});
