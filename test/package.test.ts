@@ -87,7 +87,7 @@ const PUMP_TEST = `
 import { tryFaults } from "balsa/testing";
 
 const goal = (boards) => boards.high(4).length === 1;
-await tryFaults({ program: "node_modules/balsa/examples/pump/main.js", seeds: 1, goal });
+await tryFaults({ program: "node_modules/balsa/examples/pump/main.js", seeds: 1, goal, thorough: false });
 console.log("one pump");
 `;
 

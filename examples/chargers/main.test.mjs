@@ -130,5 +130,5 @@ it("keeps the fair amounts meanwhile with the spare path", () => outage(9, { spa
 it("stays within 32 A under random faults", () => {
 	const goal = ({ all }) => all.every((board) => !board.isOn || limitOf(board) >= 6);
 	const times = { goalMs: START_MS, extraMs: 300_000, pauseMs: 15_000 };
-	return tryFaults({ program, seeds: 3, ...times, model, rule, wire: plugIn, goal, thorough: "all" });
+	return tryFaults({ program, seeds: 3, ...times, model, rule, wire: plugIn, goal });
 });

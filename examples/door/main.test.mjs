@@ -61,4 +61,4 @@ it("reports a broken counter, and goes on", async () => {
 });
 
 it("counts each entry exactly once through power cuts and other faults", () =>
-	tryFaults({ program, boards: 3, seeds: 3, workload, rule, atEnd, goalMs: 20_000, thorough: "all" }));
+	tryFaults({ program, boards: 3, seeds: 3, workload, rule, atEnd, goalMs: 20_000 }));

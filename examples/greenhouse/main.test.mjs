@@ -75,8 +75,6 @@ it("has one board at the valve and the fan under faults", () =>
 	tryFaults({
 		program,
 		seeds: 3,
-		strict: true,
-		thorough: "all",
 		// The watering is over by then.
 		extraMs: 15 * MINUTE,
 		date: "2026-06-01T06:00+01:00",

@@ -17,4 +17,4 @@ const isWritten = (boards, sensor) =>
 const hasEachReading = (boards) => boards.clients.every((sensor) => isWritten(boards, sensor));
 
 it("writes each sensor's reading again after faults", () =>
-	tryFaults({ program, clients, seeds: 2, workload, goalMs: 75_000, atEnd: hasEachReading, thorough: "all" }));
+	tryFaults({ program, clients, seeds: 2, workload, goalMs: 75_000, atEnd: hasEachReading }));

@@ -58,6 +58,4 @@ it("never runs two pumps under random faults", () =>
 		rule: neverTwoPumps,
 		goal: onePump,
 		goalMs: 20_000,
-		strict: true,
-		thorough: "all",
 	}));

@@ -55,8 +55,6 @@ export interface Bench {
 	readonly isClockUnset: boolean;
 	/** The chip that the project names, such as "esp32c6"; "" if it names none. */
 	readonly chipName: string;
-	/** As `Platform.isFaithful`. */
-	readonly isFaithful: boolean;
 	readonly usage: Usage;
 	readonly modules: readonly (readonly [name: string, make: (board: Board) => unknown])[];
 	readonly links: Map<Board | null, Link>;
@@ -98,7 +96,7 @@ export class Board implements Connections {
 	/** The last thousand lines that the board has printed on its console, including those of `trace`. */
 	readonly lines: string[] = [];
 	/**
-	 * What a test with `thorough: "all"` is doing to this board's hardware, so that a rule can excuse it: a brown-out
+	 * What `tryFaults` is doing to this board's hardware, so that a rule can excuse it: a brown-out
 	 * whenever an output goes on, a device that does not answer, an analog input at an end of its range, or digital inputs
 	 * that bounce.
 	 */
@@ -137,6 +135,7 @@ export class Board implements Connections {
 	#readings = 0;
 	#partLine = "";
 	#startsTrial = false;
+	#isIdle = false;
 
 	/** @internal */
 	constructor(id: number, chip: Chip, bench: Bench) {
@@ -160,7 +159,6 @@ export class Board implements Connections {
 				bench.usage.warn(explanation);
 			},
 			onNote: (explanation) => bench.usage.note(explanation),
-			isFaithful: bench.isFaithful,
 			onPin(pin) {
 				const note = strappingPinNote(bench.chipName, pin);
 				if (note !== "") bench.usage.note(note);
@@ -190,7 +188,7 @@ export class Board implements Connections {
 	}
 
 	/**
-	 * True while a test with `thorough: "all"` lets the board's program hang, until the watchdog restarts the board. Plain
+	 * True while `tryFaults` lets the board's program hang, until the watchdog restarts the board. Plain
 	 * pins and PWM outputs keep their levels meanwhile, and `isCutOff` is true.
 	 */
 	get isHanging(): boolean {
@@ -390,6 +388,14 @@ export class Board implements Connections {
 	}
 
 	/**
+	 * From its next boot on, the board makes a `Cluster` in place of running its program.
+	 * @internal
+	 */
+	dropProgram(): void {
+		this.#isIdle = true;
+	}
+
+	/**
 	 * A board that hangs cannot call `onStop`, but it no longer holds a job that another board starts.
 	 * @internal
 	 */
@@ -535,8 +541,12 @@ export class Board implements Connections {
 			if (!this.#bench.isExpected(thrown)) this.#bench.onCrash(thrown);
 			return passOn(thrown);
 		};
+		const makeCluster = async () => ({ result: void new Own() });
 		const run = () =>
-			program.run(provided, scope).then(({ result }) => ({ result: Promise.resolve(result).catch(onEnd) }), onCrash);
+			(this.#isIdle ? makeCluster() : program.run(provided, scope)).then(
+				({ result }) => ({ result: Promise.resolve(result).catch(onEnd) }),
+				onCrash,
+			);
 		this.#begin = () => {
 			this.#begin = null;
 			supervisor.start(

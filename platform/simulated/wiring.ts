@@ -31,8 +31,8 @@ export interface DS18B20 {
 	/** The 48 bits of its id between the checksum and the family. By default its position in the list, counted from 1. */
 	readonly serial?: number;
 	/**
-	 * While this is true, the line is shorted to ground: a call blocks for a second, and reads zeros. With `thorough: "all"`
-	 * the bus then stays dead until the program makes a new one, as on a chip.
+	 * While this is true, the line is shorted to ground: a call blocks for a second, and reads zeros. The bus then stays
+	 * dead until the program makes a new one, as on a chip.
 	 */
 	readonly holdsBus?: boolean;
 }
@@ -69,8 +69,6 @@ export interface Platform {
 	onWarning?(explanation: string): void;
 	/** The program does something that may go wrong on a chip, and that must not fail a test. */
 	onNote?(explanation: string): void;
-	/** True if the devices also show those habits of a chip that could fail a test which an earlier release has passed. */
-	readonly isFaithful?: boolean;
 }
 
 /** What simulated devices see of a board. A board of `balsa/testing` has it too. */
@@ -181,14 +179,8 @@ export class Wiring implements Connections {
 	attachOneWire(pin: number, sensors: readonly (DS18B20 | null)[]): void {
 		if (!Array.isArray(sensors)) throw new TypeError("attachOneWire takes a list, such as [{ celsius: 20 }]");
 		const bad = findBadSerial(sensors);
-		if (bad !== "") this.refuse(`a DS18B20 of attachOneWire ${bad}`);
+		if (bad !== "") throw new Error(`a DS18B20 of attachOneWire ${bad}`);
 		this.#oneWireSensors.set(pin, sensors);
-	}
-
-	/** Throws where the devices are faithful, and is only a note elsewhere. */
-	refuse(explanation: string): void {
-		this.platform.onNote?.(explanation);
-		if (this.platform.isFaithful) throw new Error(explanation);
 	}
 
 	sendSerial(port: number, data: ArrayLike<number> | string): void {

@@ -49,7 +49,7 @@ async function play(program: string): Promise<void> {
 	board.attachOneWire(2, [{ celsius: 20, holdsBus: true }]);
 	board.attachI2C(0x44, null);
 	await boards.until(() => readingsOf(board) === "," && !board.pin(HEATER) && board.pin(FAN));
-	await tryFaults({ program, seeds: 1, extraMs: 0, goal, strict: true, thorough: "all" });
+	await tryFaults({ program, seeds: 1, extraMs: 0, goal });
 }
 
 /** Runs the manual's examples with the DS18B20 and the SHT3x on simulated boards, under all faults. */

@@ -12,11 +12,11 @@ describe("the modules of examples/drivers", () => {
 	const project = projects();
 
 	/** @param readings an expression. `shown` gives its last value, and `seen` all that it has had, in their order */
-	async function start(code: string, readings: string, wire: (board: Board) => unknown, isFaithful = true) {
+	async function start(code: string, readings: string, wire: (board: Board) => unknown) {
 		const program = project(`import Thermometers from "ds18b20"; import Modbus from "modbus"; ${SAY} ${code};
 			let last; Timer.repeat(() => last === (last = String([${readings}])) || say(last), 100);`);
 		copyDrivers(dirname(program));
-		const { board, boards, notes, said } = await startOne(program, isFaithful, { wire });
+		const { board, boards, notes, said } = await startOne(program, { wire });
 		const seen = async (milliseconds: number) => {
 			await boards.advance(milliseconds);
 			assert.deepEqual(notes, []);
@@ -32,19 +32,18 @@ describe("the modules of examples/drivers", () => {
 
 	describe("ds18b20", () => {
 		const ONE = "const one = new Thermometers({ pin: 2 }).add()";
-		const startWith = (sensor: { celsius: number }, isFaithful = true) =>
-			start(ONE, "one.celsius", (board) => board.attachOneWire(2, [sensor]), isFaithful);
+		const startWith = (sensor: { celsius: number }) =>
+			start(ONE, "one.celsius", (board) => board.attachOneWire(2, [sensor]));
 
-		for (const isFaithful of [true, false])
-			it(`has no reading on a shorted line, and recovers, in ${isFaithful ? "a thorough" : "a plain"} test`, async () => {
-				const sensor = { celsius: -2.5, holdsBus: false };
-				const { seen } = await startWith(sensor, isFaithful);
-				await seen(2000);
-				sensor.holdsBus = true;
-				await seen(30_000);
-				sensor.holdsBus = false;
-				assert.deepEqual(await seen(6000), ["", "-2.5", "", "-2.5"]);
-			});
+		it("has no reading on a shorted line, and recovers", async () => {
+			const sensor = { celsius: -2.5, holdsBus: false };
+			const { seen } = await startWith(sensor);
+			await seen(2000);
+			sensor.holdsBus = true;
+			await seen(30_000);
+			sensor.holdsBus = false;
+			assert.deepEqual(await seen(6000), ["", "-2.5", "", "-2.5"]);
+		});
 
 		it("does not read 0 degrees if a short begins within a reading", async () => {
 			let resets = 0;
@@ -184,13 +183,12 @@ describe("the modules of examples/drivers", () => {
 		});
 
 		for (const baud of [1200, 9600, 115_200])
-			for (const isFaithful of [true, false])
-				it(`holds the direction pin for a request at ${baud} baud, in ${isFaithful ? "a thorough" : "a plain"} test`, async () => {
-					// Another driver blocks in the same turn.
-					const code = `Timer.repeat(() => Timer.delay(30), 1); ${ONE.replace("23", `23, direction: 21, baud: ${baud}`)}`;
-					const wire = answering((request) => reply(request), 21);
-					assert.equal(await (await start(code, VALUES, wire, isFaithful)).shown(9000), "1500");
-				});
+			it(`holds the direction pin for a request at ${baud} baud`, async () => {
+				// Another driver blocks in the same turn.
+				const code = `Timer.repeat(() => Timer.delay(30), 1); ${ONE.replace("23", `23, direction: 21, baud: ${baud}`)}`;
+				const wire = answering((request) => reply(request), 21);
+				assert.equal(await (await start(code, VALUES, wire)).shown(9000), "1500");
+			});
 
 		it("refuses an option that it cannot send", async () => {
 			for (const wrong of [add(0, 1), add(1, 400_001), add(1, 1, "float")])

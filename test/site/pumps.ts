@@ -30,7 +30,8 @@ async function sweepExample(first: number, seeds: number, isLoud: boolean): Prom
 	let failures = 0;
 	for (let seed = first; seed < first + seeds; ) {
 		try {
-			await tryQuietly({ ...PUMPS, goal, seed, seeds: first + seeds - seed, ...(isLoud ? { log: console.log } : {}) });
+			const options = { ...PUMPS, goal, seed, seeds: first + seeds - seed, thorough: false };
+			await tryQuietly({ ...options, ...(isLoud ? { log: console.log } : {}) });
 			break;
 		} catch (error) {
 			if (!(error instanceof RuleBroken)) throw error;

@@ -48,11 +48,6 @@ export function overLease(leaseMs: number, random: Random): number {
 	return leaseMs + TAKEOVER_MS + random.below(3000);
 }
 
-/** The longest time for which a fault is aimed at this board. */
-export function longestFaultMs(board: Board): number {
-	return leaseOf(board) + TAKEOVER_MS + 3000;
-}
-
 function aroundLease(leaseMs: number, random: Random): number {
 	return random.chance(300) ? underLease(leaseMs, random) : leaseMs + random.below(TAKEOVER_MS + 3000);
 }

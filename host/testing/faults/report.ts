@@ -17,19 +17,19 @@ export interface FaultReport extends Costs {
 	/** The further writes that jobs and recipes have made by themselves. `tryFaults` always sets it. */
 	readonly recipeWrites?: number;
 	/**
-	 * With the option `thorough`: the long power cuts, the places with a failed write, and the settings of entities. With
-	 * `"all"`, also the devices that have failed, the hangs, the members that were the last one alive, the outputs at
-	 * which a board has browned out, and the inputs that have bounced or gone to the ends of their range.
+	 * What the further runs have tried: the long power cuts, the places with a failed write, the settings of entities, the
+	 * devices that have failed, the hangs, the members that were the last one alive, the outputs at which a board has
+	 * browned out, and the inputs that have bounced or gone to the ends of their range. It is missing with `thorough: false`.
 	 */
 	readonly thorough?: {
 		readonly deaths: number;
 		readonly writes: number;
 		readonly settings: number;
-		readonly devices?: number;
-		readonly hangs?: number;
-		readonly survivors?: number;
-		readonly brownOuts?: number;
-		readonly inputs?: number;
+		readonly devices: number;
+		readonly hangs: number;
+		readonly survivors: number;
+		readonly brownOuts: number;
+		readonly inputs: number;
 	};
 	/** The pins of the outputs that have never changed. */
 	readonly idleOutputs: readonly number[];
@@ -37,7 +37,7 @@ export interface FaultReport extends Costs {
 	readonly unreachedTimers: readonly { readonly where: string; readonly delayMs: number }[];
 	/** The endless loops and main functions that a failed call has ended. */
 	readonly ended: readonly string[];
-	/** What is probably wrong with the program or the test. */
+	/** What is probably wrong with the program or the test. It is empty unless the test has `strict: false`. */
 	readonly warnings: readonly string[];
 	/** What is worth a look, but may be intended. Unlike a warning, a note never fails a strict test. `tryFaults` always sets it. */
 	readonly notes?: readonly string[];
@@ -105,16 +105,16 @@ function counted(count: number, noun: string): string {
 }
 
 function thoroughText(tried: Required<FaultReport>["thorough"]): string {
-	const { brownOuts = 0, deaths, devices, hangs = 0, inputs = 0, settings, survivors = 0, writes } = tried;
-	const ofAll = [
-		counted(devices ?? 0, "failing device"),
-		counted(hangs, "hang"),
-		counted(survivors, "lone survivor"),
-		`brown-outs at ${counted(brownOuts, "output")}`,
-		counted(inputs, "disturbed input"),
-	];
-	const text = `further runs: ${counted(deaths, "long power cut")}, failed writes at ${counted(writes, "place")}, ${counted(settings, "setting")}`;
-	return [text, ...(devices === undefined ? [] : ofAll)].join(", ");
+	return [
+		`further runs: ${counted(tried.deaths, "long power cut")}`,
+		`failed writes at ${counted(tried.writes, "place")}`,
+		counted(tried.settings, "setting"),
+		counted(tried.devices, "failing device"),
+		counted(tried.hangs, "hang"),
+		counted(tried.survivors, "lone survivor"),
+		`brown-outs at ${counted(tried.brownOuts, "output")}`,
+		counted(tried.inputs, "disturbed input"),
+	].join(", ");
 }
 
 export function reportText(report: FaultReport): string {

@@ -1,11 +1,11 @@
 /** One run of `tryFaults`: its plan, and the search for the fewest faults that a failure needs. */
 import { Random } from "../../../sim/random";
-import { Boards, type BoardsOptions, isRealistic, type Programs, STRICT_ADVICE } from "../boards";
+import { Boards, type BoardsOptions, isRealistic, type Programs, Warning } from "../boards";
 import { type Costs, checkWorkload, measureCosts } from "./calm";
 import { duration, HOUR_MS } from "./duration";
 import { type Fault, KINDS, LOST_ANSWER, ROUTER_OUTAGE, TAKEOVER } from "./kinds";
 import { followTimers, pending } from "./slow";
-import { Interruption, messageOf, Stage, type StageOptions } from "./stage";
+import { Interruption, Stage, type StageOptions } from "./stage";
 import { hurries, laterTour, type Tours, tour, type Wait } from "./tour";
 
 const FAULTS = 6;
@@ -21,13 +21,12 @@ export interface RunOptions extends BoardsOptions, StageOptions {
 	 */
 	readonly faults?: number;
 	/**
-	 * Give `true` for further runs. They keep each member dead for longer than `goalMs`, fail a write at each place where
-	 * the program writes, and look for crashes and hangs with the limits and choices of each entity.
+	 * By default, further runs follow the random faults. They keep a board or a majority dead for as long as the `model`
+	 * needs, fail a write at each place where the program writes, and try the limits and choices of each entity. They let
+	 * boards hang and brown out, devices fail, digital inputs bounce and analog inputs go to either end. A later release
+	 * may add faults, and so fail more programs.
 	 *
-	 * `"all"` adds everything else that this release can try, so a later release may fail more programs with it. Today it
-	 * keeps a board or a majority dead for as long as the `model` needs, and lets boards hang and brown out, devices fail,
-	 * digital inputs bounce and analog inputs go to either end. A broken `rule` then fails the test even if it also breaks
-	 * without faults.
+	 * `false` leaves these runs out, for a quick test. `"all"` means the same as `true`.
 	 */
 	readonly thorough?: boolean | "all";
 }
@@ -147,12 +146,11 @@ export async function run(options: RunOptions, programs: Programs, plan: Plan, s
 }
 
 /**
- * Whether a run's failure counts even if it needs no fault. With `"all"` a broken rule and a crash do. A missed goal or
- * a warning may still only mean that the run has outlasted its test.
+ * Whether a run has broken the rule, crashed or hung, which always fails the test. Its other failures are a missed goal
+ * and a warning, which may only mean that the run was longer than the test is written for.
  */
-export function isInexcusable({ failure, options, stage }: Outcome): boolean {
-	if (failure === undefined || options.thorough !== "all") return false;
-	return failure.error !== stage.miss && !messageOf(failure.error).includes(STRICT_ADVICE);
+export function isBroken({ failure, stage }: Outcome): boolean {
+	return failure !== undefined && failure.error !== stage.miss && !(failure.error instanceof Warning);
 }
 
 /** @returns the same text for failures that differ only in their figures */
@@ -167,38 +165,15 @@ export function needlessNote(faults: string, { stage }: Outcome): string {
 
 /** @returns a note if a failure also comes in an equally long run that has no faults at all */
 export async function notesIfNeedless(failed: Outcome, programs: Programs): Promise<string[]> {
-	if (!isInexcusable(failed)) return [];
+	if (!isBroken(failed)) return [];
 	const { boards, isExtra } = failed.stage;
 	const wait: Step = { fault: (again) => again.pass(boards.nowMs), seed: 0, isExtra };
 	const calm = await run({ ...failed.options, log() {} }, programs, () => [wait]);
 	return kindOfFailure(calm) === kindOfFailure(failed) ? [needlessNote("faults", calm)] : [];
 }
 
-/**
- * Whether a failure may only mean that the run has outlasted its test. A rule may count on the workload, which has
- * stopped, or on the time of day. It then also fails if the extra time has no faults.
- */
-export async function mayHaveOutlasted(failed: Outcome, programs: Programs): Promise<boolean> {
-	const { options, stage } = failed;
-	const { read, shared } = stage.boards.usage.clock;
-	if (isInexcusable(failed)) return false;
-	if (!stage.isExtra || options.extraMs !== undefined || !(options.workload || read || shared)) return false;
-	return failsWithoutFaults(failed, programs);
-}
-
-/**
- * Whether a run that has failed on its tour says nothing about the faults of that tour. They may only have made the run
- * longer than its test was written for. Or the goal may need the workload, which has stopped, after a restart.
- */
-export async function mayBlameTour(failed: Outcome, programs: Programs): Promise<boolean> {
-	const { options, stage } = failed;
-	if (!stage.hasToured || isInexcusable(failed)) return false;
-	if (stage.missed.size > 0 && options.workload && options.extraMs === undefined) return true;
-	return failsWithoutFaults(failed, programs);
-}
-
 /** Repeats a run for as long, without faults in its extra time. */
-async function failsWithoutFaults({ options, stage, steps }: Outcome, programs: Programs): Promise<boolean> {
+export async function failsWithoutFaults({ options, stage, steps }: Outcome, programs: Programs): Promise<boolean> {
 	const { nowMs } = stage.boards;
 	const wait: Step = { fault: (again) => again.pass(nowMs), seed: 0, isExtra: true };
 	const { failure } = await run({ ...options, log() {} }, programs, () => [

@@ -15,6 +15,8 @@ const STEP_MS = 100;
 const WORKLOAD_MS = [500, 1500] as const;
 /** The boards have joined the network again by then, however long it was away. */
 const REJOIN_MS = 60_000;
+/** A workload that acts at random gets so long, or `goalMs`, to bring a condition back. */
+const RETRY_MS = 60_000;
 export const EXTRA_MS = 4 * HOUR_MS;
 /** A busy program takes longer to simulate. So a write, and a call of a timer, use up at least so much extra time. */
 const WRITE_MS = 500;
@@ -64,6 +66,8 @@ export interface StageOptions {
 /** Ends the steps of a run after `Stage.interrupt`. */
 export class Interruption extends Error {}
 
+type Condition = "the goal" | "atEnd";
+
 export class Stage {
 	readonly boards: Boards;
 	readonly goalMs: number;
@@ -79,8 +83,6 @@ export class Stage {
 	hasToured = false;
 	/** The time of the tour, in a run after the first one. */
 	touredMs = 0;
-	/** The conditions that were missed in the extra time. */
-	readonly missed = new Set<string>();
 	/** The error with which a missed `goal` or `atEnd` has ended the run. */
 	miss: unknown;
 	/** By name: the places at which the program has written, in a thorough test. */
@@ -101,6 +103,10 @@ export class Stage {
 	#isFinished = false;
 	/** True while the goal does not hold, but the client boards have not had their time yet. */
 	#awaitsClients = false;
+	/** The conditions that are no longer checked, because they were missed in the extra time. */
+	readonly #waived = new Set<Condition>();
+	/** A condition that was missed while the workload was stopped, and that awaits its second chance. */
+	#doubted: Condition | undefined;
 	#isWorking = true;
 	#workloadMs = 0;
 
@@ -258,12 +264,14 @@ export class Stage {
 				if (!boards.network.hasMajority || powered() < before) recovery.disturb();
 				this.states.update(recovery.disturbedMs);
 				this.#awaitsClients = false;
-				if (recovery.isOverForMembers) this.#check("the goal", this.#options.goal);
+				if (recovery.isOverForMembers) this.#check("the goal");
 				before = powered();
 				stepMs += STEP_MS;
-				return boards.nowMs >= endMs || this.#isWorkDue || this.#part === "interrupted" || isOver();
+				const needsTurn = this.#isWorkDue || this.#doubted !== undefined || this.#part === "interrupted";
+				return boards.nowMs >= endMs || needsTurn || isOver();
 			}, Infinity);
 			if (this.#part === "interrupted") throw new Interruption();
+			if (this.#doubted) await this.#retry(this.#doubted);
 		}
 	}
 
@@ -284,7 +292,8 @@ export class Stage {
 			await this.pass(REJOIN_MS + this.goalMs + STEP_MS, () => this.#recovery.isOverForMembers);
 			if (!this.#recovery.isOverForMembers) throw new Error("the boards do not return to the network");
 			await this.pass(HOUR_MS + this.goalMs, () => !this.#awaitsClients);
-			this.#check("atEnd", this.#options.atEnd);
+			this.#check("atEnd");
+			if (this.#doubted) await this.#retry(this.#doubted);
 			this.#isFinished = true;
 		}
 		// It throws a warning of a strict test.
@@ -304,28 +313,57 @@ export class Stage {
 		this.#options.workload?.(this.boards, (bound) => random.below(bound));
 	}
 
-	/** In the extra time it only warns, because the test may have been written for the first minutes. */
-	#check(name: "the goal" | "atEnd", rule: Rule | undefined): void {
-		const { nowMs, usage } = this.boards;
-		if (rule === undefined || this.#isPastDate || this.missed.has(name)) return;
+	/** @returns why a condition does not hold now, or nothing if it holds */
+	#missOf(name: Condition): { readonly error: unknown } | undefined {
+		const { boards } = this;
+		const condition = name === "atEnd" ? this.#options.atEnd : this.#options.goal;
 		try {
-			const answer = ask(rule, this.boards);
-			if (answer || answer === undefined) return;
-			// `atEnd` may only note a figure, as in `(boards) => (total += boards.notes.count)`.
-			if (answer !== false && name === "atEnd") return usage.warn(`atEnd gives ${answer}; let it give true or false`);
-			const afterMs = nowMs - this.#recovery.disturbedMs;
-			throw new Error(`${name} does not hold at ${nowMs} ms, ${afterMs} ms after a fault: ${rule}`);
+			if (condition === undefined) return undefined;
+			const answer = ask(condition, boards);
+			if (answer || answer === undefined) return undefined;
+			const afterMs = boards.nowMs - this.#recovery.disturbedMs;
+			throw new Error(`${name} does not hold at ${boards.nowMs} ms, ${afterMs} ms after a fault: ${condition}`);
 		} catch (error) {
-			this.#awaitsClients = name === "the goal" && !this.#recovery.isOverForClients;
-			if (this.#awaitsClients) return;
-			if (this.#part === "sequel" && error instanceof NoCluster)
-				return usage.note(`${name} is not checked while ${error.message.split(",")[0]}. Let it ask a board that is on`);
-			if (!this.isExtra || this.#part === "sequel") {
-				this.miss = error;
-				throw error;
-			}
-			this.missed.add(name);
-			usage.warn(`in the extra time of seed ${this.#options.seed}: ${messageOf(error)}`);
+			return { error };
+		}
+	}
+
+	#check(name: Condition): void {
+		const miss = this.#isPastDate || this.#waived.has(name) ? undefined : this.#missOf(name);
+		if (miss === undefined) return;
+		this.#awaitsClients = name === "the goal" && !this.#recovery.isOverForClients;
+		if (this.#awaitsClients) return;
+		if (miss.error instanceof NoCluster && (this.isExtra || this.#part === "sequel")) {
+			const [when] = miss.error.message.split(",");
+			this.boards.usage.note(`${name} is not checked while ${when}. Let it ask a board that is on`);
+		} else if (this.isExtra && this.#options.workload && this.#options.extraMs === undefined) this.#doubted = name;
+		else this.#fail(name, miss.error);
+	}
+
+	/** A condition may count on the workload, which has stopped. So it fails only if the workload does not bring it back. */
+	async #retry(name: Condition): Promise<void> {
+		this.#doubted = undefined;
+		this.#waived.add(name);
+		this.#isWorking = true;
+		await this.pass(Math.max(RETRY_MS, this.goalMs), () => name === "the goal" && !this.#missOf(name));
+		this.#isWorking = false;
+		if (name === "atEnd") await this.pass(this.goalMs);
+		const miss = this.#missOf(name);
+		if (miss) return this.#fail(name, miss.error);
+		this.boards.usage.note(
+			`${name} needs the workload, so it is not checked in the extra time. Give extraMs to check it`,
+		);
+	}
+
+	/** In the extra time a miss is a warning, so that a test which is written for its first minutes can accept it. */
+	#fail(name: Condition, error: unknown): void {
+		if (this.isExtra && this.#part !== "sequel") {
+			this.#waived.add(name);
+			const advice = "If the test is meant only for an earlier time, lower extraMs";
+			this.boards.usage.warn(`in the extra time of seed ${this.#options.seed}: ${messageOf(error)}\n${advice}`);
+		} else {
+			this.miss = error;
+			throw error;
 		}
 	}
 }

@@ -5,13 +5,11 @@ import { Random } from "../../../sim/random";
 import { BOARDS_OPTIONS, isExpected, type Programs, programsOf, STRICT_ADVICE } from "../boards";
 import type { Costs } from "./calm";
 import { DAY_MS, duration } from "./duration";
-import { longestFaultMs } from "./kinds";
 import { type FaultReport, reportText, Totals } from "./report";
 import {
 	type Extras,
-	isInexcusable,
-	mayBlameTour,
-	mayHaveOutlasted,
+	failsWithoutFaults,
+	isBroken,
 	notesIfNeedless,
 	type Outcome,
 	planOf,
@@ -25,8 +23,8 @@ import { Thorough } from "./thorough/thorough";
 const SEEDS = 20;
 /** Half a minute later, the day, the month and the year change. */
 const YEARS_END = "2026-12-31T23:59:30Z";
-const SHORT_FAULTS =
-	"goalMs is longer than the faults that hit a working board, so the test may pass although no other board can take over. Add thorough: true";
+/** The same time of day and day of the week, in the middle of a month. */
+const DAYS_END = "2026-01-15T23:59:30Z";
 const UNMEASURED: Costs = { store: { keys: 0, bytes: 0, keysPerHour: 0, bytesPerHour: 0 }, flashYears: Number.NaN };
 
 /** The options of `tryFaults`, which include those of `Boards.start`. */
@@ -59,17 +57,25 @@ function command(): string {
 	return ["node", ...process.execArgv, relative(".", file), ...words].map(quoted).join(" ");
 }
 
-/** @returns a start that a board reaches only after weeks, for some seeds and only where the test has not chosen one */
-function lateStart({ date, seed = 1, ticks }: RunOptions): Pick<RunOptions, "date" | "ticks"> {
+type Start = Pick<RunOptions, "date" | "ticks">;
+
+/**
+ * Some seeds begin shortly before a rollover that a board reaches only after weeks, unless the test has chosen its start.
+ * @returns that start, and a similar one without the rollover
+ */
+function lateStarts({ date, seed = 1, ticks }: RunOptions): [Start, Start] | undefined {
+	if (seed % 6 === 4 && date === undefined) return [{ date: YEARS_END }, { date: DAYS_END }];
 	const wrap = [0, 0, 2 ** 31, 2 ** 32, 0, 2 ** 31][seed % 6];
-	if (wrap > 0 && ticks === undefined) return { ticks: wrap - new Random(seed).between(8000, 30_000) };
-	return seed % 6 === 4 && date === undefined ? { date: YEARS_END } : {};
+	if (wrap === 0 || ticks !== undefined) return undefined;
+	const late = wrap - new Random(seed).between(8000, 30_000);
+	return [{ ticks: late }, { ticks: late - DAY_MS }];
 }
 
-/** Runs one seed. If its tour fails, but not because of the tour's faults, a run without that tour decides. */
+/** Runs one seed. If it misses its goal only because its tour has made it longer, a run without that tour decides. */
 async function runSeed(options: RunOptions, programs: Programs, extras: Extras): Promise<Outcome> {
 	const toured = await run(options, programs, planOf(options, extras));
-	if (!toured.failure || !(await mayBlameTour(toured, programs))) return toured;
+	if (!toured.failure || isBroken(toured) || !toured.stage.hasToured) return toured;
+	if (!(await failsWithoutFaults(toured, programs))) return toured;
 	const plain = await run({ ...options, log() {} }, programs, planOf(options, { ...extras, tours: undefined }));
 	if (plain.failure) return plain;
 	const [reason] = messageOf(toured.failure.error).split("\n");
@@ -79,24 +85,17 @@ async function runSeed(options: RunOptions, programs: Programs, extras: Extras):
 	return { ...plain, notes: [...plain.notes, note] };
 }
 
-/** Tries one seed, also with a late start. A failure in its result is certain, unless the test is strict. */
+/** Tries one seed, with its late start if it has one. */
 async function trySeed(options: RunOptions, programs: Programs, extras: Extras): Promise<Outcome> {
-	const from = (start: Partial<RunOptions>) => runSeed({ ...options, ...start }, programs, extras);
-	const doubted = ({ failure, ...outcome }: Outcome, when: string): Outcome => ({
-		...outcome,
-		warnings: [...outcome.warnings, `seed ${options.seed} fails ${when}: ${messageOf(failure?.error)}`],
-	});
-	const start = lateStart(options);
+	const from = (start: Partial<RunOptions> = {}) => runSeed({ ...options, ...start }, programs, extras);
+	const [start, similar] = lateStarts(options) ?? [];
 	const late = await from(start);
-	if (!late.failure) return late;
-	const plain = start.date || start.ticks ? await from({ log() {} }) : late;
-	if (plain.failure && !options.strict && (await mayHaveOutlasted(plain, programs)))
-		return doubted(plain, "in its extra time");
+	if (!late.failure || start === undefined) return late;
+	const plain = await from({ log() {} });
 	if (plain.failure) return plain;
-	if (start.ticks === undefined)
-		return options.strict || isInexcusable(late) ? late : doubted(late, `if it starts at ${start.date}`);
-	// A program that also fails far from the wrap only relies on ticks that begin at 0, as they do on a chip.
-	return (await from({ ticks: start.ticks - DAY_MS, log() {} })).failure ? plain : late;
+	if (start.date && isBroken(late)) return late;
+	// A goal may count on the usual time of day, and a program on ticks that begin at 0, as they do on a chip.
+	return (await from({ ...similar, log() {} })).failure ? plain : late;
 }
 
 function storyOf({ failure, notes, options, stage }: Outcome, given: RunOptions): string[] {
@@ -128,9 +127,11 @@ function seedsOf({ seed, seeds }: FaultOptions): [number, number] {
  * that holds a job, hit boards in the middle of a write, cut the power, split the network and change addresses. The
  * clocks of the boards drift. Runs go on until the program's slow timers have fired, and until each state of its outputs
  * has met the loss of its board, an outage of the router and a power cut of the whole site. The first run measures what
- * the program uses up. The environment variable `BALSA_SEED` selects a single run.
- * @returns what was exercised, what the program costs, and warnings. The same report is printed on standard error
- * @throws `RuleBroken` for the first seed in which `rule`, `goal` or `atEnd` does not hold, or the program throws
+ * the program uses up, and the runs of the option `thorough` follow it. The environment variable `BALSA_SEED` selects a
+ * single seed.
+ * @returns what was exercised, and what the program costs. The same report is printed on standard error
+ * @throws `RuleBroken` for the first seed in which `rule`, `goal` or `atEnd` does not hold, the program throws, or a
+ * warning comes
  * @example
  * import { tryFaults } from "balsa/testing";
  *
@@ -138,6 +139,7 @@ function seedsOf({ seed, seeds }: FaultOptions): [number, number] {
  * 	program: new URL("./main.js", import.meta.url),
  * 	seeds: 1,
  * 	faults: 2,
+ * 	thorough: false, // A quick test, with fewer faults.
  * 	rule: (boards) => boards.high(4).length <= 1, // Never two pumps.
  * 	goal: (boards) => boards.high(4).length === 1, // One pump, soon after each fault.
  * });
@@ -166,11 +168,13 @@ function check(options: FaultOptions): void {
  * `tryFaults` without the printed report.
  * @param shrinks false saves time if nobody reads the timeline of a failure
  */
-export async function tryQuietly(options: FaultOptions, shrinks = true): Promise<FaultReport> {
-	check(options);
+export async function tryQuietly(given: FaultOptions, shrinks = true): Promise<FaultReport> {
+	check(given);
+	const options = { ...given, strict: given.strict ?? true };
+	const isThorough = options.thorough !== false;
 	const [first, seeds] = seedsOf(options);
 	checkRange(seeds, "seeds", 1, 1e9);
-	const programs = await programsOf(options, Boolean(options.thorough));
+	const programs = await programsOf(options, isThorough);
 	const totals = new Totals();
 	const warn = (seed: number, text: string) => {
 		if (isExpected(text, options)) return;
@@ -178,9 +182,9 @@ export async function tryQuietly(options: FaultOptions, shrinks = true): Promise
 		totals.warn(text);
 	};
 	const note = (text: string) => void (isExpected(text, options) || totals.note(text));
-	const tried = { deaths: 0, writes: 0, settings: 0 };
+	const tried = { deaths: 0, writes: 0, settings: 0, devices: 0, hangs: 0, survivors: 0, brownOuts: 0, inputs: 0 };
 	let seed = first;
-	const thorough = options.thorough ? new Thorough({ programs, tried, note, warn: (text) => warn(seed, text) }) : null;
+	const thorough = isThorough ? new Thorough({ programs, tried, note, warn: (text) => warn(seed, text) }) : null;
 	const halfMs = (options.extraMs ?? EXTRA_MS) / 2;
 	const tours = { slowestMs: 0, leftMs: halfMs };
 	let costs = UNMEASURED;
@@ -196,13 +200,12 @@ export async function tryQuietly(options: FaultOptions, shrinks = true): Promise
 			const notes = [...smallest.notes, ...(await notesIfNeedless(outcome, programs))];
 			throw new RuleBroken(seed, storyOf({ ...smallest, notes }, options), smallest.failure?.error);
 		}
-		const { boards, effortMs, goalMs, states, touredMs } = outcome.stage;
+		const { boards, effortMs, states, touredMs } = outcome.stage;
 		spentMs += effortMs - touredMs;
 		tours.leftMs -= touredMs;
 		tours.slowestMs = Math.max(tours.slowestMs, states.slowestMs);
 		totals.add(boards, outcome.notes);
 		for (const text of outcome.warnings) warn(seed, text);
-		if (options.thorough === undefined && boards.all.every((one) => goalMs >= longestFaultMs(one))) note(SHORT_FAULTS);
 		const failed = await thorough?.follow(outcome, seed === first);
 		if (failed) throw new RuleBroken(seed, storyOf(failed, options), failed.failure?.error);
 	}

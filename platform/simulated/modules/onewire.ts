@@ -51,7 +51,7 @@ export default class OneWire {
 		if (options.pin === undefined) throw new Error("pin missing: OneWire needs the option pin");
 		this.#pin = checkedPin(options.pin, MODES.OutputOpenDrain);
 		if (buses.open >= chip.oneWireBuses)
-			wiring.refuse(
+			throw new Error(
 				`can't init pin: an ${chip.name || "ESP32"} has only ${chip.oneWireBuses} buses for 1-Wire. Close a bus before you make a new one, or let sensors share a pin`,
 			);
 		buses.open++;
@@ -70,7 +70,7 @@ export default class OneWire {
 	reset(): boolean {
 		if (this.#timedOutMs !== undefined && wiring.platform.ticks() - this.#timedOutMs > GRACE_MS)
 			wiring.platform.onNote?.(
-				`on a chip, the 1-Wire bus at pin ${this.#pin} stays dead after a short. Close it and make a new one (docs/sensors.md#a-ds18b20)`,
+				`the 1-Wire bus at pin ${this.#pin} stays dead after a short, as on a chip. Close it and make a new one (docs/sensors.md#a-ds18b20)`,
 			);
 		if (this.#isDead) {
 			this.#block(0);
@@ -133,7 +133,7 @@ export default class OneWire {
 	}
 
 	get #isDead(): boolean {
-		return this.#timedOutMs !== undefined && wiring.platform.isFaithful === true;
+		return this.#timedOutMs !== undefined;
 	}
 
 	#searchUntil(wanted: string): Uint8Array[] {

@@ -140,17 +140,11 @@ export default class Serial extends Io {
 
 	/** The line does not stop while the program waits with `Timer.delay`. */
 	#takeAnswer(): void {
-		const { platform } = wiring;
-		if (platform.isFaithful) {
-			this.#sendDue();
-			const due = this.#arriving.length > 0 ? 0 : Math.floor((this.#nowMs - this.#answerMs) / this.#byteMs);
-			const bytes = this.#answer.splice(0, due);
-			this.#answerMs += bytes.length * this.#byteMs;
-			this.#store(bytes);
-		} else if (this.#nowMs - this.#emptyMs > 2 * STEP_MS && this.#blockedMs === platform.blockedMs?.())
-			platform.onNote?.(
-				'the program blocks while it waits for a serial device. As on a chip, the answer arrives meanwhile only in a test with thorough: "all"',
-			);
+		this.#sendDue();
+		const due = this.#arriving.length > 0 ? 0 : Math.floor((this.#nowMs - this.#answerMs) / this.#byteMs);
+		const bytes = this.#answer.splice(0, due);
+		this.#answerMs += bytes.length * this.#byteMs;
+		this.#store(bytes);
 	}
 
 	#arrive(bytes: Uint8Array): void {
@@ -208,13 +202,8 @@ export default class Serial extends Io {
 	}
 
 	#transmit(): void {
-		if (wiring.platform.isFaithful) {
-			if (this.#unsent <= WRITABLE_BYTES) this.#callWritable();
-			this.#sendDue();
-		} else {
-			this.#sendPiece();
-			if (this.#leaving.length === 0) this.#callWritable();
-		}
+		if (this.#unsent <= WRITABLE_BYTES) this.#callWritable();
+		this.#sendDue();
 	}
 
 	/** Sends each piece that has left a chip by now. */

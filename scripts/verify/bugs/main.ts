@@ -1,4 +1,4 @@
-/** `npm run check -- bugs`: prints how often a strict `tryFaults` finds each mistake of table.ts. */
+/** `npm run check -- bugs`: prints how often a quick `tryFaults` finds each mistake of table.ts. */
 
 import { npmCommand } from "../../../host/terminal/npm-command";
 import { integer } from "../../../host/terminal/parse";
@@ -26,7 +26,7 @@ const { only, plants, runs } = npmCommand(
 )
 	.option("--runs <count>", "runs with each mistake, from different first seeds", integer(1, 1000), 20)
 	.option("--only <text>", "only the programs whose name has this text", "")
-	.option("--plants", 'instead, try the mistakes of three whole plants with thorough: "all"')
+	.option("--plants", "instead, try the mistakes of three whole plants in thorough tests")
 	.parse()
 	.opts<{ only: string; plants?: true; runs: number }>();
 

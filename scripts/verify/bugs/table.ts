@@ -52,10 +52,9 @@ function rests(isAllowed: (restMs: number) => boolean): Test {
 		key: false,
 		rule(boards) {
 			const { notes, nowMs } = boards;
-			if (running(boards) === 0) return void (notes["isOn"] = false);
-			const isKept = notes["isOn"] || notes["onMs"] === undefined || isAllowed(nowMs - notes["onMs"]);
-			Object.assign(notes, { isOn: true, onMs: nowMs });
-			return isKept;
+			const [isOn, { isOn: wasOn, onMs }] = [running(boards) > 0, notes];
+			Object.assign(notes, { isOn, onMs: isOn ? nowMs : onMs });
+			return !isOn || wasOn || onMs === undefined || isAllowed(nowMs - onMs);
 		},
 	};
 }
@@ -121,5 +120,5 @@ export function optionsOf(name: string, hasBug: boolean): FaultOptions {
 		beat: () => (boards.notes[board.id] = boards.nowMs),
 	});
 	const program = new URL(`./${name in SITE ? "site-" : name in SLOW ? "slow-" : ""}programs.js`, import.meta.url);
-	return { ...TESTS[name], program, strict: true, modules: { choice } };
+	return { ...TESTS[name], program, thorough: false, modules: { choice } };
 }

@@ -66,7 +66,8 @@ describe("balsa new", () => {
 		await runCommand(["new", folder]);
 		const [, shown] = /```json\n(.*?)```/s.exec(read("docs/application.md", ROOT)) ?? [];
 		assert.deepEqual({ ...JSON.parse(read("manifest.json")), build: { NAME: "pump" } }, JSON.parse(shown));
-		assert.match(read("main.test.mjs"), /thorough: "all"/);
+		assert.match(read("main.test.mjs"), /tryFaults\(/);
+		assert.doesNotMatch(read("main.test.mjs"), /thorough:|strict:/);
 	});
 
 	it("lists each file of a whole site that it has written", async () => {

@@ -29,7 +29,14 @@ describe("the pump", () => {
 	});
 
 	it("never runs twice under faults, and runs again soon after them", () =>
-		tryFaults({ program: PUMP, boards: 5, seed: firstSeed(SIMULATED_BOARDS), seeds: cases(6), ...RULES }));
+		tryFaults({
+			program: PUMP,
+			boards: 5,
+			seed: firstSeed(SIMULATED_BOARDS),
+			seeds: cases(6),
+			...RULES,
+			thorough: false,
+		}));
 
 	for (const profile of ["A", "M", "F"] as const)
 		it(`follows its setting, and moves when its board dies, with profile ${profile}`, async () => {
@@ -78,7 +85,7 @@ describe("the pump", () => {
 
 describe("simulated boards", () => {
 	it("find the fault in a pump that ignores onStop, and its seed repeats it", async () => {
-		const options = { program: program("stubborn"), rule: RULES.rule };
+		const options = { program: program("stubborn"), rule: RULES.rule, thorough: false };
 		const error = await tryFaults(options).catch((thrown) => thrown);
 		assert.ok(error instanceof RuleBroken);
 		assert.match(error.message, /^seed \d+: the rule does not hold at \d+ ms.*Repeat it with the options seed: \d+/s);

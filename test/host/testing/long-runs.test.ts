@@ -16,8 +16,9 @@ const pumps = (boards: Boards) => boards.high(4).length;
 describe("tryFaults", () => {
 	const project = projects();
 	/** One board without a key and without faults runs fastest. */
+	const QUICK = { boards: 1, key: false, seeds: 1, faults: 0, strict: false, thorough: false };
 	const tried = (code: string, options: Partial<FaultOptions> = {}, manifest?: object) =>
-		tryQuietly({ program: project(code, manifest), boards: 1, key: false, seeds: 1, faults: 0, ...options });
+		tryQuietly({ program: project(code, manifest), ...QUICK, ...options });
 	const warnings = async (...given: Parameters<typeof tried>) => (await tried(...given)).warnings.join("\n");
 
 	for (const [name, options, message] of [
@@ -152,7 +153,7 @@ describe("tryFaults", () => {
 	});
 
 	it("warns of a program that has done nothing, and fails it for a goal that gives 0", async () => {
-		assert.match(await warnings(START, { goal() {} }), /exercised nothing/);
+		assert.match(await warnings(START), /exercised nothing/);
 		await assert.rejects(tried(START, { goal: pumps }), /the goal does not hold/);
 	});
 
@@ -194,12 +195,9 @@ describe("tryFaults", () => {
 		it(`names the line of ${call}`, () =>
 			assert.rejects(tried(`${START} export default async () => {\n\n${call}; }`), { message: /main\.js:3:/ }));
 
-	it("only warns if a goal, or a rule that may need the workload, ends after the ordinary run", async () => {
+	it("only warns of a goal that ends after the ordinary run, if the test is not strict", async () => {
 		const code = `${START} Digital.write(4, 1); Timer.set(() => Digital.write(4, 0), 90_000);`;
 		assert.match(await warnings(code, { goal: pumps }), /extra time of seed 1: the goal does not hold/);
-		const rule = (boards: Boards) => pumps(boards) === 1;
-		assert.match(await warnings(code, { rule, workload() {} }), /fails in its extra time: the rule/);
-		await assert.rejects(tried(code, { rule }), /the rule does not hold/);
 	});
 
 	it("runs the workload in the extra time only if the test asks", async () => {

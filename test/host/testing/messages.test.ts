@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { NO_CONNECTION, NO_STATUS } from "../../../core/application/alerts/post";
 import { checkAlertOptions } from "../../../core/application/alerts/wording";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { AT_LEVEL_6, MINUTE_MS, start } from "./alert-site";
+import { MINUTE_MS, start } from "./alert-site";
 import { CONTACT } from "./problem-site";
 
 describe("the messages to the owner", () => {
@@ -145,7 +145,7 @@ describe("the messages to the owner", () => {
 
 	it("are repeated after some minutes and then daily, through restarts, until the owner has seen them", async () => {
 		const program = { alerts: { remindMinutes: 4 }, entities: {} };
-		const { alarm, ask, boards, messages, page, posted, site, taken, tokens } = await start(AT_LEVEL_6, program);
+		const { alarm, ask, boards, messages, page, posted, site, taken, tokens } = await start({}, program);
 		const last = boards.all[2];
 		async function restartAll(laterMs: number): Promise<void> {
 			for (const board of boards.all) {

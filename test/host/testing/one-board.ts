@@ -4,9 +4,8 @@ import { Boards, type BoardsOptions, programsOf } from "../../../host/testing/bo
 /** Gives a program the function `say`. */
 export const SAY = `const say = (...values) => trace("said " + values + "\\n");`;
 
-/** @param isFaithful true for the devices that each run of `thorough: "all"` has */
-export async function startOne(program: string, isFaithful: boolean, more: Partial<BoardsOptions> = {}) {
-	const options = { program, boards: 1, key: false, strict: true, thorough: isFaithful && "all", ...more };
+export async function startOne(program: string, more: Partial<BoardsOptions> = {}) {
+	const options = { program, boards: 1, key: false, strict: true, ...more };
 	const notes: string[] = [];
 	const boards = new Boards(options, await programsOf(options), (text) => notes.push(text));
 	const [board] = boards.all;

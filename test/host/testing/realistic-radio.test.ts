@@ -76,7 +76,8 @@ describe("the realistic radio", () => {
 	it("brings faults of the router into tryFaults, and the simple radio does not", async () => {
 		for (const radio of ["simple", "realistic"] as const) {
 			const lines: string[] = [];
-			await tryQuietly({ program, radio, seeds: 1, faults: 2, extraMs: 0, log: (line) => lines.push(line) });
+			const quick = { seeds: 1, faults: 2, extraMs: 0, strict: false, thorough: false };
+			await tryQuietly({ program, radio, ...quick, log: (line) => lines.push(line) });
 			assert.equal(/the router/.test(lines.join()), radio === "realistic");
 		}
 	});

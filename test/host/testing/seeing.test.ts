@@ -11,8 +11,9 @@ const PUMP = `${START} cluster.lead("pump").output(4).write(1);`;
 
 describe("a test", () => {
 	const project = projects();
+	const QUICK = { boards: 1, key: false, seeds: 1, extraMs: 0, strict: false, thorough: false };
 	const tried = (code: string, options: Partial<FaultOptions> = {}, manifest?: object) =>
-		tryQuietly({ program: project(code, manifest), boards: 1, key: false, seeds: 1, extraMs: 0, ...options }, false);
+		tryQuietly({ program: project(code, manifest), ...QUICK, ...options }, false);
 
 	it("sees each restart in its rule, whatever has caused it", async () => {
 		const code = `${START} trace("begins\\n");
@@ -140,24 +141,13 @@ describe("a test", () => {
 		await on("c6", `${bus(6)}.close(); ${bus(8)}; ${bus(8, "timeout: 9")}`);
 	});
 
-	it("has the level of its manifest", async () => {
-		for (const [manifest, level] of [
-			[{ config: { clusterLevel: "3" } }, 3],
-			[{}, 5],
-		] as const) {
-			const boards = await Boards.start({ program: project(PUMP, manifest), boards: 1 });
-			await boards.until(() => boards.high(4).length);
-			assert.equal(boards.all[0].member?.raft.configuration.level, level);
-		}
-	});
-
 	for (const [code, manifest, note] of [
-		[PUMP, { clusterLevel: "4" }, /has clusterLevel, .*"config": { "clusterLevel": "4" }/],
-		[PUMP, { config: { clusterlevel: 4 } }, /has config.clusterlevel/],
-		[PUMP, { config: { clustreLevel: "3" } }, /has config.clustreLevel/],
-		[PUMP, { build: { CLUSTER_LEVEL: "4" } }, /has build.CLUSTER_LEVEL/],
+		[PUMP, { sparePath: "1" }, /has sparePath, .*"config": { "sparePath": "1" }/],
+		[PUMP, { config: { sparepath: 1 } }, /has config.sparepath/],
+		[PUMP, { config: { spraePath: "1" } }, /has config.spraePath/],
+		[PUMP, { build: { SPARE_PATH: "1" } }, /has build.SPARE_PATH/],
 		[PUMP, { config: { target: "esp32/esp32c6" } }, /"balsa": { "target": "esp32\/esp32c6" }/],
-		[PUMP, { config: { waterLevel: "4", level: 2, target: "21", cluster: "12" } }, /^$/],
+		[PUMP, { config: { sparePump: "1", path: 1, target: "21", clusterLevel: "3" } }, /^$/],
 		[`${START} cluster.lead("pump", { seconds: 3 });`, {}, /the job pump has seconds: 3, .* add exact: true$/],
 		[
 			`import { share } from "balsa/recipes"; share(new Cluster(), "a", { total: 2, amount: 1, seconds: 4 });`,

@@ -237,25 +237,8 @@ describe("the examples of docs/sensors.md that need no SDK", () => {
 	it("come back after each fault of their devices", async () => {
 		const goal = ({ all }: Boards) => readingsOf(all[0]) === "-2.5,1500";
 		const program = example("celsius", "watts");
-		const report = await tryQuietly({ program, ...QUICK, goal, seeds: 1, faults: 0, extraMs: 0, thorough: "all" });
+		const report = await tryQuietly({ program, ...QUICK, goal, seeds: 1, faults: 0, extraMs: 0 });
 		assert.doesNotMatch(`${report.notes}`, /serial|Serial|DS18B20|1-Wire/);
-	});
-});
-
-describe("the cluster level of a project", () => {
-	const project = projects();
-	const CONTACT = `import { alarm, faultContact } from "balsa/recipes"; const cluster = new Cluster(); faultContact(cluster, 2);`;
-	const OF_SITE = `alarm(cluster, "a", undefined, { site: true });`;
-	const PLAIN = { include: ["./node_modules/balsa/manifest-application.json"] };
-	const notesOf = async (code: string, manifest: object) =>
-		`${(await tryQuietly({ program: project(code, manifest), boards: 1, key: false, seeds: 1, faults: 0, extraMs: 0 })).notes}`;
-
-	it("gets a note if the program needs a higher one", async () => {
-		const atFive = { ...PLAIN, config: { clusterLevel: "5" } };
-		assert.match(await notesOf(CONTACT, PLAIN), /faultContact needs cluster level 5, .* of level 3/);
-		assert.match(await notesOf(CONTACT + OF_SITE, atFive), /alarm with site: true needs cluster level 6/);
-		assert.equal(await notesOf(`${CONTACT} // ${OF_SITE}`, atFive), "");
-		assert.equal(await notesOf("new Cluster(); const problems = () => {}; problems();", PLAIN), "");
 	});
 });
 
@@ -267,7 +250,6 @@ describe("the wiring of docs/application.md for a machine that must not stop", (
 		const [code] = /(?<=```js\n)[^`]*faultContact[^`]*/.exec(page("application.md")) ?? [];
 		const program = project(
 			`const cluster = new Cluster(); ${code} Timer.repeat(() => (Digital.read(3) ? bug() : pump.write(Digital.read(1))), 5000);`,
-			{ config: { clusterLevel: "7" } },
 		);
 		const pit = { level: 0, bypassMs: 0 };
 		function model(boards: Boards, stepMs: number): void {

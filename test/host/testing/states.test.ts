@@ -34,7 +34,7 @@ describe("the states of the outputs", () => {
 		const aimed: string[] = [];
 		const log = (line: string) => aimed.push(...(line.match(/(?<=: )while .*(?= for )/) ?? []));
 		const report = await tryQuietly(
-			{ program: project(code), boards: 1, key: false, seeds: 1, log, ...options },
+			{ program: project(code), boards: 1, key: false, seeds: 1, thorough: false, log, ...options },
 			false,
 		);
 		return { ...report, aimed };
@@ -48,7 +48,7 @@ describe("the states of the outputs", () => {
 
 	it("give a failure that shrinks to one fault, and that its seed repeats alone", async () => {
 		const program = project(compressor(2 * MINUTE, ""));
-		const options = { program, boards: 3, key: false, rule: rests(2 * MINUTE), extraMs: 6 * MINUTE };
+		const options = { program, boards: 3, key: false, rule: rests(2 * MINUTE), extraMs: 6 * MINUTE, thorough: false };
 		const error = await tryQuietly(options).catch((thrown) => thrown);
 		assert.ok(error.seed > 1, error.message);
 		assert.equal(error.message.match(/ s: (?! |power and network are back)/g)?.length, 1, error.message);
@@ -76,14 +76,14 @@ describe("the states of the outputs", () => {
 	it("get no more faults and time than the test allows", async () => {
 		const code = compressor(MINUTE, "output.write(0)");
 		assert.deepEqual((await tried(code, { faults: 2, extraMs: 5 * MINUTE })).aimed, []);
-		const [none, some] = [await tried(code, { extraMs: 0 }), await tried(code, { extraMs: 4 * MINUTE })];
+		const [none, some] = [await tried(code, { extraMs: 0, strict: false }), await tried(code, { extraMs: 4 * MINUTE })];
 		assert.deepEqual(none.aimed, []);
 		assert.ok(some.aimed.length > 0 && some.simulatedMs < none.simulatedMs + 8.5 * MINUTE, `${some.simulatedMs}`);
 	});
 
 	it("do not fail a test that ends before their faults do, but one that fails without them", async () => {
 		const code = `new Cluster().lead("a").output(4).write(1); Timer.repeat(() => {}, 1000);`;
-		const options = { strict: true, extraMs: 4 * MINUTE };
+		const options = { extraMs: 4 * MINUTE };
 		const endMs = (await tried(code, { extraMs: 0 })).simulatedMs + options.extraMs;
 		const { notes } = await tried(code, { ...options, goal: ({ nowMs }) => nowMs < endMs + 5000 });
 		assert.match(`${notes}`, /seed 1 fails if faults go on .* the goal does not hold/);
@@ -92,7 +92,7 @@ describe("the states of the outputs", () => {
 
 	it("do not fail a rule or a workload that counts on some board being on", async () => {
 		const read = ({ all }: Boards) => (all.find(({ isOn }) => isOn) as Board).cluster.get("a");
-		const options = { boards: 3, rule: read, workload: read, extraMs: 4 * MINUTE, strict: true };
+		const options = { boards: 3, rule: read, workload: read, extraMs: 4 * MINUTE };
 		const { aimed } = await tried('new Cluster().lead("a").output(4).write(1);', options);
 		assert.match(aimed.join(), /whole site/);
 	});
@@ -101,7 +101,7 @@ describe("the states of the outputs", () => {
 		const code = `const lamp = new Digital(4, Digital.Output); new Cluster();
 			new device.io.Digital({ pin: 0, mode: Digital.Input, edge: 1, onReadable: () => lamp.write(1) });`;
 		const workload = ({ all }: Boards) => [1, 0].map((level) => all[0].setPin(0, level));
-		const { notes } = await tried(code, { workload, goal: running, strict: true });
-		assert.match(`${notes}`, /the goal does not hold/);
+		const { notes } = await tried(code, { workload, goal: running });
+		assert.match(`${notes}`, /the goal needs the workload/);
 	});
 });

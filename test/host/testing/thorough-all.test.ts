@@ -1,4 +1,4 @@
-/** `thorough: "all"` fails programs that cannot bear a failing device, a hang or a lost majority, and passes the others. */
+/** `tryFaults` fails programs that cannot bear a failing device, a hang or a lost majority, and passes the others. */
 import assert from "node:assert/strict";
 import type { Board, Boards, FaultOptions } from "../../../host/exports/testing";
 import { reportText } from "../../../host/testing/faults/report";
@@ -172,7 +172,7 @@ const CORRECT: readonly (readonly [what: string, code: string, options: Options]
 	],
 ];
 
-describe('tryFaults with thorough: "all"', () => {
+describe("tryFaults, with faulty hardware,", () => {
 	const project = projects();
 	// Mocha records whole stack traces, and node:test does not.
 	const { stackTraceLimit } = Error;
@@ -180,12 +180,11 @@ describe('tryFaults with thorough: "all"', () => {
 	after(() => (Error.stackTraceLimit = stackTraceLimit));
 	function tried(code: string, options: Options) {
 		const quick = { boards: 1, key: false, seeds: 1, faults: 0, extraMs: 0 };
-		return tryQuietly({ program: project(START + code), ...quick, strict: true, thorough: "all", ...options });
+		return tryQuietly({ program: project(START + code), ...quick, ...options });
 	}
 
 	for (const [what, code, message, options] of [...DEVICES, ...OUTPUTS])
 		it(`fails a program that ${what}, and passes its correction`, async () => {
-			await tried(`const BUG = true; ${code}`, { ...options, thorough: true });
 			await assert.rejects(tried(`const BUG = true; ${code}`, options), message);
 			assert.deepEqual((await tried(`const BUG = false; ${code}`, options)).notes, []);
 		});

@@ -1,4 +1,4 @@
-/** `thorough: "all"` excuses no broken rule, and tries what a plant does, but judges only what a program can keep. */
+/** `tryFaults` excuses no broken rule, and tries what a plant does, but judges only what a program can keep. */
 import assert from "node:assert/strict";
 import type { Board, Boards, FaultOptions } from "../../../host/exports/testing";
 import { tryQuietly } from "../../../host/testing/faults/try-faults";
@@ -122,12 +122,12 @@ const CASES: readonly Case[] = [
 	],
 ];
 
-describe('tryFaults with thorough: "all", on a plant,', () => {
+describe("tryFaults, on a plant,", () => {
 	const project = projects();
 	function tried(code: string, options: Options) {
 		const quick = { boards: 1, key: false, seeds: 1, faults: 0, extraMs: 0 };
 		const program = project(START + PUMP + code);
-		return tryQuietly({ program, ...quick, strict: true, thorough: "all", ...options }, false);
+		return tryQuietly({ program, ...quick, ...options }, false);
 	}
 
 	for (const [what, code, message, options] of CASES)
@@ -173,13 +173,10 @@ describe('tryFaults with thorough: "all", on a plant,', () => {
 				"a strict test, whose run lasts that long only because of its faults",
 				{ date: "2026-01-01T01:48Z", extraMs: 10 * MINUTE },
 			],
-			["a test that is not strict", { strict: false }],
+			["a test that is neither strict nor thorough", { strict: false, thorough: false }],
 		] as const)
-			it(`fails ${what}, and says that no fault is needed`, async () => {
-				const { notes = [], warnings } = await tried(DEFROST, { ...unlimited, ...options, thorough: true });
-				assert.match(`${notes}${warnings}`, /seed 1 fails .*extra time.*the rule does not hold/);
-				await assert.rejects(tried(DEFROST, { ...unlimited, ...options }), SAYS_SO);
-			});
+			it(`fails ${what}, and says that no fault is needed`, () =>
+				assert.rejects(tried(DEFROST, { ...unlimited, ...options }), SAYS_SO));
 
 		it("fails a test that reaches it only in a further run", () =>
 			assert.rejects(tried(DEFROST, { rule, date: "2026-01-01T01:57Z" }), SAYS_SO));

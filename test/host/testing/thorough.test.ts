@@ -1,4 +1,4 @@
-/** The option `thorough` fails programs that pass without it, and passes their corrections. */
+/** `tryFaults` fails programs that cannot bear a dead board, a failed write or a setting, and passes their corrections. */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -171,7 +171,7 @@ describe("a thorough tryFaults", () => {
 		const program = project(START + code);
 		if (entities) writeFileSync(join(dirname(program), "entities.json"), JSON.stringify(entities));
 		const quick = { boards: 1, key: false, seeds: 1, faults: 0, extraMs: 0 };
-		return tryQuietly({ program, ...quick, strict: true, thorough: true, ...options });
+		return tryQuietly({ program, ...quick, ...options });
 	}
 
 	for (const [what, code, message, options] of [...DEATHS, ...WRITES, ...SETTINGS])
@@ -221,7 +221,6 @@ describe("a thorough tryFaults", () => {
 			/firing them early fails/,
 			{ entities: { n: NUMBER } },
 		],
-		["a long goalMs without the option", "", /Add thorough: true/, { thorough: undefined as never, goalMs: 15_000 }],
 	] satisfies Case[] as Case[])
 		it(`passes with a note for ${what}`, async () =>
 			assert.match(`${(await tried(PUMP + code, options)).notes}`, note));

@@ -11,7 +11,7 @@ describe("a test of a program that does not use the store", () => {
 		["has closed its Cluster", CLOSING],
 	] as const)
 		it(`tries faults and measures the flash if the program ${what}`, async () => {
-			const report = await tryFaults({ program, seeds: 1, rule: () => true });
+			const report = await tryFaults({ program, seeds: 1, rule: () => true, strict: false, thorough: false });
 			assert.equal(report.flashYears, 100);
 		});
 

@@ -46,5 +46,6 @@ export async function tryDeaths(trials: Trials, { options, stage: first }: Outco
 		play: (stage) => killEach(stage, patienceMs, () => tried.deaths++),
 	});
 	const play = (stage: Stage) => stage.pass(outcome.stage.boards.nowMs);
-	return judged(trials, "a board that stays dead", outcome, () => run(quiet(options), programs, () => [], { play }));
+	const control = () => run(quiet(options), programs, () => [], { play });
+	return judged(trials, outcome, { fault: "a board that stays dead", control });
 }

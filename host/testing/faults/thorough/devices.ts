@@ -3,7 +3,7 @@ import { isExpected } from "../../boards";
 import { type Outcome, type RunOptions, run } from "../run";
 import type { Stage } from "../stage";
 import { FailingDevice, type Target } from "./failing-device";
-import { cycleMsOf, firstFailure, inexcusableOf, quiet, reasonOf, type Trials, unjudged } from "./trial";
+import { cycleMsOf, failedWithout, firstFailure, quiet, reasonOf, type Trials, unjudged } from "./trial";
 
 /** For a device that the first run has not used. */
 const GAP_MS = 60_000;
@@ -37,11 +37,7 @@ async function tryDevice(trials: Trials, options: RunOptions, target: Target): P
 		note(`the goal is not checked after a fault of ${target.device}, because the run also misses it without one`);
 		return tryDevice(trials, options, { ...target, goal: undefined });
 	}
-	if (!control.failure) return outcome;
-	const failed = inexcusableOf(`a fault of ${target.device}`, outcome, control);
-	if (failed) return failed;
-	note(`a fault of ${target.device} is not tested, because the run also fails without it: ${reasonOf(control)}`);
-	return undefined;
+	return control.failure ? failedWithout("faults", control) : outcome;
 }
 
 /** @returns the first run that fails the test */

@@ -3,11 +3,10 @@
  * leave the work to the others. So a broken rule counts only if the rule holds while those boards do nothing at all.
  */
 import type { Board } from "../../board";
-import type { Boards } from "../../boards";
-import { kindOfFailure, type Outcome, type RunOptions } from "../run";
+import { kindOfFailure, type Outcome } from "../run";
 import type { Stage } from "../stage";
 import { endure, LONG_MS_MIN } from "./endure";
-import { runTrial, verdictOn } from "./rule-trial";
+import { runTrial, tryRule } from "./rule-trial";
 import { quiet, reasonOf, type Trials, unjudged } from "./trial";
 
 export interface Impairment {
@@ -35,77 +34,39 @@ export function busiestOf({ boards, states }: Stage, ids: readonly number[]): Bo
 	return chosen.reduce((best, board) => (rank(board) > rank(best) ? board : best));
 }
 
-function overlaid<Target extends object>(target: Target, fields: Partial<Target>): Target {
-	return new Proxy(target, {
-		get(_, name) {
-			const value = Reflect.get(Object.hasOwn(fields, name) ? fields : target, name);
-			return typeof value === "function" ? value.bind(target) : value;
-		},
-	});
-}
-
-/** @returns options whose rule and model take these boards for healthy, and so do not excuse their death */
-function disguising(options: RunOptions, ids: readonly number[]): RunOptions {
-	const { model, rule } = options;
-	const healthy = (board: Board) => (ids.includes(board.id) ? overlaid(board, { isOn: true, isCutOff: false }) : board);
-	let view: Boards | undefined;
-	const viewOf = (boards: Boards) =>
-		(view ??= overlaid(boards, { all: boards.all.map(healthy), clients: boards.clients.map(healthy) }));
-	return {
-		...options,
-		...(model && { model: (boards: Boards, stepMs: number) => model(viewOf(boards), stepMs) }),
-		...(rule && { rule: Object.assign((boards: Boards) => rule(viewOf(boards)), { toString: () => String(rule) }) }),
-	};
-}
-
-/** Which boards a fault has hit, and when. */
-interface Hit {
-	ids: readonly number[];
-	atMs: number;
-}
-
-/** Repeats a failed run with those boards dead in place of faulty. @returns true if it fails in the same way */
-async function needsBoards(
-	trials: Trials,
-	passed: Outcome,
-	failed: Outcome,
-	{ begin }: Impairment,
-	{ atMs, ids }: Hit,
-) {
+/** Repeats a failed run, in which those boards now stay members but do no work. @returns true if it fails in the same way */
+async function needsBoards(trials: Trials, passed: Outcome, failed: Outcome, { aim }: Impairment): Promise<boolean> {
 	async function play(stage: Stage): Promise<void> {
-		await stage.pass(atMs - stage.boards.nowMs);
-		const boards = stage.boards.network.boards.filter(({ id }) => ids.includes(id));
-		begin(stage, boards);
-		for (const board of boards) board.cutPower();
-		await stage.pass(failed.stage.boards.nowMs - atMs);
+		for (const board of await aim(stage)) {
+			board.dropProgram();
+			board.powerOn();
+		}
+		await stage.pass(failed.stage.boards.nowMs - stage.boards.nowMs);
 		await endure(stage, passed.stage);
 	}
-	const without = await runTrial(trials, disguising(quiet(passed.options), ids), { isLong: true, play });
-	return kindOfFailure(without) === kindOfFailure(failed);
+	return kindOfFailure(await runTrial(trials, quiet(passed.options), { isLong: true, play })) === kindOfFailure(failed);
 }
 
 /** @returns the run that fails the test, if one does */
 export async function tryImpairment(trials: Trials, passed: Outcome, impairment: Impairment) {
 	const { aim, begin, fault, judgesRule, kind, remedy } = impairment;
 	const options = judgesRule ? passed.options : unjudged(passed.options);
-	const hit: Hit = { ids: [], atMs: 0 };
 	async function play(stage: Stage): Promise<void> {
 		const boards = await aim(stage);
-		Object.assign(hit, { ids: boards.map(({ id }) => id), atMs: stage.boards.nowMs });
 		for (const board of boards) impair(board, kind);
 		const isOver = begin(stage, boards);
 		await (judgesRule ? endure(stage, passed.stage, isOver) : stage.pass(LONG_MS_MIN, isOver));
 	}
 	const excuse = `. If the program cannot help it, let the rule excuse a board whose impairment is "${kind}"`;
-	const trial = { fault, advice: remedy + (judgesRule ? excuse : ""), isLong: true, play };
-	const outcome = await runTrial(trials, options, trial);
-	const failed = await verdictOn(trials, options, trial, outcome);
-	const mayBeExcused = failed?.stage === outcome.stage && judgesRule && hit.ids.length > 0;
-	if (!mayBeExcused || !(await needsBoards(trials, passed, outcome, impairment, hit))) return failed;
+	const advice = remedy + (judgesRule ? excuse : "");
+	const failed = await tryRule(trials, options, { fault, advice, isLong: true, play });
+	const ids = failed?.stage.boards.network.boards.flatMap((board) => (board.impairment ? board.id : [])) ?? [];
+	if (!failed || !judgesRule || ids.length === 0) return failed;
+	if (!(await needsBoards(trials, passed, failed, impairment))) return failed;
 	// It is no news that a machine needs at least one of its boards.
-	if (hit.ids.length < passed.stage.boards.all.length)
+	if (ids.length < passed.stage.boards.all.length)
 		trials.note(
-			`the rule is not judged under ${fault} of board ${hit.ids}, because it needs that board: ${reasonOf(outcome)}`,
+			`the rule is not judged under ${fault} of board ${ids}, because it needs that board: ${reasonOf(failed)}`,
 		);
 	return undefined;
 }

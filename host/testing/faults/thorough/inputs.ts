@@ -54,8 +54,7 @@ async function tryBouncing(trials: Trials, { options, stage: first }: Outcome): 
 		},
 	});
 	const control = () => run(quiet(options), trials.programs, () => [], { play: wait });
-	const failed = await judged(trials, "a bouncing input", outcome, control);
-	return failed === outcome ? { ...outcome, notes: [...outcome.notes, BOUNCE_ADVICE] } : failed;
+	return judged(trials, outcome, { fault: "a bouncing input", advice: BOUNCE_ADVICE, control });
 }
 
 function stuckAt(volts: number, { ids, least, most, pin }: Analog, survey: Survey, done: number): Impairment {

@@ -1,15 +1,11 @@
 /** A run with one fault under which the test's rule must hold. Warnings and `atEnd` do not count in it. */
 import { NoCluster } from "../../board";
 import type { Boards, Rule } from "../../boards";
-import { isInexcusable, type Outcome, type RunOptions, run } from "../run";
+import { type Outcome, type RunOptions, run } from "../run";
 import type { Stage } from "../stage";
-import { judged, quiet, type Trials, unjudged } from "./trial";
+import { judged, quiet, type Trial, type Trials, unjudged } from "./trial";
 
-export interface RuleTrial {
-	/** For messages, such as "a hang". */
-	readonly fault: string;
-	/** Ends the message of a failure. */
-	readonly advice: string;
+export interface RuleTrial extends Pick<Trial, "advice" | "fault"> {
 	play(stage: Stage): Promise<void>;
 	/** True if nothing is judged after `play`. No program can refill a tank as soon as a long fault has ended. */
 	readonly isLong?: boolean;
@@ -31,7 +27,7 @@ function lenient(condition: Rule, isOver: () => boolean): Rule {
 	return Object.assign(check, { toString: () => String(condition) });
 }
 
-export async function runTrial(
+export function runTrial(
 	{ programs }: Trials,
 	options: RunOptions,
 	{ goal, isLong = false, play }: Pick<RuleTrial, "goal" | "isLong" | "play">,
@@ -41,29 +37,21 @@ export async function runTrial(
 		...(options.rule && { rule: lenient(options.rule, () => isOver) }),
 		...(goal && { goal: lenient(goal, () => isOver) }),
 	};
-	const outcome = await run({ ...unjudged(options), ...conditions }, programs, () => [], {
+	return run({ ...unjudged(options), ...conditions }, programs, () => [], {
 		async play(stage) {
 			await play(stage);
 			isOver = isLong;
 		},
 	});
-	return { ...outcome, warnings: [] };
-}
-
-/** @returns the run that fails the test, if one does */
-export async function verdictOn(trials: Trials, options: RunOptions, trial: RuleTrial, outcome: Outcome) {
-	const play = (stage: Stage) => stage.pass(outcome.stage.boards.nowMs - stage.boards.nowMs);
-	const control = () => runTrial(trials, quiet(options), { ...trial, play });
-	const found = { ...outcome, notes: [] };
-	const failed = await judged(trials, trial.fault, found, control);
-	return failed === found ? { ...outcome, notes: [...outcome.notes, trial.advice] } : failed;
 }
 
 /** @returns the run that fails the test, if one does */
 export async function tryRule(trials: Trials, options: RunOptions, trial: RuleTrial): Promise<Outcome | undefined> {
 	const outcome = await runTrial(trials, options, trial);
-	if (!outcome.failure || isInexcusable(outcome)) return verdictOn(trials, options, trial, outcome);
-	// The goal may be written for the first minutes. Then it must not keep the rule from being judged.
-	const failed = await verdictOn({ ...trials, note() {} }, options, trial, outcome);
+	if (!outcome.failure) return undefined;
+	const play = (stage: Stage) => stage.pass(outcome.stage.boards.nowMs - stage.boards.nowMs);
+	const control = () => runTrial(trials, quiet(options), { ...trial, play });
+	const failed = await judged({ ...trials, note() {} }, outcome, { ...trial, control });
+	// A goal that is written for the first minutes must not keep the rule from being judged.
 	return failed ?? (trial.goal && tryRule(trials, options, { ...trial, goal: undefined }));
 }

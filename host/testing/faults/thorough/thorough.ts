@@ -1,4 +1,4 @@
-/** The further runs of the option `thorough`. */
+/** The further runs of a thorough test. */
 import type { Outcome } from "../run";
 import { tryLongDeaths, trySurvivors } from "./absences";
 import { tryBrownOuts } from "./brown-outs";
@@ -32,12 +32,12 @@ export class Thorough {
 			(await this.#writes.tryPlaces(passed)) ??
 			(await this.#writes.trySlowPlaces(passed)) ??
 			(await trySettings(this.#trials, passed)) ??
-			(passed.options.thorough === "all" ? this.#tryRest(passed) : undefined)
+			this.#tryHardware(passed)
 		);
 	}
 
-	/** Each new kind of fault belongs here, because a test that passes with `thorough: true` must go on passing. */
-	async #tryRest(passed: Outcome): Promise<Outcome | undefined> {
+	/** These faults are aimed by a survey of a run without faults. */
+	async #tryHardware(passed: Outcome): Promise<Outcome | undefined> {
 		const trials = this.#trials;
 		const found = await survey(trials, passed);
 		if (found.outcome.failure) return failedWithout("faults", found.outcome);

@@ -1,6 +1,7 @@
 /** What the further runs of a thorough test share. */
 import type { Programs } from "../../boards";
-import { isInexcusable, needlessNote, type Outcome, type RunOptions } from "../run";
+import type { FaultReport } from "../report";
+import { isBroken, needlessNote, type Outcome, type RunOptions } from "../run";
 import { messageOf, type Stage } from "../stage";
 import { PATIENCE } from "../tour";
 
@@ -16,16 +17,7 @@ export const STUCK_MS = 1_200_000;
 export interface Trials {
 	readonly programs: Programs;
 	/** For the report. */
-	readonly tried: {
-		deaths: number;
-		writes: number;
-		settings: number;
-		devices?: number;
-		hangs?: number;
-		survivors?: number;
-		brownOuts?: number;
-		inputs?: number;
-	};
+	readonly tried: Record<keyof Required<FaultReport>["thorough"], number>;
 	note(text: string): void;
 	warn(text: string): void;
 }
@@ -91,34 +83,29 @@ export function failedWithout(faults: string, failed: Outcome): Outcome {
 	return { ...failed, notes: [...failed.notes, needlessNote(faults, failed)] };
 }
 
-/**
- * Decides about two failed runs, one with a fault and one without it.
- * @returns the run that fails the test, if one does
- */
-export function inexcusableOf(fault: string, outcome: Outcome, control: Outcome): Outcome | undefined {
-	if (isInexcusable(control)) return failedWithout(control.steps.length > 0 ? fault : "faults", control);
-	return isInexcusable(outcome) ? outcome : undefined;
+export interface Trial {
+	/** For messages, such as "a hang". */
+	readonly fault: string;
+	/** Ends the message of a failure that needs the fault. */
+	readonly advice?: string;
+	/** True if timers have fired early, which may crash a correct program. */
+	readonly isHastened?: boolean;
+	/** Repeats the run without the fault. */
+	control(): Promise<Outcome>;
 }
 
 /**
- * Passes on what a run has found. A test may be written for the first minutes only, so a failure counts only if it needs
- * the fault, or is inexcusable.
- * @param control repeats the run without that fault
- * @param isHastened true if timers have fired early, which may crash a correct program
+ * Gives the verdict on a further run. Its failure counts, unless that is a missed goal or a warning which the run also
+ * has without the fault.
  * @returns the run that fails the test, if one does
  */
-export async function judged(
-	trials: Trials,
-	fault: string,
-	outcome: Outcome,
-	control: () => Promise<Outcome>,
-	isHastened = false,
-): Promise<Outcome | undefined> {
+export async function judged(trials: Trials, outcome: Outcome, trial: Trial): Promise<Outcome | undefined> {
+	const { advice, control, fault, isHastened = false } = trial;
 	if (outcome.failure) {
 		const calm = await control();
-		if (!calm.failure) return outcome;
-		const failed = isHastened ? undefined : inexcusableOf(fault, outcome, calm);
-		if (failed) return failed;
+		const counts = (failed: Outcome) => isBroken(failed) && !isHastened;
+		if (counts(calm)) return failedWithout(calm.steps.length > 0 ? fault : "faults", calm);
+		if (counts(outcome) || !calm.failure) return { ...outcome, notes: outcome.notes.concat(advice ?? []) };
 		trials.note(`${fault} is not tested, because the run also fails without it: ${reasonOf(outcome)}`);
 	} else for (const text of outcome.warnings) trials.warn(text);
 	for (const text of outcome.notes) trials.note(text);

@@ -84,7 +84,7 @@ export class Writes {
 		const outcome = await this.#run(base, target);
 		// Timers that fire early cause warnings of their own, such as a full store.
 		const found = isHastened ? { ...outcome, warnings: [], notes: [] } : outcome;
-		const failed = await judged(this.#trials, `a failure of ${what}`, found, control, isHastened);
+		const failed = await judged(this.#trials, found, { fault: `a failure of ${what}`, control, isHastened });
 		const { isReached, resumedMs } = outcome.write;
 		if (!isReached) this.#trials.note(`a failure of ${what} is not tested, because the run has not come there again`);
 		if (outcome.failure || !isReached || resumedMs > 0) return { outcome, failed };

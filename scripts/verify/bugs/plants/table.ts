@@ -1,4 +1,4 @@
-/** `npm run check -- bugs --plants`: prints which mistakes of three plants a test with `thorough: "all"` finds. */
+/** `npm run check -- bugs --plants`: prints which mistakes of three plants `tryFaults` finds. */
 import { RuleBroken, tryQuietly } from "../../../../host/testing/faults/try-faults";
 import { MISTAKES } from "./mistakes";
 import { type Plant, plantOptions } from "./tests";

@@ -67,5 +67,5 @@ const TESTS: Readonly<Record<Plant, Test>> = { "cold-room": COLD_ROOM, "water-to
 export function plantOptions(plant: Plant, mistake?: string): FaultOptions {
 	const modules = { mistake: () => ({ is: (name: string) => name === mistake }) };
 	const program = new URL(`./${plant}.js`, import.meta.url);
-	return { ...TESTS[plant], program, modules, key: false, seeds: 2, strict: true, thorough: "all" };
+	return { ...TESTS[plant], program, modules, key: false, seeds: 2 };
 }
