@@ -85,7 +85,7 @@ export const PROGRAM_LEFT_OUT = 5;
 
 /**
  * RECORDS with this limit: the jobs of the program beside the node (core/application/member/job-report.ts). The answer is
- * empty if there is no program, and from the releases before 0.5.0.
+ * empty if there is no program.
  */
 export const RECORD_JOBS = 0xfffe;
 

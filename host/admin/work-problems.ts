@@ -8,7 +8,7 @@ export function oneLine(text: string): string {
 	return inert(text.replace(/\s+/g, " "));
 }
 
-/** The other questions of a survey find these, also on older firmware. A board without Wi-Fi does not answer at all. */
+/** The other questions of a survey find these. A board without Wi-Fi does not answer at all. */
 type Surveyed =
 	| `PROGRAM_${"ERROR" | "CRASHED" | "ENDED" | "LEFT_OUT"}`
 	| `NO_${"ANSWER" | "MAJORITY" | "SPACE" | "SPARE_PATH" | "WIFI"}`

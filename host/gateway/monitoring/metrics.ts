@@ -112,7 +112,7 @@ export class Metrics {
 	async #ask(id: number, timeoutMs: number): Promise<Member> {
 		const { client } = this.#backend;
 		const metrics = await client.metrics(id, timeoutMs);
-		// An older firmware has only a status, and a narrow path may carry only that.
+		// A narrow path may carry only the status.
 		const { status } = metrics ?? (await client.status(id, timeoutMs / 3));
 		const programs = metrics?.status["journal"] === READY ? await askPrograms(client, [id], timeoutMs / 3) : [];
 		return { id, metrics, programs, status };

@@ -1,6 +1,7 @@
 /** The command `balsa member`, with members of a host. */
 import { strict as assert } from "node:assert";
 import { setTimeout as pause } from "node:timers/promises";
+import { HIGHEST_LEVEL } from "../../../core/level";
 import { OUTCOME_UNKNOWN } from "../../../core/reasons";
 import { Administration } from "../../../host/admin/administration";
 import { BalsaClient } from "../../../platform/node/client/client";

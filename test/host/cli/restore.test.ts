@@ -165,7 +165,9 @@ describe("a new cluster from old data", () => {
 				priorities,
 				profile,
 			];
-			assert.deepEqual(kept(await backUp(KEY)), kept(readBackupFile(WITH_SETTINGS)));
+			const old = readBackupFile(WITH_SETTINGS);
+			const raised = { ...old, configuration: { ...old.configuration, level: BASE_LEVEL } };
+			assert.deepEqual(kept(await backUp(KEY)), kept(raised));
 			await cluster.balsa("user", "add", "reader", scratch.path("reader.key"), "--secret-file", KEY);
 			assert.equal((await backUp(scratch.path("reader.key"))).pairs.filter(isUser).length, 2);
 		} finally {

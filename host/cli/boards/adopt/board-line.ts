@@ -27,7 +27,7 @@ export interface BoardState {
 	readonly keys: readonly string[];
 	/** After the request `channel`: the router's channel if the build asks for the spare path, else 0. */
 	readonly channel: number;
-	/** After the same request: true if the spare path is off. Boards before 0.7.0 do not say so. */
+	/** After the same request: true if the spare path is off. */
 	readonly isSpareOff: boolean;
 	/** After the request `offer`: each member's id, and whether it has taken the order. Empty while no node runs. */
 	readonly takers: ReadonlyMap<number, boolean>;
