@@ -85,7 +85,6 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 		"core/work",
 	],
 	"core/wire/": [
-		"core/level",
 		"core/byte-string",
 		"core/bytes",
 		"core/columns",

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { EVENTS, type Line, SHARD_BYTES, STANDING, stampOf } from "../../../core/application/events/lines";
 import { bytesOfLines, linesOf, withLine } from "../../../core/application/events/room";
+import { THE_SITE } from "../../../core/wire/problems";
 import { eventsIn, withPowerCuts } from "../../../host/entities/events";
 import type { Board } from "../../../host/testing/board";
 import { Random } from "../../../sim/random";
@@ -80,7 +81,8 @@ describe("the list of events", function () {
 		boards.setInternet(false);
 		for (const board of boards.all) board.powerOn();
 		await boards.advance(40_000);
-		const own = (await events()).filter(({ board }) => board === 2).slice(1);
+		// All boards have lost their majority, which is one event of the site.
+		const own = (await events()).filter(({ board }) => board === 2 || board === THE_SITE).slice(1);
 		assert.deepEqual(
 			own.map(({ code, kind, utcMs }) => [kind, code, utcMs && Math.round((utcMs - Number(own[0].utcMs)) / MINUTE_MS)]),
 			[
@@ -122,10 +124,9 @@ describe("the list of events", function () {
 		const { ask, boards, page, words } = await site({ more });
 		await ask(boards.all[0], "POST /control", { key: "speed", value: 0, seen: (await page(boards.all[0])).uptimeMs });
 		await boards.advance(2 * MINUTE_MS);
-		assert.match(
-			(await words()).join("\n"),
-			/set to 0.*Board 2 restarted after a crash.*does not run: [^\n]*planted[^\n]*board 2/s,
-		);
+		const listed = (await words()).join("\n");
+		assert.match(listed, /set to 0.*Board 2 restarted after a crash/s);
+		assert.match(listed, /set to 0.*does not run: [^\n]*planted[^\n]*several boards/s);
 	});
 
 	it("bounds the writes for a cause that repeats, and still lists another one at once", async () => {

@@ -220,7 +220,7 @@ describe("sendAlerts", () => {
 		await put(`${URLS}problems`, sealUrl(NODE_CIPHER, SECRET, () => 7, URL_OF_TEST) as Uint8Array);
 		await put(TRIAL, "problems");
 		await boards.until(() => first.cluster.get(TRIAL) === "1 200");
-		assert.equal(tries.at(-1)?.url, URL_OF_TEST);
+		assert.equal(tries.find(({ state }) => state === "trial")?.url, URL_OF_TEST);
 
 		const sealed = first.cluster.get(`${URLS}problems`, { bytes: true }) as Uint8Array;
 		await put(`${URLS}alive`, Uint8Array.of(...sealed.subarray(0, -1), ~sealed[sealed.length - 1]));

@@ -250,7 +250,8 @@ describe("the problems of a node", () => {
 		await site.shows("NO_ANSWER at 3", [first, second], 0);
 		third.chip.hearFrame = () => {};
 		third.powerOn();
-		await site.shows("NO_SPARE_PATH at 1, NO_SPARE_PATH at 2, NO_SPARE_PATH at 3", boards.all, MINUTE_MS);
+		const broken = "NO_SPARE_PATH at 1, NO_SPARE_PATH at 2, NO_SPARE_PATH at 3";
+		await boards.until(({ all }) => all.every((board) => site.listOf(board) === broken), MINUTE_MS);
 		Reflect.deleteProperty(third.chip, "hearFrame");
 		await site.shows("");
 	});
