@@ -151,9 +151,9 @@ function projectCases(sdk: string, scratch: string, name: string): Case[] {
 			const problems = judge(sdk, folder, join(project, "manifest.json"), target, isPlain);
 			if (problems.length > 0 || !(isPlain || target === LARGEST)) return problems;
 			const bytes = linkedBytes(buildIn(folder, target)) + (isPlain ? 0 : compactBytes(sdk, folder, target));
-			const bounds = judgeSize({ bytes, isPlain, project: name });
-			for (const { line } of bounds) console.log(`  ${line}`);
-			return bounds.flatMap(({ isKept, line }) => (isKept ? [] : line));
+			const { fits, line } = judgeSize({ bytes, isPlain, project: name });
+			console.log(`  ${line}`);
+			return fits ? [] : [line];
 		},
 	});
 	const example = join(ROOT, "examples", name, "manifest.json");

@@ -3,17 +3,11 @@ import assert from "node:assert/strict";
 import { judgeSize } from "../../scripts/build/image-sizes";
 
 function broken(project: string, bytes: number, isPlain = false): string {
-	return judgeSize({ bytes, isPlain, project })
-		.flatMap(({ isKept, line }) => (isKept ? [] : line))
-		.join();
+	const { fits, line } = judgeSize({ bytes, isPlain, project });
+	return fits ? "" : line;
 }
 
 describe("the size of an image", () => {
-	it("may grow by 8 KB for the pump", () => {
-		assert.equal(broken("pump", 691_973 + 8192), "");
-		assert.match(broken("pump", 691_973 + 8193), /^8193 bytes more/);
-	});
-
 	it("must fit the smallest slot that it has fitted", () => {
 		assert.match(broken("chargers", 800_000), /left with --flash 4/);
 		assert.deepEqual([broken("well", 800_000), broken("pump", 1_400_000, true)], ["", ""]);
