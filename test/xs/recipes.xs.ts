@@ -1,5 +1,4 @@
 /** Recipes inside XS, with a whole replica: a board runs the same code as Node.js. */
-import { Counter } from "../../core/client/recipes/counter";
 import { Election } from "../../core/client/recipes/election";
 import { Lock } from "../../core/client/recipes/lock";
 import { PROFILE_S } from "../../core/limits";
@@ -24,14 +23,12 @@ async function contend(): Promise<void> {
 	const [first, second] = programs;
 	const held = await new Lock(first, "printer").acquire({ seconds: 5 });
 	const waiting = new Lock(second, "printer").acquire({ seconds: 5 });
-	equal(await new Counter(first, "boots").add(41), 41);
 	await first.sleep(12_000);
 	ok(held?.isHeld(), "the lease is not kept alive");
 	// The first program stops, and the second one gets the lock when the lease has ended.
 	first.isPaused = true;
 	const next = await waiting;
 	ok(next !== undefined && held !== undefined && next.token > held.token, "the token does not grow");
-	equal(await new Counter(second, "boots").add(), 42);
 	const led = await new Election(second, "küche").campaign("größer");
 	const leader = await new Election(second, "küche").leader();
 	equal(leader?.token, led?.token);
@@ -39,5 +36,5 @@ async function contend(): Promise<void> {
 }
 
 describe("recipes inside XS", () => {
-	itWaits("lock, count and elect, and a lock passes on from a paused program", contend, step);
+	itWaits("lock and elect, and a lock passes on from a paused program", contend, step);
 });

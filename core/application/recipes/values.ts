@@ -142,10 +142,7 @@ function checkAmount(amount: number): void {
 	if (!Number.isSafeInteger(amount)) throw new RangeError("the amount for a counter must be a whole number");
 }
 
-/**
- * @returns a function that computes a counter's value plus `amount`. The value is decimal text, as for the recipe
- * `Counter`
- */
+/** @returns a function that computes a counter's value plus `amount`. The value is decimal text */
 export function adding(amount: number): (value: Uint8Array | undefined) => string {
 	checkAmount(amount);
 	return (value) => String(sumOf(value ? textOf(value) : "0", amount));

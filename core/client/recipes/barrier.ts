@@ -53,7 +53,7 @@ export class Barrier {
 			if (reason === KEY_NOT_FOUND || (closedAt > 0 && createRevision > closedAt)) return true;
 			if (wait.isOver) return false;
 			closedAt = createRevision;
-			await wait.forChange(key, bytesOf(""), revision + 1, CHECK_MS);
+			await wait.forChange(key, revision + 1, CHECK_MS);
 		}
 	}
 }

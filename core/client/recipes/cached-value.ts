@@ -79,7 +79,7 @@ export class CachedValue {
 		});
 		const wait = new Wait(driver, { stop });
 		while (this.isOpen) {
-			await wait.forChange(key, bytesOf(""), this.revision + 1, CONFIRM_MS);
+			await wait.forChange(key, this.revision + 1, CONFIRM_MS);
 			const answer = await insist(driver, (client, call) => client.get(call, key, 0, key.length), KEY_NOT_FOUND, {
 				leftMs: () => (this.isOpen ? Infinity : 0),
 			});

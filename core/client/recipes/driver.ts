@@ -9,7 +9,6 @@
 import { nameError } from "../../assert";
 import { isChangeable } from "../../command";
 import {
-	CONFLICT,
 	DONE,
 	LEASE_LIMIT,
 	NOT_LEADER,
@@ -146,26 +145,4 @@ export async function ask(driver: Driver, verb: Verb, allowed = DONE): Promise<C
 	const answer = await repeat(driver, verb, IMPATIENT);
 	if (answer.reason !== DONE && answer.reason !== allowed) throw new RecipeFailure(answer.reason);
 	return answer;
-}
-
-/**
- * Makes a conditional write: a compare-and-put, or a transaction that compares the revision of a key that it changes. Such a
- * write is applied at most once, so it is safe to retry after an unknown outcome. If the condition of the retry holds, the
- * first attempt was not applied, and can no longer be.
- * @returns false if another program was faster
- * @throws RecipeFailure if it was refused, or with OUTCOME_UNKNOWN
- */
-export async function change(driver: Driver, verb: Verb, patience = IMPATIENT): Promise<boolean> {
-	let isUnknown = false;
-	const { reason, version } = await repeat(driver, verb, {
-		leftMs: () => patience.leftMs(),
-		hear: (heard) => {
-			if (heard === OUTCOME_UNKNOWN) isUnknown = true;
-			patience.hear?.(heard);
-		},
-	});
-	if (reason === DONE && version > 0) return true;
-	if (isUnknown) throw new RecipeFailure(OUTCOME_UNKNOWN);
-	if (reason !== DONE && reason !== CONFLICT) throw new RecipeFailure(reason);
-	return false;
 }

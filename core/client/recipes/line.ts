@@ -148,7 +148,7 @@ export class Line {
 			while (last && kind !== EXCLUDING && isInQueueOf(name, last.key) && isSharing(last.key));
 			if (!last) return new Ownership(key, token, lease);
 			if (wait.isOver) return undefined;
-			await wait.forChange(last.key, bytesOf(""), last.revision + 1, checkMs);
+			await wait.forChange(last.key, last.revision + 1, checkMs);
 		}
 		return undefined;
 	}

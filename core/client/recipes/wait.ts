@@ -59,31 +59,24 @@ export class Wait implements Patience {
 	}
 
 	/**
-	 * Waits until a key or range may have changed, or the wait is over.
+	 * Waits until a key may have changed, or the wait is over.
 	 * @param mostMs after this time it returns without a change
 	 */
-	forChange(key: Uint8Array, end: Uint8Array, revision: number, mostMs: number): Promise<void> {
+	forChange(key: Uint8Array, revision: number, mostMs: number): Promise<void> {
 		const waitMs = Math.min(this.leftMs(), mostMs);
 		return new Promise((resolve, reject) => {
 			this.wake = resolve;
-			changed(this.driver, key, end, revision, waitMs).then(resolve, reject);
+			changed(this.driver, key, revision, waitMs).then(resolve, reject);
 		});
 	}
 }
 
 /**
- * Waits until a key or range may have changed, at most for a time. It is not exact: if the history does not cover the
+ * Waits until a key may have changed, at most for a time. It is not exact: if the history does not cover the
  * wait, it returns without a change.
- * @param end as for `Watch`: empty for the one key
  * @param revision the first revision that the caller has not seen
  */
-async function changed(
-	driver: Driver,
-	key: Uint8Array,
-	end: Uint8Array,
-	revision: number,
-	waitMs: number,
-): Promise<void> {
+async function changed(driver: Driver, key: Uint8Array, revision: number, waitMs: number): Promise<void> {
 	const endMs = driver.nowMs() + waitMs;
 	let first = revision;
 	for (;;) {
@@ -91,8 +84,8 @@ async function changed(
 		if (turnMs <= 0) return;
 		const answer = await driver.call(turnMs + ANSWER_MS, (client, call) => {
 			const index = client.attempts.jitter.below(client.members.count);
-			const range = client.question(OPERATION_WATCH).withFirst(key, 0, key.length).withSecond(end, 0, end.length);
-			return client.ask(call, range.waitingFor(turnMs).at(first), index);
+			const watch = client.question(OPERATION_WATCH).withFirst(key, 0, key.length);
+			return client.ask(call, watch.waitingFor(turnMs).at(first), index);
 		});
 		if (answer.reason === COMPACTED || answer.value.length > 0) return;
 		if (answer.reason === DONE) first = answer.revision + 1;

@@ -9,10 +9,8 @@ import { BOARD_CLIENT_LIMITS } from "../../../core/client/limits";
 import * as nodeCalls from "../../../core/client/node-calls";
 import { Barrier } from "../../../core/client/recipes/barrier";
 import { CachedValue } from "../../../core/client/recipes/cached-value";
-import { Counter } from "../../../core/client/recipes/counter";
 import { Election } from "../../../core/client/recipes/election";
 import { Lock } from "../../../core/client/recipes/lock";
-import { Queue } from "../../../core/client/recipes/queue";
 import * as storeCalls from "../../../core/client/store-calls";
 import { TransactionBuilder } from "../../../core/client/transaction-builder";
 import { Watch } from "../../../core/client/watch";
@@ -137,13 +135,12 @@ describe("odd arguments of the recipes", () => {
 		const w = new RecipeWorld(1, { nodes: 1 });
 		const [driver] = w.programs;
 		const odd = 21.5 as never;
-		for (const Recipe of [Barrier, Counter, Election, Lock, Queue]) {
+		for (const Recipe of [Barrier, Election, Lock]) {
 			assert.throws(() => new Recipe(odd, "a"), /driver must be/);
 			assert.throws(() => new Recipe(driver, odd), /(name|key) must be/);
 		}
-		const [lock, queue] = [new Lock(driver, "a"), new Queue(driver, "q")];
+		const lock = new Lock(driver, "a");
 		const wrong = {
-			amount: () => new Counter(driver, "c").add(odd),
 			key: () => CachedValue.open(driver, odd),
 			onChange: () => CachedValue.open(driver, "c", odd),
 			onDelay: () => lock.acquire({ onDelay: odd }),
@@ -151,18 +148,18 @@ describe("odd arguments of the recipes", () => {
 			seconds: () => lock.acquire({ seconds: odd }),
 			stop: () => new Barrier(driver, "b").pass({ stop: new AbortController().signal as never }),
 			value: () => new Election(driver, "e").campaign(odd),
-			waitMs: () => queue.take({ waitMs: Number.NaN }),
+			waitMs: () => lock.acquire({ waitMs: Number.NaN }),
 		};
 		for (const [name, call] of Object.entries(wrong)) await assert.rejects(call(), new RegExp(`${name} must be`));
-		await assert.rejects(queue.push(odd), /value must be/);
 		assert.equal(w.world.leader()?.replica?.member?.store.leases.count, 0);
 	});
 
 	it("end a wait after a fraction of a millisecond, and when its promise rejects", async () => {
 		const w = new RecipeWorld(1, { nodes: 1 });
-		const queue = new Queue(w.programs[0], "q");
-		assert.equal(await w.result(queue.take({ waitMs: 1000 / 3 })), undefined);
-		assert.equal(await w.result(queue.take({ stop: Promise.reject(new Error("enough")) })), undefined);
+		const gate = new Barrier(w.programs[0], "gate");
+		await w.result(gate.close());
+		assert.equal(await w.result(gate.pass({ waitMs: 1000 / 3 })), false);
+		assert.equal(await w.result(gate.pass({ stop: Promise.reject(new Error("enough")) })), false);
 	});
 });
 

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { add, Queue, share, timeOfDay } from "../../../core/application/recipes/all";
 import { Scout } from "../../../core/client/scout";
 import { PROFILE_A } from "../../../core/limits";
-import { Queue as ClientQueue, connect, Lock, type RemoteCluster } from "../../../host/exports/client";
+import { connect, Lock, type RemoteCluster } from "../../../host/exports/client";
 import { PROFILES } from "../../../platform/node/member/profile";
 import { runEverywhere } from "../../core/application/everywhere";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
@@ -41,15 +41,16 @@ describe("the Cluster of connect()", () => {
 		"has the last known value": "it has no snapshot on its disk",
 	});
 
-	it("shares a queue with the recipe of balsa/client, which leaves a held item alone", async () => {
-		const [queue, plain] = [new Queue(own, "q", { seconds: 60 }), new ClientQueue(other.driver, "q")];
-		const take = async () => Buffer.from((await plain.take({ waitMs: 0 })) ?? []).toString();
-		for (const value of "ab") await plain.push(value);
-		const item = await queue.take();
-		assert.deepEqual([item.value, await take(), await take()], ["a", "b", ""]);
-		await item.release();
-		assert.equal(await take(), "a");
+	it("goes on with the items and the count that `Queue` and `Counter` of balsa/client stored in 0.8.0", async () => {
+		const stored = { "q/00000000002a": "a", "q/00000000002f": "b", count: "-41" };
+		for (const [key, value] of Object.entries(stored)) await other.put(key, value);
+		for (const value of "ab") {
+			const item = await new Queue(own, "q").take();
+			assert.equal(item.value, value);
+			await item.finish();
+		}
 		assert.equal((await members.balsa("range", "--prefix", "q/")).out, "");
+		assert.equal(await add(own, "count"), -40);
 	});
 
 	it("gets the time of day that another process has set", async () => {

@@ -83,52 +83,6 @@ export const RECIPE_MUTANTS: readonly Mutant[] = [
 		edits: [{ in: "recipes/mayPass", find: "reason === LEASE_LIMIT", replace: "false" }],
 	},
 	{
-		id: "151",
-		name: "a counter is set without a look at what it was",
-		oracle: "S5",
-		why: "of two changes at the same time, one is lost",
-		edits: [
-			{
-				in: "Counter.add",
-				find: "client.compareAndPut(call, modRevision, key, 0, key.length, value, 0, value.length)",
-				replace: "client.put(call, key, 0, key.length, value, 0, value.length)",
-			},
-		],
-	},
-	{
-		id: "151b",
-		name: "a change whose outcome is unknown counts as one that did not happen",
-		oracle: "S5",
-		why: "the first attempt was applied, so the second one meets its own change, and a third one counts twice",
-		edits: [{ in: "recipes/change", find: "if (isUnknown) throw new RecipeFailure(OUTCOME_UNKNOWN);", replace: "" }],
-	},
-	{
-		id: "152",
-		name: "a program keeps a value of a queue that another one was faster to take",
-		oracle: "S5",
-		why: "both have it",
-		edits: [
-			{
-				in: "client/recipes/Queue.take",
-				find: "await this.remove(keys, reader.modRevision, revision, wait)",
-				replace: "(await this.remove(keys, reader.modRevision, revision, wait)) || true",
-			},
-		],
-	},
-	{
-		id: "152b",
-		name: "a queue takes the keys of another one whose name begins with its own",
-		oracle: "S5",
-		why: "a range ends only where the name ends",
-		edits: [
-			{
-				in: "client/recipes/Queue.take",
-				find: "isItem(key, from)",
-				replace: "true",
-			},
-		],
-	},
-	{
 		id: "153",
 		name: "a barrier that is closed again at once keeps those that waited",
 		oracle: "L",

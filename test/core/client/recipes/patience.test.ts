@@ -5,7 +5,6 @@ import { Barrier } from "../../../../core/client/recipes/barrier";
 import type { Driver } from "../../../../core/client/recipes/driver";
 import { Election } from "../../../../core/client/recipes/election";
 import { Lock } from "../../../../core/client/recipes/lock";
-import { Queue } from "../../../../core/client/recipes/queue";
 import type { WaitOptions } from "../../../../core/client/recipes/wait";
 import { grant } from "../../../../core/client/store-calls";
 import { DONE, LEASE_LIMIT, NO_LEADER, SESSION_LIMIT } from "../../../../core/reasons";
@@ -15,15 +14,7 @@ const WAITS: { [name: string]: (driver: Driver, options: WaitOptions) => Promise
 	acquire: (driver, options) => new Lock(driver, "printer").acquire(options),
 	campaign: (driver, options) => new Election(driver, "led").campaign("hall", options),
 	pass: (driver, options) => new Barrier(driver, "gate").pass(options),
-	take: (driver, options) => new Queue(driver, "jobs").take(options),
 };
-
-/** @returns a world with a job in its queue */
-async function withJob(programs = 1): Promise<RecipeWorld> {
-	const w = new RecipeWorld(programs);
-	await w.result(new Queue(w.programs[0], "jobs").push("job"));
-	return w;
-}
 
 /** @returns a driver whose call with this number, from 1 on, is refused three times without being sent */
 function refusing(driver: Driver, number: number, reason: number): Driver {
@@ -38,7 +29,7 @@ function refusing(driver: Driver, number: number, reason: number): Driver {
 for (const [name, wait] of Object.entries(WAITS))
 	describe(`a program that waits in ${name}`, () => {
 		it("outlasts a cluster that is off for longer than a call takes, and hears of the delay", async () => {
-			const w = await withJob();
+			const w = new RecipeWorld(1);
 			for (const node of w.world.nodes) w.world.crash(node);
 			const delays: number[] = [];
 			const waiting = wait(w.programs[0], { onDelay: (reason) => delays.push(reason) });
@@ -51,13 +42,13 @@ for (const [name, wait] of Object.entries(WAITS))
 		it("outlasts a refusal of each of its calls", async () => {
 			for (const reason of [NO_LEADER, SESSION_LIMIT])
 				for (const number of [1, 2, 3]) {
-					const w = await withJob();
+					const w = new RecipeWorld(1);
 					assert.ok(await w.result(wait(refusing(w.programs[0], number, reason), {})), `${reason} for call ${number}`);
 				}
 		});
 
 		it("gives up when its time is over, and no sooner, if the cluster stays off", async () => {
-			const w = await withJob();
+			const w = new RecipeWorld(1);
 			for (const node of w.world.nodes) w.world.crash(node);
 			const startMs = w.world.nowMs;
 			assert.ok(!(await w.result(wait(w.programs[0], { waitMs: 25_000 }), 26_000)));
@@ -96,14 +87,5 @@ describe("a long wait", () => {
 		assert.equal(then.mock.callCount(), 1);
 		end();
 		assert.equal(await w.result(waiting, 500), undefined);
-	});
-});
-
-describe("a take that is refused until its time is over", () => {
-	it("leaves the value in the queue", async () => {
-		const w = await withJob();
-		const [program] = w.programs;
-		assert.equal(await w.result(new Queue(refusing(program, 2, SESSION_LIMIT), "jobs").take({ waitMs: 0 })), undefined);
-		assert.ok(await w.result(new Queue(program, "jobs").take({ waitMs: 0 })));
 	});
 });

@@ -1,9 +1,8 @@
-/** Recipes that wait for others: cached values, barriers and queues. */
+/** Recipes that wait for others: cached values and barriers. */
 import assert from "node:assert/strict";
 import { Barrier } from "../../../../core/client/recipes/barrier";
 import { CachedValue } from "../../../../core/client/recipes/cached-value";
 import type { Driver } from "../../../../core/client/recipes/driver";
-import { Queue } from "../../../../core/client/recipes/queue";
 import { DONE } from "../../../../core/reasons";
 import { cut } from "../../replica/asked-world";
 import { bytesOf } from "../../store/machine";
@@ -91,40 +90,5 @@ describe("a barrier", () => {
 		await w.run(500);
 		assert.deepEqual(passed, [[true], [true], [true]]);
 		assert.equal(await w.result(others[0].pass({ waitMs: 0 })), false);
-	});
-});
-
-describe("a queue", () => {
-	it("gives each value to one program, and the values of one program in their order", async () => {
-		const w = new RecipeWorld(6);
-		const queues = w.programs.map((program) => new Queue(program, "jobs"));
-		const taken: string[] = [];
-		const takers = queues.slice(3).map(async (queue) => {
-			for (let job = await queue.take({ waitMs: 5000 }); job !== undefined; job = await queue.take({ waitMs: 5000 }))
-				taken.push(textOf(job) ?? "");
-		});
-		const pushers = queues.slice(0, 3).map(async (queue, number) => {
-			for (let job = 10; job < 30; job++) await queue.push(`${number} ${job}`);
-		});
-		await w.result(Promise.all([...pushers, ...takers]), 120_000);
-		assert.equal(new Set(taken).size, 60);
-		assert.equal(taken.length, 60);
-	});
-
-	it("is first in, first out, and leaves other keys below its name alone", async () => {
-		const w = new RecipeWorld(2);
-		const [one, other] = w.programs;
-		await w.result(write(one, "jobs/0", "not a job"));
-		await w.result(new Queue(one, "jobs/0").push("of another queue"));
-		await w.result(write(one, "jobs/max-parallel", "as long as the key of a job"));
-		const queues = [new Queue(one, "jobs"), new Queue(other, "jobs")];
-		for (let job = 0; job < 10; job++) await w.result(queues[job % 2].push(`${job}`));
-		for (let job = 0; job < 10; job++) assert.equal(textOf(await w.result(queues[1].take())), `${job}`);
-		assert.equal(await w.result(queues[1].take({ waitMs: 0 })), undefined);
-		const waiting = later(queues[0].take());
-		await w.run(3000);
-		await w.result(queues[1].push("late"));
-		await w.run(300);
-		assert.equal(textOf(waiting[0]), "late");
 	});
 });
