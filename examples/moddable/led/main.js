@@ -1,7 +1,8 @@
 /**
  * Three ESP32s share one LED, as in examples/boards/led.ts: each runs a member of the cluster and a client. One of them
  * drives the LED, and when it dies the next one takes over, with a larger token. It shows a recipe with only the
- * library; examples/pump does the same with the module `balsa`.
+ * library; examples/pump does the same with the module `balsa`. Prefer that, because the modules of the client are
+ * internal, and may change with each release.
  *
  * 1. Flash examples/pump, which has profile A. Type `format` on each console (docs/esp32-console.md), but not `key`: a
  *    client on a `SharedNetwork` cannot have one.

@@ -16,7 +16,7 @@ const MODDABLE_PAGE = "api-moddable.md";
 const MODDABLE_NOTE =
 	"Firmware that includes `manifest-library.json` imports these modules by their paths, as " +
 	"[Balsa in your own application](../esp32.md#balsa-in-your-own-application) explains. `core/replica/lsm/replica` needs " +
-	"`manifest-lsm.json`. The modules `firmware/qemu-node` and `platform/qemu/…` are only for emulated boards. " +
+	"`manifest-lsm.json`. All other modules are internal, and may change with each release. " +
 	"Most programs need none of these modules, and use [the module `balsa`](api.md#balsa) instead.";
 
 export interface Entry {
