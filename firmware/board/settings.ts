@@ -140,7 +140,7 @@ export class Settings {
 	get networks(): string[] {
 		const { password, ssid } = this;
 		const both = this.store.read(NETWORKS).split(" ").map(decodeURIComponent);
-		// An earlier release changes only the name and the password, and means to replace all networks.
+		// A stored list without the name or the password is out of date: they were set to replace all networks.
 		return both.length === 4 && ssid && both.includes(ssid) && both.includes(password) ? both : [ssid, password];
 	}
 

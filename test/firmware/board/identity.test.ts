@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { HIGHEST_LEVEL } from "../../../core/level";
 import { PROFILE_M } from "../../../core/limits";
 import { joiningConfiguration } from "../../../core/replica/format";
 import { dottedAddress } from "../../../core/text/address-check";
@@ -123,11 +124,9 @@ describe("the identity of a board", () => {
 	});
 });
 
-describe("the level of a first member", () => {
-	it("is 3 unless the build names another one that it speaks", () => {
+describe("a new cluster", () => {
+	it("has the highest level", () => {
 		const identity = parseIdentity(CLUSTER, "1", "1=10.0.0.1", MAC);
-		const levelOf = (given: unknown) => initialConfiguration(identity, PROFILE_M.members, given).level;
-		assert.deepEqual([undefined, "4", 4].map(levelOf), [3, 4, 4]);
-		for (const bad of ["0", "99", "four"]) assert.throws(() => levelOf(bad), /clusterLevel must be from 1 to/);
+		assert.equal(initialConfiguration(identity, PROFILE_M.members).level, HIGHEST_LEVEL);
 	});
 });

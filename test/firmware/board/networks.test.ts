@@ -1,7 +1,7 @@
 /** A member's second Wi-Fi network. `npm run check -- router` runs many more seeds. */
 import assert from "node:assert/strict";
 import { LEADER } from "../../../core/raft/data/role";
-import { DONE, FORBIDDEN, LEVEL_NOT_SPOKEN } from "../../../core/reasons";
+import { DONE, FORBIDDEN } from "../../../core/reasons";
 import { parseKey } from "../../../firmware/board/key";
 import { Settings } from "../../../firmware/board/settings";
 import { sealOrder } from "../../../host/admin/wifi-orders";
@@ -18,7 +18,6 @@ import {
 	replaceRouter,
 	wrongPassword,
 } from "../../../scripts/verify/router/replacement";
-import { checkOut } from "../../release/builds";
 
 const THREE = { seed: 1, boards: 3 };
 const [OLD, ADDED] = [["test", ""], Object.values(NEW)];
@@ -122,9 +121,7 @@ describe("boards with a second network", () => {
 		assert.deepEqual([offers.length > 0, networksOf(other)], [true, OLD]);
 	});
 
-	it("need the cluster's key and level, keep the network in use, and write nothing for a repeated order", async () => {
-		const wire = ({ chip }: Board) => (chip.config["clusterLevel"] = "5");
-		assert.equal(give((await Site.start({ ...THREE, wire })).boards.all[0]), LEVEL_NOT_SPOKEN);
+	it("need the cluster's key, keep the network in use, and write nothing for a repeated order", async () => {
 		const [board] = (await withSecond()).boards.all;
 		const foreign = sealOrder(parseKey("cd".repeat(32)), NEW.ssid);
 		board.chip.writesLeft = 0;
@@ -136,18 +133,20 @@ describe("boards with a second network", () => {
 		assert.deepEqual(networksOf(board), [...OLD, ...ADDED]);
 	});
 
-	it("boot release 0.5.0 on the new router, and lose both networks to `wifi` on the console of either release", async () => {
+	it("lose both networks to `wifi` on the console", async () => {
 		const site = await withSecond({ hasSpare: false });
-		const [old, present] = site.boards.all;
+		const [board] = site.boards.all;
 		replaceRouter(site.boards, 11);
 		await site.time(areTogether);
-		assert.equal(old.chip.nvs.get("networks"), "the%20new%20caf%C3%A9 100%25%20another%20one test ");
-		old.sources = checkOut("04afc065");
-		old.powerOn();
-		await site.time(haveJoined, 6000);
-		for (const board of [old, present]) board.type("wifi third");
+		assert.equal(board.chip.nvs.get("networks"), "the%20new%20caf%C3%A9 100%25%20another%20one test ");
+		board.type("wifi third");
 		await site.pass(500);
-		for (const board of [old, present]) assert.deepEqual(networksOf(board), ["third", ""]);
-		assert.equal(present.chip.nvs.get("networks"), "");
+		assert.deepEqual([networksOf(board), board.chip.nvs.get("networks")], [["third", ""], ""]);
+	});
+
+	it("ignore a stored list that lacks the network which was set last", async () => {
+		const [board] = (await withSecond({ hasSpare: false })).boards.all;
+		board.chip.nvs.set("ssid", "third");
+		assert.deepEqual(networksOf(board), ["third", ""]);
 	});
 });
