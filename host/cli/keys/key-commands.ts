@@ -15,7 +15,7 @@ import {
 	revision,
 	valueFrom,
 } from "./key-input";
-import { checkReserved, checkSparesUsers, deleteKeys } from "./reserved";
+import { checkReserved, checkSparesUsers } from "./reserved";
 import { writeOnce } from "./writes";
 
 const STDIN_HELP = `
@@ -44,7 +44,7 @@ export function addKeyCommands(balsa: Command, output: Output, input: Input): vo
 		.action(async (name: string, options: KeyOptions & BoundsOptions) => {
 			const [from, to] = boundsOf(name, options);
 			if (options.prefix || options.fromKey) {
-				const answer = await writeOnce(options, (client) => deleteKeys(client, from, to));
+				const answer = await writeOnce(options, (client) => client.deleteRange(from, to));
 				checkSparesUsers(answer);
 				return printDeleted(output, options, answer);
 			}

@@ -9,7 +9,7 @@ import { type Input, readAll } from "../../terminal/input";
 import { check, printTransaction } from "../../terminal/key-output";
 import type { Output } from "../../terminal/output";
 import { addKeyOptions, type KeyOptions, positive } from "./key-input";
-import { checkSparesUsers, transact } from "./reserved";
+import { checkSparesUsers } from "./reserved";
 import type { Warn } from "./transaction-line";
 import { parseTransaction } from "./transaction-text";
 import { writeOnce } from "./writes";
@@ -78,7 +78,7 @@ export function addTransactionCommands(balsa: Command, output: Output, input: In
 			const text = await textFrom(file, input);
 			const warn = warnerOf(options, output);
 			const { comparisons, elses, thens } = parseTransaction(text, options.hex === true, warn, options.loose);
-			const answer = await writeOnce(options, (client) => transact(client, comparisons, thens, elses));
+			const answer = await writeOnce(options, (client) => client.transact(comparisons, thens, elses));
 			if (answer.reason === BAD_REQUEST)
 				throw failureOf(BAD_REQUEST, "two requests of one part change the same key; a revision has one state of a key");
 			if (answer.reason === REQUEST_TOO_LARGE)
