@@ -10,7 +10,7 @@ export const RESERVED =
 	"a cluster with a key reserves the keys of four bytes that begin with 00 75 for its users. `balsa range --hex 0075 0075ffff00` prints what they hold (docs/security.md)";
 
 const DELETES_USERS =
-	"until the cluster's update is complete, this deletion would also delete the users, so nothing was deleted. Update and start all members, and try again ten seconds later (docs/update.md). Or delete the keys before 00 75 and those from 00 76 on separately";
+	"until the cluster's update is complete, this deletion would also delete the users, so nothing was deleted. The update completes by itself soon after you update and start all members (docs/update.md). Or let `balsa txn` delete two ranges: the keys before 00 75, and those from 00 76 on";
 
 const BEGIN = Uint8Array.from(USERS_BEGIN);
 const BEHIND = Uint8Array.of(USERS_BEGIN[0], USERS_BEGIN[1] + 1);

@@ -1,4 +1,4 @@
-/** What scripts of 0.1.0 did with keys, on a cluster that has a key, a user and level 1. */
+/** Keys beside the records of users, in a cluster that has a key and a user. */
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,7 +18,7 @@ describe("keys beside the records of users", () => {
 	};
 
 	before(async () => {
-		// Only a cluster without a key takes a value under a reserved key, as each did in 0.1.0.
+		// Only a cluster without a key takes a value under a reserved key.
 		cluster = await HostCluster.start(1);
 		assert.equal((await cluster.balsa("put", "--hex", "0075abcd", "beef")).code, 0);
 		cluster.crash(1);
