@@ -17,8 +17,8 @@ describe("a board with a slow link", () => {
 			const calls: Promise<number>[][] = [[], []];
 			for (let pulse = 0; pulse < 150; pulse++) {
 				calls[0].push(add(quick.cluster, "n").catch(() => 0));
-				// A client needs more round trips for a write.
-				if (kind === "member" || pulse % 2 === 0) calls[1].push(add(slow.cluster, "n").catch(() => 0));
+				// Only eight calls may wait. A client needs more round trips for a write, and so does a board's first conflict.
+				if ((kind === "member" && pulse >= 10) || pulse % 2 === 0) calls[1].push(add(slow.cluster, "n").catch(() => 0));
 				await plant.advance(200);
 			}
 			const sums = await plant.wait(Promise.all(calls.map((own) => Promise.all(own))));

@@ -4,17 +4,20 @@ import { Cluster } from "../../../core/application/cluster";
 import type { Host } from "../../../core/application/host";
 import { RemoteLink } from "../../../core/application/remote/link";
 import { Runtime } from "../../../core/application/runtime";
+import type { Call } from "../../../core/client/call";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import { SECRET_BYTES } from "../../../core/journal/secret";
 import { HIGHEST_LEVEL } from "../../../core/level";
 import { type Limits, PROFILE_A } from "../../../core/limits";
 import type { Network } from "../../../core/ports";
 import { LEADER } from "../../../core/raft/data/role";
+import { SESSION_LIMIT } from "../../../core/reasons";
 import { formatNode, joiningConfiguration } from "../../../core/replica/format";
 import type { Member } from "../../../core/replica/member";
 import { Replica } from "../../../core/replica/replica";
 import { clientKey } from "../../../core/secure/keys";
 import type { StateMachine } from "../../../core/state-machine";
+import { OPERATION_WRITE } from "../../../core/wire/client-messages";
 import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { MemoryFlash } from "../../../sim/flash/memory-flash";
@@ -196,16 +199,11 @@ export class Plant {
 
 	/** Ends every session in each store, and leaves no room for another until the returned function is called. */
 	refuseSessions(): () => void {
-		const stores = this.stations.map(({ member }) => member.store);
-		// All stores must refuse the same entries, or their states would differ.
-		let lastRefused = Infinity;
-		for (const store of stores) {
-			const register = store.sessions.register.bind(store.sessions);
-			store.sessions.clear();
-			store.sessions.register = (...given) => (store.appliedIndex > lastRefused ? register(...given) : undefined);
-		}
+		const registrars = this.stations.map(({ member }) => Object(member.requests["registrations"]));
+		for (const { member } of this.stations) member.store.sessions.clear();
+		for (const registrar of registrars) registrar.findSlot = () => SESSION_LIMIT;
 		return () => {
-			lastRefused = Math.max(...stores.map(({ appliedIndex }) => appliedIndex));
+			for (const registrar of registrars) delete registrar.findSlot;
 		};
 	}
 
@@ -256,14 +254,19 @@ export async function elected(count = 3) {
 export async function losingAnswers(plant: Plant, station: Station, meanwhile?: () => Promise<unknown>): Promise<void> {
 	const { cluster } = station;
 	const real = cluster.transaction.bind(cluster);
+	let hasBegun = false;
 	let failure = "";
 	cluster.transaction = (...given) => {
 		cluster.transaction = real;
-		plant.dropAnswers(station);
+		hasBegun = true;
 		const call = real(...given);
 		call.catch(({ code }) => (failure = code));
 		return call;
 	};
+	// The transaction may first need the answer to a registration.
+	const isSent = (call: Call) => call.isUnderWay() && call.operation === OPERATION_WRITE;
+	await plant.until(() => hasBegun && station.runtime.calls.link.client?.attempts.calls.some(isSent) === true);
+	plant.dropAnswers(station);
 	await plant.until(() => failure !== "");
 	assert.equal(failure, "OUTCOME_UNKNOWN");
 	await meanwhile?.();

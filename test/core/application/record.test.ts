@@ -147,7 +147,11 @@ describe("the record of an output", () => {
 		assert.deepEqual([shown.state, ownProblems(a.runtime, undefined)[0].code], ["unknown", "WRITE_REFUSED"]);
 		await plant.wait(leader.cluster.delete("other/thing"));
 		await plant.until(() => shown.state === "on", 32_000);
-		assert.deepEqual(ownProblems(a.runtime, undefined), []);
+		// The record has its room again, but the store is still full.
+		assert.deepEqual(
+			ownProblems(a.runtime, undefined).map(({ code }) => code),
+			["NO_SPACE"],
+		);
 	});
 
 	it("leaves a foreign value alone, and trusts no queue position of another cluster", async () => {
