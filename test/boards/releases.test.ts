@@ -1,10 +1,11 @@
-/** `npm start` on the folders that the emulated boards of each release have left, which have no settings. */
+/** `npm start` on the folders that the emulated boards of each release have left. */
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MEMBERS } from "../../host/emulator/local-cluster";
 import { statePath } from "../../host/emulator/state";
+import { RELEASES } from "../stored/releases";
 import { Program } from "./program";
 import { unpack } from "./stored-folder";
 
@@ -27,7 +28,7 @@ describe("an emulated cluster of a release", () => {
 		return program.output.trim();
 	}
 
-	for (const commit of ["2337fb36", "7e72d250", "94087368", "9ab0f7c5", "04afc065", "24c49dbc", "5561ee84"])
+	for (const { commit } of RELEASES)
 		it(`starts with the keys that commit ${commit} has left, and with all of its boards`, async () => {
 			unpack(commit, folder);
 			launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", "--folder", folder]);

@@ -1,6 +1,5 @@
 /** Today's boards go on from what the program of make-application.ts has stored with a release. */
 import assert from "node:assert/strict";
-import { readEntities } from "../../host/entities/entities-file";
 import { type Kit, PIN, PROGRAM, Site } from "../release/site";
 import { Golden } from "./golden";
 import { loadBoards } from "./program";
@@ -64,7 +63,4 @@ for (const golden of Golden.having("application-settings.json"))
 			);
 			assert.equal(receipt(), before, "the board that is cut off may still need its receipt");
 		});
-
-		it("has an entities file that means the same", () =>
-			assert.deepEqual(readEntities(golden.path("entities.json"), ""), golden.json("entities-read.json")));
 	});

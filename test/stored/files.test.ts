@@ -3,11 +3,12 @@ import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { clusterLevelIn, hasSparePath, targetIn } from "../../host/build/project";
+import { hasSparePath, targetIn } from "../../host/build/project";
 import { program } from "../../host/cli/main";
 import { currentFolder } from "../../host/emulator/project";
 import { ensureSettings, writeSettings } from "../../host/emulator/settings-file";
 import { statePath } from "../../host/emulator/state";
+import { readEntities } from "../../host/entities/entities-file";
 import { tokensIn } from "../../host/page/server/share";
 import { ROOT } from "../../host/paths";
 import { PROCESS_INPUT } from "../../host/terminal/input";
@@ -21,14 +22,10 @@ for (const golden of Golden.having("links.json"))
 
 		it("keep the links of the page", () => assert.deepEqual(tokensIn(copy("links.json")), golden.json("links.json")));
 
-		it("name the target, the chip, the level and the spare path of a project", () => {
+		it("name the target, the chip and the spare path of a project", () => {
 			copy("project.json", "manifest.json");
-			const read = {
-				...targetIn(scratch.folder),
-				level: clusterLevelIn(scratch.folder),
-				sparePath: hasSparePath(scratch.folder),
-			};
-			assert.deepEqual(read, { sparePath: false, ...golden.json<object>("project-read.json") });
+			const { chip, sparePath = false, target } = golden.json<Record<string, unknown>>("project-read.json");
+			assert.deepEqual([targetIn(scratch.folder), hasSparePath(scratch.folder)], [{ chip, target }, sparePath]);
 		});
 
 		it("lead a project's commands to its cluster in another folder", () => {
@@ -60,6 +57,12 @@ for (const golden of Golden.having("links.json"))
 				for (const [variable, value] of [...site].filter(([each]) => each.startsWith("BALSA_")))
 					assert.ok(command.options.find(({ envVar }) => envVar === variable)?.parseArg?.(value, undefined), variable);
 			});
+	});
+
+for (const golden of Golden.having("entities.json"))
+	describe(`the entities file of ${golden.name}`, () => {
+		it("means the same", () =>
+			assert.deepEqual(readEntities(golden.path("entities.json"), ""), golden.json("entities-read.json")));
 	});
 
 describe("the settings of an emulated board of 0.5.0", () => {

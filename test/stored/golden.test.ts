@@ -2,9 +2,11 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { readSecrets } from "../../core/journal/secret";
+import { BASE_LEVEL } from "../../core/level";
 import { RECOVERY_STEP } from "../../core/replica/recover";
 import { parseKey } from "../../firmware/board/key";
 import { ADMITTED, PREPARED, PREPARING, Settings } from "../../firmware/board/settings";
+import { readBackup } from "../../host/admin/backup/file";
 import { readSecretFile } from "../../platform/node/files/secret-file";
 import { ImageFlash } from "../../platform/node/member/image";
 import { KEY } from "../firmware/board/bench";
@@ -64,16 +66,17 @@ for (const golden of Golden.all())
 		});
 
 		for (const name of ["rotated.balsa", "raised.balsa"].filter((each) => existsSync(golden.path(each))))
-			it(`restores every key, revision and lease of the backup ${name}, and its level`, async () => {
+			it(`restores every key, revision and lease of the backup ${name}, at the base level or above`, async () => {
 				const words = ["restore", golden.path(name), "--peers", PEERS, "--data", scratch.folder];
 				assert.equal((await runCommand([...words, "--secret-file", key("second")])).code, 0);
 				const { latest } = golden.json<Recorded>("rotated.json.gz");
 				const [, level = 1] = /"level":(\d+)/.exec(`${golden.bytes(name)}`) ?? [];
+				assert.equal(readBackup(golden.bytes(name), name).configuration.level, Number(level));
 				await LoneMember.run(scratch.folder, async (lone) => {
 					const restored = await lone.content(key("second"));
 					assert.ok(restored.revision >= latest.revision + RECOVERY_STEP);
 					assert.deepEqual({ ...restored, revision: latest.revision }, latest);
-					assert.equal(lone.member.running.raft.configuration.level, Number(level));
+					assert.equal(lone.member.running.raft.configuration.level, Math.max(Number(level), BASE_LEVEL));
 				});
 			});
 

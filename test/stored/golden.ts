@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { Bench } from "../firmware/board/bench";
+import { RELEASES } from "./releases";
 import type { Texts } from "./samples";
 
 /** The golden files of one released commit. */
@@ -27,7 +28,10 @@ export class Golden {
 		return join(import.meta.dirname, this.name, file);
 	}
 
+	/** A release's folder may lack a file that is the same as in the release before it. */
 	bytes(file: string): Buffer {
+		const before = RELEASES[RELEASES.findIndex(({ commit }) => this.name === `commit-${commit}`) - 1];
+		if (before && !existsSync(this.path(file))) return new Golden(`commit-${before.commit}`).bytes(file);
 		const bytes = readFileSync(this.path(file));
 		return file.endsWith(".gz") ? gunzipSync(bytes) : bytes;
 	}

@@ -1,14 +1,12 @@
-/** Writes what the boards of a program store, with the code of the last release (README.md). */
-
+/** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-application.ts COMMIT` (README.md). */
 import { PROGRAM, Site } from "../release/site";
 import { Golden } from "./golden";
 import { keepBoards } from "./program";
-import { LAST_RELEASE } from "./releases";
 
 /** The longest lease, so that a test can tell whether a lease was revoked or has expired. */
 const seconds = 300;
 
-const site = await Site.start(LAST_RELEASE, { boards: { clients: { program: PROGRAM, prefix: "sensors/" } } });
+const site = await Site.start(undefined, { boards: { clients: { program: PROGRAM, prefix: "sensors/" } } });
 await site.run(101, ({ add, cluster }) => add(cluster, "sensors/pulses", 5));
 await site.run(1, async (kit) => {
 	const { add, cluster, lastKnown, Queue, share } = kit;
@@ -27,4 +25,4 @@ await site.boards.advance(30_000);
 await site.run(2, ({ cluster, Queue }) => new Queue(cluster, "jobs").push(Uint8Array.of(0, 255)));
 await site.run(101, ({ cluster }) => cluster.sleep(60_000));
 
-keepBoards(new Golden(`commit-${LAST_RELEASE.commit}`), "application", site);
+keepBoards(new Golden(`commit-${process.argv[2]}`), "application", site);

@@ -1,14 +1,13 @@
 /** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-night.ts COMMIT` (README.md). */
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { NO_STATUS } from "../../core/application/alerts/post";
-import { sealUrl, URLS } from "../../core/application/alerts/records";
 import { CLOSE, PUT } from "../../core/command";
 import { readSecrets } from "../../core/journal/secret";
+import { HIGHEST_LEVEL } from "../../core/level";
 import { PROFILE_M } from "../../core/limits";
 import { OPENING_BYTES, writeOpening } from "../../core/opening";
 import { checkedLine } from "../../firmware/board/serial/checked-line";
@@ -16,17 +15,16 @@ import { sealOrder } from "../../host/admin/wifi-orders";
 import type { Boards } from "../../host/exports/testing";
 import { hexOf } from "../../host/terminal/parse";
 import { askPage, tokensFor } from "../../host/testing/page";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { readSecretFile, writeSecretFile } from "../../platform/node/files/secret-file";
 import { ImageFlash } from "../../platform/node/member/image";
 import { BenchNode, formatted } from "../../sim/bench/node";
 import { Computer, serialPortOf } from "../site/computer";
 import { Dice } from "../site/dice";
 import { Golden } from "./golden";
-import { AT_LEVEL_7, networksOf, SAFE_FUSE, startNight, stateAlone } from "./night";
-import { startOwner, URL_OF } from "./owner";
+import { networksOf, SAFE_FUSE, startNight, stateAlone } from "./night";
+import { memoOf, putUrl, startOwner } from "./owner";
 import { keepBoards } from "./program";
-import { spareFrames, startSpare } from "./spare-frames";
+import { spareFrames, startSpare, WITH_SPARE_PATH } from "./spare-frames";
 import { eventsOf } from "./well";
 
 const golden = new Golden(`commit-${process.argv[2]}`);
@@ -49,9 +47,9 @@ async function balsa(boards: Boards, ...words: string[]): Promise<void> {
 async function keepNight(): Promise<void> {
 	const { boards, posts, site } = await startNight();
 	const board = site.board(2);
-	const put = (key: string, value: string | Uint8Array) => site.run(2, ({ cluster }) => cluster.put(key, value));
+	const put = (key: string, value: string) => site.run(2, ({ cluster }) => cluster.put(key, value));
 	const [secret] = readSecrets(board.chip.flash);
-	await put(`${URLS}problems`, sealUrl(NODE_CIPHER, secret, () => randomInt(256), URL_OF.problems)!);
+	await putUrl(site, "problems");
 	for (const each of boards.all) each.powerOn();
 	await boards.advance(20_000);
 
@@ -82,7 +80,7 @@ async function keepNight(): Promise<void> {
 	const order = hexOf(sealOrder(next, boards.network.name, "the router's next password"));
 	for (const { chip } of boards.all) chip.type(Buffer.from(`${checkedLine(["2", "", "offer", order])}\r`));
 
-	// Begins, a reminder and ends take from all three quotas, until that of the begins is empty.
+	// Begins, a reminder and ends all count against the limit of posts.
 	await put("alarm/pit", "full");
 	await boards.until(() => posts.some(({ reminder }) => reminder), 240_000);
 	for (let at = 0; at < 14; at++) {
@@ -97,10 +95,7 @@ async function keepNight(): Promise<void> {
 	// The power fails while a post has no answer.
 	for (const { chip } of boards.all) chip.server.answer = () => NO_STATUS;
 	await put("alarm/cellar", "wet");
-	await boards.until(
-		() => boards.all.some(({ chip }) => JSON.parse(`${chip.nvs.get("alertsMemo")}`).length === 5),
-		3_600_000,
-	);
+	await boards.until(() => boards.all.some((each) => memoOf(each).unanswered), 3_600_000);
 	keepBoards(golden, "unanswered", site);
 
 	// Two changes by an automation have each caused a try in vain. Then a person changes the control on the page.
@@ -126,7 +121,7 @@ async function keepNight(): Promise<void> {
 	await look();
 	const networks = networksOf(board);
 	const alone = await stateAlone(boards, tokens[0]);
-	const { probe } = await spareFrames(await startSpare(undefined, AT_LEVEL_7));
+	const { probe } = await spareFrames(await startSpare(WITH_SPARE_PATH));
 	keep(
 		"night.json",
 		`${JSON.stringify({ tokens, state, stateAlone: alone, posts, events, networks, probe }, null, "\t")}\n`,
@@ -135,7 +130,7 @@ async function keepNight(): Promise<void> {
 
 /** Board 3 keeps its power while `balsa adopt` replaces it. */
 async function keepReplaced(): Promise<void> {
-	const { boards, site } = await startOwner({ ...AT_LEVEL_7, key: false });
+	const { boards, site } = await startOwner({ ...WITH_SPARE_PATH, key: false });
 	await site.run(3, ({ cluster, fairShare }) => fairShare(cluster, "fuse", { ...SAFE_FUSE, onAmount() {} }));
 	const successor = boards.addBlank(40);
 	successor.powerOn();
@@ -146,7 +141,7 @@ async function keepReplaced(): Promise<void> {
 
 /** The log ends with a late copy of a write, whose client has registered and closed its session since. */
 function keepLateCopy(): void {
-	const flash = formatted(new ImageFlash(), PROFILE_M, { level: 7 });
+	const flash = formatted(new ImageFlash(), PROFILE_M, { level: HIGHEST_LEVEL });
 	const node = new BenchNode(flash, PROFILE_M);
 	const put = (value: string, since: number) => {
 		node.openSession(1);

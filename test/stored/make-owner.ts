@@ -1,30 +1,26 @@
 /** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-owner.ts COMMIT` (README.md). */
-import { randomInt } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { sealUrl, TRIAL, URLS } from "../../core/application/alerts/records";
+import { TRIAL } from "../../core/application/alerts/records";
 import { PUT, REGISTER } from "../../core/command";
-import { readSecrets } from "../../core/journal/secret";
 import { HIGHEST_LEVEL } from "../../core/level";
 import { PROFILE_A } from "../../core/limits";
 import { askPage, tokensFor } from "../../host/testing/page";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { ImageFlash } from "../../platform/node/member/image";
 import { SMALL_PARTITION_BYTES } from "../../platform/node/member/profile";
 import { BenchNode, formatted } from "../../sim/bench/node";
 import { Golden } from "./golden";
-import { checkpointOf, FUSE, serveOwner, startOwner, URL_OF } from "./owner";
+import { checkpointOf, FUSE, putUrl, serveOwner, startOwner } from "./owner";
 import { keepBoards } from "./program";
 
 const golden = new Golden(`commit-${process.argv[2]}`);
 const keep = (name: string, content: Uint8Array | string) => writeFileSync(golden.path(name), content, { flag: "wx" });
 const { boards, posts, site } = await startOwner();
-const put = (key: string, value: string | Uint8Array) => site.run(2, ({ cluster }) => cluster.put(key, value));
+const put = (key: string, value: string) => site.run(2, ({ cluster }) => cluster.put(key, value));
 const posted = (state: string) => boards.until(() => posts.at(-1)?.state === state, 400_000);
 
-const [secret] = readSecrets(site.board(1).chip.flash);
-for (const [purpose, url] of Object.entries(URL_OF))
-	await put(URLS + purpose, sealUrl(NODE_CIPHER, secret, () => randomInt(256), url)!);
+await putUrl(site, "problems");
+await putUrl(site, "alive");
 for (const id of [1, 2, 3]) await site.run(id, serveOwner);
 const tokens = await tokensFor(boards, site.board(2));
 await posted("alive");

@@ -1,13 +1,12 @@
-/** Writes what the boards of the last release store after failures, and with values that expire (README.md). */
+/** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-unattended.ts COMMIT` (README.md). */
 import { writeFileSync } from "node:fs";
 import { Site } from "../release/site";
 import { Golden } from "./golden";
 import { EXACT, FAILING, keepBoards, UNATTENDED } from "./program";
-import { LAST_RELEASE } from "./releases";
 import { spareFrames, startSpare } from "./spare-frames";
 
-const golden = new Golden(`commit-${LAST_RELEASE.commit}`);
-const site = await Site.start(LAST_RELEASE, UNATTENDED);
+const golden = new Golden(`commit-${process.argv[2]}`);
+const site = await Site.start(undefined, UNATTENDED);
 const { boards } = site;
 
 for (const board of boards.all) board.type("spare 6");
@@ -60,5 +59,5 @@ void site.order(3, () => {
 await boards.until(() => !chip.isOn);
 keepBoards(golden, "unattended", site);
 
-const frames = await spareFrames(await startSpare(LAST_RELEASE));
+const frames = await spareFrames(await startSpare());
 writeFileSync(golden.path("spare-frames.json"), `${JSON.stringify(frames, null, "\t")}\n`, { flag: "wx" });

@@ -1,38 +1,27 @@
 /** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-well.ts COMMIT` (README.md). */
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { writeFileSync } from "node:fs";
-import { POSTED, sealUrl, URLS } from "../../core/application/alerts/records";
+import { POSTED } from "../../core/application/alerts/records";
 import { outputReading } from "../../core/application/record/value";
 import { readSecrets } from "../../core/journal/secret";
 import { checkedLine } from "../../firmware/board/serial/checked-line";
 import { sealOrder } from "../../host/admin/wifi-orders";
 import { hexOf } from "../../host/terminal/parse";
 import { askPage, tokensFor } from "../../host/testing/page";
-import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { Site } from "../release/site";
 import { Golden } from "./golden";
-import { startOwner, URL_OF } from "./owner";
+import { putUrl, startOwner } from "./owner";
 import { keepBoards } from "./program";
-import {
-	AT_LEVEL_6,
-	askCable,
-	eventsOf,
-	OWN_RADIO,
-	PHASES,
-	passOn,
-	REMIND_MS,
-	SECOND_NETWORK,
-	serveWell,
-} from "./well";
+import { WITH_SPARE_PATH } from "./spare-frames";
+import { askCable, eventsOf, OWN_RADIO, PHASES, passOn, REMIND_MS, SECOND_NETWORK, serveWell } from "./well";
 
 const DAY_MS = 86_400_000;
 const golden = new Golden(`commit-${process.argv[2]}`);
 const keep = (name: string, content: object) =>
 	writeFileSync(golden.path(name), `${JSON.stringify(content, null, "\t")}\n`, { flag: "wx" });
-const { boards, posts, site } = await startOwner(AT_LEVEL_6);
+const { boards, posts, site } = await startOwner(WITH_SPARE_PATH);
 const board = site.board(2);
-const put = (key: string, value: string | Uint8Array) => site.run(2, ({ cluster }) => cluster.put(key, value));
+const put = (key: string, value: string) => site.run(2, ({ cluster }) => cluster.put(key, value));
 const [secret] = readSecrets(board.chip.flash);
 
 const channel = checkedLine(["1", "", "channel"]);
@@ -49,7 +38,7 @@ async function raise(name: string, mark: string, waitMs = 0): Promise<void> {
 	await site.run(2, ({ cluster }) => cluster.delete(`site/${name}`));
 }
 
-await put(`${URLS}problems`, sealUrl(NODE_CIPHER, secret, () => randomInt(256), URL_OF.problems)!);
+await putUrl(site, "problems");
 for (const { chip, id } of boards.all) {
 	chip.type(Buffer.from(`${order}\r`));
 	site.mains.set(id, serveWell);

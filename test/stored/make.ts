@@ -5,7 +5,6 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { HIGHEST_LEVEL } from "../../core/level";
 import { noteElsewhere } from "../../host/emulator/project";
 import { tokensIn } from "../../host/page/server/share";
 import { Bench } from "../firmware/board/bench";
@@ -64,9 +63,6 @@ async function live(lone: LoneMember): Promise<void> {
 	await balsa("user", "add", "keeper", path("keeper-second.key"), "--rights", "admin");
 	await balsa("backup", path("rotated.balsa"));
 	await keepMember("rotated");
-
-	await balsa("member", "set", "--level", `${HIGHEST_LEVEL}`);
-	await balsa("backup", path("raised.balsa"));
 }
 
 mkdirSync(folder);

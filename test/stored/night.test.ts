@@ -5,11 +5,11 @@ import { PROGRAM_LEFT_OUT } from "../../core/wire/records";
 import { askPage } from "../../host/testing/page";
 import { fieldsOf } from "../release/surface/outputs";
 import { Golden, Scratch } from "./golden";
-import { AT_LEVEL_7, type NightTold, networksOf, SAFE_FUSE, startNight, stateAlone } from "./night";
+import { type NightTold, networksOf, SAFE_FUSE, startNight, stateAlone } from "./night";
 import { startOwner, URL_OF } from "./owner";
 import { loadBoards } from "./program";
 import { LoneMember } from "./samples";
-import { spareFrames, startSpare, withoutNonceAndTag } from "./spare-frames";
+import { spareFrames, startSpare, WITH_SPARE_PATH, withoutNonceAndTag } from "./spare-frames";
 import { eventsOf } from "./well";
 
 /** @param isCrash true if the boards keep their count of crashes, which a power cut clears */
@@ -24,7 +24,7 @@ async function boot(golden: Golden, name: string, isCrash = false) {
 }
 
 for (const golden of Golden.having("night.json"))
-	describe(`what a site at level 7 stored with ${golden.name}`, () => {
+	describe(`what the program "night" stored with ${golden.name}`, () => {
 		const scratch = new Scratch();
 		const told = golden.json<NightTold>("night.json");
 		const [token] = told.tokens;
@@ -76,7 +76,7 @@ for (const golden of Golden.having("night.json"))
 		});
 
 		it("gives a replaced board no safe amount", async () => {
-			const { boards, site } = await startOwner({ ...AT_LEVEL_7, key: false });
+			const { boards, site } = await startOwner({ ...WITH_SPARE_PATH, key: false });
 			loadBoards(golden, "replaced", site);
 			const amounts = new Map<number, number>();
 			for (const id of [1, 3]) {
@@ -97,7 +97,7 @@ for (const golden of Golden.having("night.json"))
 		});
 
 		it("writes the same probe, with its meeting channel", async () => {
-			const { probe } = await spareFrames(await startSpare(undefined, AT_LEVEL_7));
+			const { probe } = await spareFrames(await startSpare(WITH_SPARE_PATH));
 			assert.equal(withoutNonceAndTag(probe), withoutNonceAndTag(told.probe));
 		});
 	});

@@ -1,14 +1,12 @@
-/** The program "night" at level 7, with a control that can crash it. */
+/** The program "night", with a control that can crash it. */
 import type * as Alerts from "../../host/exports/alerts";
 import type * as Page from "../../host/exports/page";
 import type { Board, Boards } from "../../host/exports/testing";
 import type { Imports, Kit } from "../release/site";
 import { FUSE, startOwner, type Told } from "./owner";
+import { WITH_SPARE_PATH } from "./spare-frames";
 
 export const SAFE_FUSE = { ...FUSE, safe: { 1: 6, 2: 6, 3: 6 } };
-export const AT_LEVEL_7 = {
-	wire: ({ chip }: Board) => Object.assign(chip.config, { clusterLevel: "7", sparePath: "1" }),
-};
 
 /** What the boards of a release have told the outside, in night.json. */
 export interface NightTold extends Told {
@@ -52,7 +50,7 @@ function serveNight(kit: Kit): void {
 
 /** @returns boards that run the program from their next boot on */
 export async function startNight(seed = 1) {
-	const owner = await startOwner({ ...AT_LEVEL_7, seed });
+	const owner = await startOwner({ ...WITH_SPARE_PATH, seed });
 	for (const { id } of owner.boards.all) owner.site.mains.set(id, serveNight);
 	return owner;
 }

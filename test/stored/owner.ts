@@ -1,8 +1,13 @@
 /** The program "owner", whose boards serve the page and post their problems. */
+import { randomInt } from "node:crypto";
+import type { SavedPace } from "../../core/application/alerts/pace";
 import type { Post } from "../../core/application/alerts/post";
+import { type Purpose, sealUrl, URLS } from "../../core/application/alerts/records";
+import { readSecrets } from "../../core/journal/secret";
 import type * as Alerts from "../../host/exports/alerts";
 import type * as Page from "../../host/exports/page";
 import type { Board, BoardsOptions } from "../../host/exports/testing";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { type Kit, Site } from "../release/site";
 
 export const URL_OF = { problems: "https://phone.invalid/topic?auth=abc", alive: "http://watch.invalid/ping" };
@@ -21,6 +26,19 @@ export interface Told {
 export function checkpointOf({ member }: Board): number {
 	const { remaining, seconds } = member!.store.leases;
 	return remaining[seconds.findIndex((length) => length > 60 && length < FUSE.seconds)];
+}
+
+/** @returns the places 5 to 7 of a board's setting `alertsMemo` */
+export function memoOf({ chip }: Board): { pace?: SavedPace; unstored?: string[][]; unanswered?: string } {
+	const { 5: pace, 6: unstored, 7: unanswered } = JSON.parse(chip.nvs.get("alertsMemo") || "[]");
+	return { pace, unstored, unanswered };
+}
+
+/** Stores a URL as `balsa alerts` does. */
+export function putUrl(site: Site, purpose: Purpose): Promise<void> {
+	const [secret] = readSecrets(site.board(2).chip.flash);
+	const sealed = sealUrl(NODE_CIPHER, secret, () => randomInt(256), URL_OF[purpose])!;
+	return site.run(2, ({ cluster }) => cluster.put(URLS + purpose, sealed));
 }
 
 export function serveOwner(kit: Kit): void {

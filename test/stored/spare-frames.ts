@@ -1,7 +1,8 @@
 /** The frames that only the spare path has. All other frames on it are the sealed datagrams of UDP. */
-import type { Boards, BoardsOptions } from "../../host/exports/testing";
+import type { Board, Boards, BoardsOptions } from "../../host/exports/testing";
 import { kitOf, startBoards } from "../release/site";
-import type { Release } from "./releases";
+
+export const WITH_SPARE_PATH = { wire: ({ chip }: Board) => Object.assign(chip.config, { sparePath: "1" }) };
 
 /** In hexadecimal digits. Member 2 has sent the probe to member 1. */
 export interface SpareFrames {
@@ -12,8 +13,8 @@ export interface SpareFrames {
 }
 
 /** @returns three members that have met. Their cluster, key and addresses are the same in each release */
-export async function startSpare(release: Release | undefined, options: Partial<BoardsOptions> = {}): Promise<Boards> {
-	const boards = await startBoards(release, (imports) => void kitOf(imports), {
+export async function startSpare(options: Partial<BoardsOptions> = {}): Promise<Boards> {
+	const boards = await startBoards(undefined, (imports) => void kitOf(imports), {
 		key: true,
 		spareChannel: 6,
 		...options,

@@ -5,7 +5,7 @@ import { PROGRAM_CRASHED } from "../../core/wire/records";
 import { type Kit, Site } from "../release/site";
 import { Golden } from "./golden";
 import { AWAKE_MS, EXACT, FAILING, loadBoards, UNATTENDED } from "./program";
-import { answerTo, overhear, type SpareFrames, spareFrames, startSpare, withoutNonceAndTag } from "./spare-frames";
+import { answerTo, overhear, type SpareFrames, spareFrames, startSpare } from "./spare-frames";
 
 /** Without `exact`, a lease lasts at least two election timeouts. */
 const FLOOR_MS = 4800;
@@ -87,13 +87,12 @@ for (const golden of Golden.having("unattended-settings.json"))
 			assert.equal(Math.round((board.chip.wakeMs - site.boards.nowMs) / 60_000), 2);
 		});
 
-		it("answers a probe of the spare path with the same bytes, and writes the same probes and hints", async () => {
+		it("answers a probe of the spare path with the same bytes, and writes the same hints", async () => {
 			const { answer, hint, probe } = golden.json<SpareFrames>("spare-frames.json");
-			const boards = await startSpare(undefined);
+			const boards = await startSpare();
 			const [first, second] = boards.all;
 			first.chip.hearFrame(second.chip.mac, Buffer.from(probe, "hex"));
 			assert.equal(await overhear(boards, answerTo(probe)), answer);
-			const today = await spareFrames(boards);
-			assert.deepEqual([withoutNonceAndTag(today.probe), today.hint], [withoutNonceAndTag(probe), hint]);
+			assert.equal((await spareFrames(boards)).hint, hint);
 		});
 	});

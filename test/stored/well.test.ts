@@ -8,9 +8,8 @@ import { fieldsOf } from "../release/surface/outputs";
 import { Golden } from "./golden";
 import { startOwner } from "./owner";
 import { loadBoards } from "./program";
-import { startSpare, withoutNonceAndTag } from "./spare-frames";
+import { startSpare, WITH_SPARE_PATH, withoutNonceAndTag } from "./spare-frames";
 import {
-	AT_LEVEL_6,
 	askCable,
 	eventsOf,
 	OWN_RADIO,
@@ -24,7 +23,7 @@ import {
 } from "./well";
 
 async function boot(golden: Golden, name = "well", ids = [1, 2, 3]) {
-	const { boards, posts, site } = await startOwner(AT_LEVEL_6);
+	const { boards, posts, site } = await startOwner(WITH_SPARE_PATH);
 	loadBoards(golden, name, site);
 	for (const id of ids) site.mains.set(id, serveWell);
 	for (const id of ids) site.board(id).powerOn();
@@ -33,7 +32,7 @@ async function boot(golden: Golden, name = "well", ids = [1, 2, 3]) {
 }
 
 for (const golden of Golden.having("well.json"))
-	describe(`what a site at level 6 stored with ${golden.name}`, () => {
+	describe(`what the well stored with ${golden.name}`, () => {
 		const told = golden.json<WellTold>("well.json");
 		const [, token] = told.tokens;
 
@@ -113,7 +112,7 @@ for (const golden of Golden.having("well.json"))
 		});
 
 		it("repeats the noted calls when one more crash leaves the program out", async () => {
-			const { boards, posts, site } = await startOwner(AT_LEVEL_6);
+			const { boards, posts, site } = await startOwner(WITH_SPARE_PATH);
 			loadBoards(golden, "crashing", site);
 			for (const { chip } of boards.all) chip.crash();
 			const find = () => posts.find(({ code }) => code === "PROGRAM_LEFT_OUT");
@@ -133,14 +132,14 @@ for (const golden of Golden.having("well.json"))
 
 		it("takes an order by cable, believes the old confirmation, and writes the same frames", async () => {
 			const { channel, offer, order, taken } = golden.json<WifiTold>("wifi.json");
-			const boards = await startSpare(undefined, AT_LEVEL_6);
+			const boards = await startSpare(WITH_SPARE_PATH);
 			const [first, second, third] = boards.all;
 			// A response may get new words.
 			const lacks = async ([request, old]: typeof order, asked = boards) => {
 				const words = await askCable(asked, request);
 				return old.filter((word) => !words.includes(word));
 			};
-			assert.deepEqual(await lacks(channel, (await startOwner(AT_LEVEL_6)).boards), []);
+			assert.deepEqual(await lacks(channel, (await startOwner(WITH_SPARE_PATH)).boards), []);
 			for (const board of [second, third]) board.cutPower();
 			assert.deepEqual(await lacks(order), ["taken 3"]);
 			first.chip.hearFrame(second.chip.mac, Buffer.from(taken, "hex"));

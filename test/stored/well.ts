@@ -1,4 +1,4 @@
-/** The program "well" at level 6, with alarms of the site, reminders, events, buttons and the record of an output. */
+/** The program "well", with alarms of the site, reminders, events, buttons and the record of an output. */
 import { EVENTS } from "../../core/application/events/lines";
 import { checkedWords } from "../../firmware/board/serial/checked-line";
 import { eventsIn } from "../../host/entities/events";
@@ -7,11 +7,8 @@ import type * as Page from "../../host/exports/page";
 import type { Board, Boards } from "../../host/exports/testing";
 import type { Kit } from "../release/site";
 import { FUSE, type Told } from "./owner";
-import { listen, overhear, startSpare } from "./spare-frames";
+import { listen, overhear, startSpare, WITH_SPARE_PATH } from "./spare-frames";
 
-export const AT_LEVEL_6 = {
-	wire: ({ chip }: Board) => Object.assign(chip.config, { clusterLevel: "6", sparePath: "1" }),
-};
 export const OWN_RADIO = { boards: { boards: 1 }, options: () => ({ radio: { address: "10.0.0.7" } }) };
 export const PHASES = { ...FUSE, limits: { L1: {}, L2: {}, L3: {} } };
 export const REMIND_MS = 180_000;
@@ -76,7 +73,7 @@ export async function askCable(boards: Boards, request: string): Promise<string[
 
 /** Gives member 1 an order by cable, while the router and member 3 are off. */
 export async function passOn(request: string): Promise<Omit<WifiTold, "channel">> {
-	const boards = await startSpare(undefined, AT_LEVEL_6);
+	const boards = await startSpare(WITH_SPARE_PATH);
 	boards.all[2].cutPower();
 	boards.setWifi(false);
 	await boards.advance(20_000);

@@ -7,6 +7,8 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
+import { BASE_LEVEL } from "../../../core/level";
+import { BUILD } from "../../../core/raft/data/levels";
 import { openSurvivor } from "../../../core/replica/recover";
 import { ImageFlash } from "../../../platform/node/member/image";
 import { survivorOf } from "../../../platform/node/member/tree-image";
@@ -48,12 +50,14 @@ describe("a member on the flash of a released commit", () => {
 			it(`serves every key, revision and lease of ${folder}/${kind}, and goes on`, () => {
 				const read = (suffix: string) => gunzipSync(readFileSync(join(FOLDER, folder, kind + suffix)));
 				const recorded: Content = JSON.parse(read(".json.gz").toString());
-				const served = new Served(kind, read(".gz"));
-				assert.deepEqual(served.content(), recorded);
+				const raised = new Served(kind, read(".gz"), BUILD);
+				assert.deepEqual(raised.content(), recorded);
+				assert.equal(raised.member.raft.configuration.level, BASE_LEVEL);
 				// A tree continues the hash of its manifest. Its peers may have computed theirs from the keys.
-				assert.equal(served.member.store.stateHash(), hashOfKeys(kind, read(".gz")));
+				assert.equal(raised.member.store.stateHash(), hashOfKeys(kind, read(".gz")));
 
-				// A lease must know its old keys, and a snapshot of this version must hold all others.
+				// A lease must know its old keys, and a snapshot of this version must hold all others, also at the old level.
+				const served = new Served(kind, read(".gz"));
 				const [[ended], ...leases] = recorded.leases;
 				const keys = recorded.keys.filter((key) => key[5] !== ended);
 				assert.ok(keys.length > 100 && keys.length < recorded.keys.length);

@@ -6,6 +6,7 @@ import { timeToLive } from "../../../core/client/leases";
 import { grant, revoke } from "../../../core/client/store-calls";
 import { PROFILE_F, PROFILE_F_PARTITION_BYTES, PROFILE_L, PROFILE_M } from "../../../core/limits";
 import { PRESENT } from "../../../core/lsm/runs";
+import { BUILD, type Build } from "../../../core/raft/data/levels";
 import { DONE, reasonName } from "../../../core/reasons";
 import type { Member } from "../../../core/replica/member";
 import { treeEngineOf } from "../../../core/store/lsm/engine";
@@ -25,6 +26,7 @@ export const KINDS = Object.freeze({
 	"m-level-2": { limits: PROFILE_M, flashBytes: PARTITION_BYTES, level: 2 },
 	"m-level-3": { limits: PROFILE_M, flashBytes: PARTITION_BYTES, level: 3, cipher: NODE_CIPHER },
 	"f-level-3": { limits: PROFILE_F, flashBytes: PROFILE_F_PARTITION_BYTES, level: 3 },
+	"f-level-8": { limits: PROFILE_F, flashBytes: PROFILE_F_PARTITION_BYTES, level: 8 },
 });
 export type Kind = keyof typeof KINDS;
 
@@ -47,11 +49,15 @@ export class Served {
 	private calls = 0;
 	private onAnswer: (call: Call) => void = () => undefined;
 
-	/** @param image the member's flash; a new one by default */
-	constructor(kind: Kind, image?: Uint8Array) {
+	/**
+	 * @param image the member's flash; a new one by default
+	 * @param build by default one that leaves the cluster at its level
+	 */
+	constructor(kind: Kind, image?: Uint8Array, build: Build = { ...BUILD, base: BUILD.lowest }) {
 		const world = new World({ ...KINDS[kind], seed: image === undefined ? 1 : 2, nodes: 1, network: CALM });
 		this.world = world;
 		if (image !== undefined) this.flash.set(image);
+		world.nodes[0].build = build;
 		world.boot(world.nodes[0]);
 		assert.ok(
 			world.runUntil(() => world.leader() !== undefined, 60_000),
