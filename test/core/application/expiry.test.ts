@@ -51,7 +51,7 @@ describe("a put with ttlSeconds over a slow link", () => {
 	it("needs one lease although a program repeats it at once", async () => {
 		const { leader, plant, writer } = await withSlowWriter(true);
 		// That is enough for a put with a known lease, but the first put ends while the lease is being granted.
-		const put = () => plant.wait(writer.cluster.put("k", "1", { ...TTL, timeoutMs: 1250 }));
+		const put = () => plant.wait(writer.cluster.put("k", "1", { ...TTL, timeoutMs: 1150 }));
 		await assert.rejects(put(), { code: "TIMEOUT" });
 		for (let again = 1; again < 30; again++) await put().catch(() => {});
 		assert.deepEqual([leader.member.store.leases.count, leader.cluster.get("k")], [1, "1"]);
