@@ -101,8 +101,8 @@ const GROUPS = {
 		],
 		[
 			"releases",
-			"node host/build/setup.mjs && BALSA_ALL_RELEASES=1 mocha --forbid-pending --reporter=list --parallel --jobs=$(node -p 'os.availableParallelism().toString()') test/release",
-			"programs and members of each release work with today's code",
+			"node host/build/setup.mjs && mocha --forbid-pending --reporter=list --parallel --jobs=$(node -p 'os.availableParallelism().toString()') test/release",
+			"programs and members of the previous release work with today's code",
 		],
 		[
 			"riscv",

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { RELEASES } from "../release/released";
+import { RELEASES } from "../stored/releases";
 import { matchesIn, page, ROOT, rowsOf } from "./references";
 
 const MANUAL = /^(README|(\.github|docs|examples)\/(?!reference\/).*)\.md$/;

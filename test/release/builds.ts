@@ -5,22 +5,17 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { main } from "../../host/cli/main";
 import { firstSeed } from "../cases";
-import { LAST_RELEASE, RELEASES, type Release } from "./released";
+import { LAST_RELEASE, type Release } from "../stored/releases";
 
 const ROOT = join(import.meta.dirname, "../..");
 const FOLDER = join(ROOT, "build", "releases");
 
-/** True for `npm run check -- releases`. `npm test -- --all` has time only for a part of the tests with releases. */
-export const IS_WHOLE = Boolean(process.env["BALSA_ALL_RELEASES"]);
+/** The levels at which a cluster of the previous release is updated: its lowest, its default and its highest. */
+export const LEVELS = [1, 3, LAST_RELEASE.level];
 
-/** @returns a number that changes with today's code. Sweeps begin there, and it chooses among the tests that take turns */
+/** @returns a number that changes with today's code. Sweeps begin there */
 export function todaysSeed(): number {
 	return firstSeed(["core", "firmware", "host", "platform", "sim"]);
-}
-
-/** @returns all releases, or in a partial run the last one and one other. So a new release makes that run no longer */
-export function inThisRun(): readonly Release[] {
-	return IS_WHOLE ? RELEASES : [RELEASES[todaysSeed() % (RELEASES.length - 1)], LAST_RELEASE];
 }
 
 export interface Build {
@@ -54,9 +49,9 @@ export function inHistory(releases: readonly Release[], declare: () => void): vo
 	});
 }
 
-/** @returns a folder of that name in build/releases, with the files of the commit */
-export function checkOut(commit: string, name = commit): string {
-	const root = join(FOLDER, name);
+/** @returns a folder in build/releases, with the files of the commit */
+export function checkOut(commit: string): string {
+	const root = join(FOLDER, commit);
 	if (!existsSync(root)) {
 		mkdirSync(FOLDER, { recursive: true });
 		// An interrupted run must not leave half of the sources under that name.

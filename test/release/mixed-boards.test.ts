@@ -1,16 +1,14 @@
-/** During a rolling update, boards of a release and of today's code share a job, a budget, a queue and a counter. */
+/** Boards of the previous release and of today's code share a job, a budget, a queue, a counter and their alarms. */
 import assert from "node:assert/strict";
 import { LEADER } from "../../core/raft/data/role";
 import type * as Alerts from "../../host/exports/alerts";
 import type { Item } from "../../host/exports/application-recipes";
-import { IS_WHOLE, inHistory } from "./builds";
+import { LAST_RELEASE } from "../stored/releases";
+import { inHistory } from "./builds";
 import { MixedBoards } from "./mixed-boards";
-import { LAST_RELEASE, type Release, releaseOf, releasesSince } from "./released";
 import type { Kit } from "./site";
 
 const IDS = [1, 2, 3, 4, 5];
-const WITHOUT_TIME = releaseOf("0.3.0");
-const WITH_ALERTS = releaseOf("0.5.0");
 const TOTAL = 32;
 const TASKS = ["add", "finish", "fuse", "pump", "push"];
 
@@ -108,11 +106,11 @@ function checkSafety(programs: readonly Program[]): void {
 	);
 }
 
-async function roll(release: Release): Promise<void> {
+async function roll(): Promise<void> {
 	const ledger = new Ledger();
 	const programs: Program[] = [];
 	let failure: unknown;
-	const boards = await MixedBoards.start(release, IDS.length, (kit, id) => {
+	const boards = await MixedBoards.start(IDS.length, (kit, id) => {
 		programs[id - 1] = new Program(kit, id, ledger, (error) => (failure ??= error));
 	});
 	boards.rule = () => {
@@ -158,12 +156,12 @@ async function roll(release: Release): Promise<void> {
 }
 
 /** Only one board of each build has power, so each write needs both. */
-async function countWithoutRouter(release: Release): Promise<void> {
+async function countWithoutRouter(): Promise<void> {
 	const counts = [0, 0, 0];
 	const count = async ({ add, cluster, delay }: Kit, id: number) => {
 		for (; ; await delay(500)) counts[id - 1] = await add(cluster, "sum");
 	};
-	const boards = await MixedBoards.start(release, 3, count, { key: true, spareChannel: 6 });
+	const boards = await MixedBoards.start(3, count, { key: true, spareChannel: 6 });
 	await boards.advance(10_000);
 	boards.swap(1);
 	await boards.advance(15_000);
@@ -175,12 +173,12 @@ async function countWithoutRouter(release: Release): Promise<void> {
 }
 
 /** Each leader goes on from the checkpoints that a leader of the other build has written. */
-async function expire(release: Release): Promise<void> {
+async function expire(): Promise<void> {
 	const ttlSeconds = 20;
 	const putMs = new Map<string, number>();
 	const agesMs = new Map<string, number>();
 	let [isWriting, nowMs] = [true, 0];
-	const boards = await MixedBoards.start(release, 3, async ({ cluster, delay }, id) => {
+	const boards = await MixedBoards.start(3, async ({ cluster, delay }, id) => {
 		cluster.watch("value/", (key, value) => {
 			if (value === undefined && !agesMs.has(key)) agesMs.set(key, nowMs - putMs.get(key)!);
 		});
@@ -209,20 +207,6 @@ async function expire(release: Release): Promise<void> {
 	assert.ok(agesMs.size > 20 && Math.min(...agesMs.values()) >= 1000 * ttlSeconds, `${[...agesMs]}`);
 }
 
-/** An updated board asks a leader of 0.3.0, which does not know the request. */
-async function askTime(): Promise<void> {
-	const boards = await MixedBoards.start(WITHOUT_TIME, 3, ({ cluster, timeOfDay }) => timeOfDay?.(cluster));
-	const raftOf = (id: number) => boards.board(id).inside(({ host }) => host.node?.member?.raft ?? assert.fail());
-	const terms = () => [1, 2, 3].map((id) => raftOf(id).term);
-	await boards.advance(10_000);
-	const before = terms();
-	const follower = raftOf(1).leader === raftOf(1).self ? 2 : 1;
-	boards.swap(follower);
-	await boards.advance(70_000);
-	assert.deepEqual(terms(), before);
-	assert.equal(boards.board(follower).lines.filter((line) => line.includes("from cluster level 4")).length, 1);
-}
-
 /** Each build posts in turn, and ends what the other one has begun. */
 async function shareAlarms(): Promise<void> {
 	const raised = new Map<string, number>();
@@ -234,8 +218,7 @@ async function shareAlarms(): Promise<void> {
 				kit.alarm(kit.cluster, name, raised.get(name) === id ? "on" : undefined, { site: name !== "a" });
 	};
 	const program = new URL("../stored/owner.program.js", import.meta.url);
-	// With one seed, a board would draw the nonce of its twin's session.
-	const boards = await MixedBoards.start(WITH_ALERTS, 3, main, { program }, { seed: 2 });
+	const boards = await MixedBoards.start(3, main, { program });
 	const posts: string[] = [];
 	for (const { chip } of [1, 2, 3].flatMap((id) => [boards.board(id, false), boards.board(id, true)]))
 		chip.server.answer = ({ message, state }) => {
@@ -255,16 +238,10 @@ async function shareAlarms(): Promise<void> {
 	}
 }
 
-describe(`boards of ${WITH_ALERTS.version} and of today's code`, () =>
-	inHistory([WITH_ALERTS], () => it("post each other's alarms once", shareAlarms)));
-
-for (const release of IS_WHOLE ? releasesSince("0.4.0") : [LAST_RELEASE])
-	describe(`boards of ${release.version} and of today's code`, () =>
-		inHistory([release], () => {
-			it("share a job, a budget, a queue and a counter through a rolling update", () => roll(release));
-			it("reach each other on the spare path", () => countWithoutRouter(release));
-			it("end values after their time and never earlier, while they take turns as the leader", () => expire(release));
-		}));
-
-describe(`boards of ${WITHOUT_TIME.version} and of today's code`, () =>
-	inHistory([WITHOUT_TIME], () => it("keep their leader when one of them asks for the time of day", askTime)));
+describe(`boards of ${LAST_RELEASE.version} and of today's code`, () =>
+	inHistory([LAST_RELEASE], () => {
+		it("share a job, a budget, a queue and a counter through a rolling update", roll);
+		it("reach each other on the spare path", countWithoutRouter);
+		it("end values after their time and never earlier, while they take turns as the leader", expire);
+		it("post each other's alarms once", shareAlarms);
+	}));

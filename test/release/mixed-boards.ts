@@ -1,11 +1,11 @@
 /**
- * Simulated boards of a release and of today's code in one network. Each build simulates all boards, and of two twins
+ * Simulated boards of the previous release and of today's code in one network. Each build simulates all boards, and of two twins
  * only one has power. That needs internal parts of `balsa/testing`: the network's `send` and its antennas, a flash and
  * its settings.
  */
 import type { Board, Boards, BoardsOptions } from "../../host/exports/testing";
 import { addressNumber } from "../../platform/node/drivers/network";
-import type { Release } from "./released";
+import { LAST_RELEASE, type Release } from "../stored/releases";
 import { type Kit, kitOf, startBoards } from "./site";
 
 const STEP_MS = 10;
@@ -19,17 +19,22 @@ export class MixedBoards {
 	rule = () => {};
 	readonly #builds: readonly [old: Boards, today: Boards];
 
-	/** All boards begin with the release. @param todays only for today's build */
+	/** All boards begin with the release. @param level the cluster level that they form */
 	static async start(
-		release: Release,
 		boards: number,
 		main: (kit: Kit, id: number) => unknown,
 		options: Partial<BoardsOptions> = {},
-		todays: Partial<BoardsOptions> = {},
+		level = LAST_RELEASE.level,
 	): Promise<MixedBoards> {
 		const start = (build?: Release, own = {}) =>
 			startBoards(build, (imports, id) => main(kitOf(imports), id), { boards, ...options, ...own });
-		const [old, today] = [await start(release), await start(undefined, todays)];
+		const wire = (board: Board) => {
+			board.chip.config["clusterLevel"] = `${level}`;
+			options.wire?.(board);
+		};
+		// With one seed, a board would draw the nonce of its twin's session.
+		const seed = (options.seed ?? 1) + 1;
+		const [old, today] = [await start(LAST_RELEASE, { wire }), await start(undefined, { seed })];
 		if (options.spareChannel) {
 			const antennas = [...old.network.antennas, ...today.network.antennas];
 			for (const { network } of [old, today]) network.antennas.splice(0, Infinity, ...antennas);

@@ -59,13 +59,21 @@ export class MixedCluster {
 	}
 
 	/** Formats the members, and starts none. */
-	static async format(build: Build, profile: string, hasKey: boolean): Promise<MixedCluster> {
+	static async format(build: Build, profile: string, hasKey: boolean, level: number): Promise<MixedCluster> {
 		const cluster = new MixedCluster(await freePorts(IDS.length));
 		const key = join(cluster.folder, "key");
 		writeFileSync(key, randomBytes(32).toString("hex"), { mode: 0o600 });
 		if (hasKey) cluster.#named.push("--secret-file", key);
 		for (const id of IDS)
-			await done(build, ["format", ...cluster.#member(id), "--profile", profile, ...cluster.#named]);
+			await done(build, [
+				"format",
+				...cluster.#member(id),
+				"--profile",
+				profile,
+				"--level",
+				`${level}`,
+				...cluster.#named,
+			]);
 		return cluster;
 	}
 

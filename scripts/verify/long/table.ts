@@ -56,7 +56,7 @@ export const ROWS: Rows = {
 		check("router-faults", 1, (seed) => `router --only faults --seed ${seed} --seeds 50`),
 	],
 	moddable: [withSdk(timed("moddable", 10))],
-	releases: [timed("releases", 25)],
+	releases: [timed("releases", 5)],
 	"sim-engines": [sim("sim-engines", 1, (seed) => `--engines --from ${seed + 20_000} --seeds 400`)],
 	"sim-clocks": [sim("sim-clocks", 2, (seed) => `--wild-clocks --from ${seed + 30_000} --seeds 600`)],
 	explore: [check("explore", 13, () => "explore --scope all")],

@@ -53,8 +53,8 @@ const COMPUTING = ["core/", "sim/"];
 export const COVERED = "core/raft/";
 /** These tests keep both processors busy, and some fail if an election begins. So no other boards run beside them. */
 const FLOODS = ["boards/attack", "boards/bench", "boards/flood"];
-/** They need the git history, and say so if they are skipped. `npm run check -- releases` runs more of their tests. */
-const WITH_RELEASES = ["release/mixed", "release/takeover/"];
+/** They need the git history, and say so if they are skipped. */
+const WITH_RELEASES = below("release", "mixed programs takeover/ update");
 /** `npm run check -- riscv` */
 const ON_RISCV = "processors/";
 /** They begin first, so that none of them runs alone at the end. */
@@ -136,7 +136,11 @@ const onTheHost = (left: typeof files): Lane => [
 			...left([""], [...COMPUTING, "boards/", ...WITH_RELEASES, ON_RISCV]),
 		),
 	),
-	step("releases", "the releases, built from the history, with today's code", parallel(CORES, ...left(WITH_RELEASES))),
+	step(
+		"releases",
+		"the previous release, built from the history, with today's code",
+		parallel(CORES, ...left(WITH_RELEASES)),
+	),
 ];
 
 const withBoards = (left: typeof files): Lane => [

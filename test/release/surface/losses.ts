@@ -35,6 +35,8 @@ export function losses(released: readonly string[], today: readonly string[]): s
 	const isKept = (line: string) => {
 		// No program uses a result that is void.
 		if (lines.has(line) || NEEDS.test(line) || line.endsWith("() gives void")) return true;
+		// A result that could be missing may now always be there.
+		if (line.includes(" gives ") && lines.has(line.replace(/ or undefined$/, ""))) return true;
 		const [, place, types] = TAKES.exec(line) ?? [];
 		return types?.split(" or ").every((type) => taken.get(place)?.includes(type));
 	};

@@ -114,25 +114,17 @@ function modulesOf(released: readonly string[]): Modules {
 }
 
 /**
- * @param lists of releases. Only a list's exports count for it, so that a later export changes no line. Undefined stands for
- * all of today's exports
- * @returns today's lines for each list
+ * @param released the list of a release. Only its exports count then, so that a later export changes no line
+ * @returns today's lines
  */
-export function moduleLinesFor(lists: readonly (readonly string[] | undefined)[]): string[][] {
-	const all = lists.map((released) => (released === undefined ? publicModules() : modulesOf(released)));
-	return withProject([...sources(all.flatMap(Object.keys)).values()], (project) => {
-		const checker = remembering(project.checker);
-		return all.map((modules, at) => {
-			const isReleased = lists[at] !== undefined;
-			const isPublic = ({ module, text }: Export) =>
-				modules[module]?.length ? modules[module].includes(text) : !isReleased;
-			const files = sources(Object.keys(modules));
-			const exports = [...files].flatMap(([module, path]) => exportsOf(project, module, path)).filter(isPublic);
-			return [...linesOf(checker, exports, isReleased), ...manifestLines([...files.keys()])];
-		});
+export function moduleLines(released?: readonly string[]): string[] {
+	const modules = released === undefined ? publicModules() : modulesOf(released);
+	const isPublic = ({ module, text }: Export) =>
+		modules[module]?.length ? modules[module].includes(text) : released === undefined;
+	const files = sources(Object.keys(modules));
+	return withProject([...files.values()], (project) => {
+		const exports = [...files].flatMap(([module, path]) => exportsOf(project, module, path)).filter(isPublic);
+		const lines = linesOf(remembering(project.checker), exports, released !== undefined);
+		return [...lines, ...manifestLines([...files.keys()])];
 	});
-}
-
-export function moduleLines(): string[] {
-	return moduleLinesFor([undefined])[0];
 }

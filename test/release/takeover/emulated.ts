@@ -45,7 +45,6 @@ export async function emulatedTakeovers(terms: Terms, deaths: number): Promise<n
 	const main = join(folder, "main.js");
 	const pump = readFileSync(join(ROOT, "examples/pump/main.js"), "utf8");
 	writeFileSync(main, pump.replace('lead("pump")', `lead("pump", ${JSON.stringify(terms)})`));
-	writeFileSync(join(folder, "manifest.json"), JSON.stringify({ config: { clusterLevel: "4" } }));
 	const words = ["--import", "tsx", "scripts/start/start.ts", "--folder", folder, "--app", main];
 	const launcher = new Program(process.execPath, words);
 	try {

@@ -1,9 +1,9 @@
-/** `npm run check -- takeover`. It is in this folder because it runs earlier releases beside today's code. */
+/** `npm run check -- takeover`. It is in this folder because it runs the previous release beside today's code. */
 import { npmCommand } from "../../../host/terminal/npm-command";
 import { emulatedTakeovers } from "./emulated";
 import { tryExclusion } from "./safety";
 import { badHours, electionMs, type Loss, lossyHours, survivesDeath, takeoverMs } from "./simulated";
-import { LEASES, medianAndWorst, nameOf, type Terms, WITH_FLOOR } from "./site";
+import { LEASES, medianAndWorst, nameOf, type Terms } from "./site";
 
 const options = npmCommand(
 	"check -- takeover",
@@ -18,14 +18,10 @@ const options = npmCommand(
 	.option("--loss <percent>", "count the stops only at this loss, without bursts", Number)
 	.option("--boards <count>", "count the stops only with so many boards", Number)
 	.option("--elections", "measure an election without leases and with sixteen, also over the spare path")
-	.option("--released", "measure simulated boards of release 0.3.0 instead of today's code")
 	.option("--emulated", "measure on five emulated boards")
 	.option("--deaths", "count how often the job stops when another board dies")
 	.option("--hours <count>", "count the job's stops in so many hours with 5 % loss and erases of 400 ms", Number)
-	.option(
-		"--safety",
-		"check that there never are two holders, under faults and beside members of 0.3.0, 0.4.0 and the last release",
-	)
+	.option("--safety", "check that there never are two holders, under faults and beside members of the previous release")
 	.parse()
 	.opts<{
 		seeds: number;
@@ -38,15 +34,12 @@ const options = npmCommand(
 		exact?: true;
 		times?: true;
 		elections?: true;
-		released?: true;
 		emulated?: true;
 		deaths?: true;
 		safety?: true;
 	}>();
 
 const LOSSES: readonly Loss[] = [...[5, 10, 20, 30].map((percent) => ({ percent })), { percent: 5, burstMs: 200 }];
-
-const release = options.released && WITH_FLOOR;
 
 async function eachSeed<Result>(run: (seed: number) => Promise<Result>): Promise<Result[]> {
 	const results = [];
@@ -71,7 +64,7 @@ async function sweep(): Promise<void> {
 async function* times(terms: Terms) {
 	for (const boards of [3, 5])
 		for (const isBusy of [false, true]) {
-			const all = await eachSeed((seed) => takeoverMs({ boards, isBusy, release, seed, terms }));
+			const all = await eachSeed((seed) => takeoverMs({ boards, isBusy, seed, terms }));
 			yield `${boards} boards${isBusy ? ", each with a job" : ""}: ${medianAndWorst(all)}`;
 		}
 }
@@ -79,7 +72,7 @@ async function* times(terms: Terms) {
 async function* deaths(terms: Terms) {
 	for (const boards of [3, 5])
 		for (const isBadSite of [false, true]) {
-			const all = await eachSeed((seed) => survivesDeath({ boards, release, seed, terms }, isBadSite));
+			const all = await eachSeed((seed) => survivesDeath({ boards, seed, terms }, isBadSite));
 			const stops = all.filter((hasSurvived) => !hasSurvived).length;
 			yield `${boards} boards${isBadSite ? ", 5 % loss" : ""}: ${stops} stops in ${all.length} deaths`;
 		}
@@ -89,7 +82,7 @@ async function* stops(terms: Terms) {
 	const { loss: percent, seed, stops: hours = 1 / 6 } = options;
 	for (const boards of options.boards ? [options.boards] : [3, 5])
 		for (const loss of percent === undefined ? LOSSES : [{ percent }]) {
-			const counted = await lossyHours({ boards, release, seed, terms }, loss, hours);
+			const counted = await lossyHours({ boards, seed, terms }, loss, hours);
 			const site = `${boards} boards, ${loss.percent} % loss${loss.burstMs ? ` in bursts of ${loss.burstMs} ms` : ""}`;
 			yield `${site}: ${counted.stops} stops and ${counted.terms} changes of leader in ${Math.round(60 * hours)} minutes`;
 		}
@@ -107,7 +100,7 @@ async function* measure(terms: Terms) {
 	const { hours, seed, seeds } = options;
 	if (options.emulated) yield `5 emulated boards: ${medianAndWorst(await emulatedTakeovers(terms, seeds))}`;
 	else if (hours) {
-		const { elections, stops } = await badHours({ boards: 3, release, seed, terms }, hours);
+		const { elections, stops } = await badHours({ boards: 3, seed, terms }, hours);
 		yield `3 boards: ${stops} stops and ${elections} elections in ${hours} hours`;
 	} else if (options.deaths) yield* deaths(terms);
 	else {
@@ -120,7 +113,7 @@ if (options.safety) await sweep();
 else if (options.elections) await elections();
 else
 	for (const terms of LEASES) {
-		if ((release && terms.exact) || (options.seconds ?? terms.seconds) !== terms.seconds) continue;
+		if ((options.seconds ?? terms.seconds) !== terms.seconds) continue;
 		if (options.exact && !terms.exact) continue;
 		for await (const line of measure(terms)) console.log(`${nameOf(terms).padEnd(12)}${line}`);
 	}

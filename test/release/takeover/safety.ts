@@ -1,18 +1,20 @@
 /**
- * Never two holders. One seed has a job for each lease. Its boards begin with 0.3.0, 0.4.0 or the last release,
- * by turns. They suffer faults twice: while only some are updated, and after all are updated and the level
- * is raised. Each clock errs as much as it may, and answers come late and twice.
+ * Never two holders. One seed has a job for each lease. Its boards begin with the previous release, and suffer faults
+ * twice: while only some are updated, and after all are. Each clock errs as much as it may, and answers come late and twice.
  */
 import assert from "node:assert/strict";
-import { Configuration, DRIFT_PER_MILLE } from "../../../core/configuration";
-import { HIGHEST_LEVEL, SHORT_LEASES_LEVEL } from "../../../core/level";
+import { DRIFT_PER_MILLE } from "../../../core/configuration";
+import { BASE_LEVEL } from "../../../core/level";
 import { NO_CALL } from "../../../core/raft/data/proposals";
+import type { Board } from "../../../host/exports/testing";
 import { Random } from "../../../sim/random";
+import { LAST_RELEASE } from "../../stored/releases";
 import { MixedBoards } from "../mixed-boards";
-import { LAST_RELEASE, type Release } from "../released";
 import type { Kit } from "../site";
-import { LEASES, leads, MIXED_RELEASES, memberOf, nameOf, WITH_FLOOR } from "./site";
+import { LEASES, leads, nameOf } from "./site";
 
+/** Every fourth seed begins here, where the previous release ignores `exact` and today's code does not. */
+const LOW_LEVEL = 3;
 const FIRST_PIN = 5;
 /** The longest block that the guarantee of `onStop` allows. Outputs must survive any. */
 const BLOCK_MS_MAX = 950;
@@ -21,23 +23,22 @@ class Trial {
 	starts = 0;
 	readonly #random: Random;
 	readonly #ids: readonly number[];
-	readonly #release: Release;
 	#boards!: MixedBoards;
 	/** The board whose program is blocked for so long that only its outputs count. */
 	#hanging = 0;
 
 	constructor(seed: number) {
 		this.#random = new Random(seed);
-		this.#release = MIXED_RELEASES[seed % MIXED_RELEASES.length];
 		this.#ids = seed % 4 === 0 ? [1, 2, 3, 4, 5] : [1, 2, 3];
 	}
 
 	async run(seed: number): Promise<void> {
 		const random = this.#random;
-		const boards = await MixedBoards.start(this.#release, this.#ids.length, (kit, id) => this.#main(kit, id), {
-			seed,
-			wire: ({ chip }) => (chip.clockRate = 1 + (random.chance(500) ? DRIFT_PER_MILLE : -DRIFT_PER_MILLE) / 1000),
-		});
+		const wire = ({ chip }: Board) =>
+			(chip.clockRate = 1 + (random.chance(500) ? DRIFT_PER_MILLE : -DRIFT_PER_MILLE) / 1000);
+		const options = { seed, wire, expectedErrors: /moves later|cluster level/ };
+		const level = seed % 4 === 1 ? LOW_LEVEL : LAST_RELEASE.level;
+		const boards = await MixedBoards.start(this.#ids.length, (kit, id) => this.#main(kit, id), options, level);
 		this.#boards = boards;
 		boards.rule = () => this.#checkExclusion();
 		await boards.until(() => this.#all.every(({ chip }) => chip.nvs.has("identity")));
@@ -45,8 +46,7 @@ class Trial {
 		for (const id of order.splice(1 + random.below(order.length - 1))) boards.swap(id);
 		await this.#suffer(1);
 		for (const id of order) boards.swap(id);
-		do await boards.advance(500);
-		while (!this.#raise());
+		await boards.until(() => this.#all.every(({ member }) => member?.raft.configuration.level === BASE_LEVEL));
 		await this.#suffer(2);
 	}
 
@@ -56,20 +56,10 @@ class Trial {
 
 	/** Three boards compete for each job, because profile A has too few leases for five. */
 	#main({ cluster }: Kit, id: number): void {
-		const isUpdated = this.#boards.isUpdated(id);
-		const hasEachLease = isUpdated || this.#release === LAST_RELEASE;
-		const isOfLevel4 = isUpdated || this.#release !== WITH_FLOOR;
 		for (const [at, terms] of LEASES.entries()) {
 			if ((id + at) % this.#ids.length >= 3) continue;
-			const { exact, seconds = 0 } = terms;
-			// A board of an older release competes with the most similar lease that it has.
-			const released = { seconds: Math.max(seconds, 3), ...(isOfLevel4 && exact && { exact }) };
-			const job = cluster.lead(`${at}`, {
-				...(hasEachLease ? terms : released),
-				onStart: () => this.starts++,
-				onStop() {},
-			});
-			if (isOfLevel4) job.output(FIRST_PIN + at).write(1);
+			const job = cluster.lead(`${at}`, { ...terms, onStart: () => this.starts++, onStop() {} });
+			job.output(FIRST_PIN + at).write(1);
 		}
 	}
 
@@ -83,21 +73,6 @@ class Trial {
 		const all = this.#all;
 		for (const [at, terms] of LEASES.entries())
 			if (this.#holders(at, all).length > 1) assert.fail(`two boards hold the job with a lease of ${nameOf(terms)}`);
-	}
-
-	/** Asks the leader to raise the level. @returns true once it has */
-	#raise(): boolean {
-		const leader = this.#all.find(leads);
-		const member = leader && memberOf(leader);
-		assert.ok(this.#boards.nowMs < 300_000, "the level is never raised");
-		if (!member) return false;
-		const next = new Configuration(member.raft.limits.members);
-		next.copyFrom(member.raft.configuration);
-		const level = this.#release === LAST_RELEASE ? HIGHEST_LEVEL : SHORT_LEASES_LEVEL;
-		if (next.level >= level) return true;
-		next.level = level;
-		leader.inside(() => member.requests.changeConfiguration(next, next.index));
-		return false;
 	}
 
 	async #suffer(faults: number): Promise<void> {
@@ -124,7 +99,7 @@ class Trial {
 		await boards.advance(earlyMs);
 		holder.pause(BLOCK_MS_MAX);
 		const leader = this.#all.find(leads);
-		const raft = leader && memberOf(leader)?.raft;
+		const raft = leader?.member?.raft;
 		const change = random.below(3);
 		if (change === 0)
 			leader?.inside(() => raft?.transferLeadership((raft.self + random.between(1, 2)) % this.#ids.length, NO_CALL));

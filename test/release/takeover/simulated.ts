@@ -2,9 +2,8 @@
 import type { Board, Boards } from "../../../host/exports/testing";
 import { addressNumber } from "../../../platform/node/drivers/network";
 import { Random } from "../../../sim/random";
-import type { Release } from "../released";
 import { startBoards } from "../site";
-import { leads, memberOf, type Terms } from "./site";
+import { leads, type Terms } from "./site";
 
 const SETTLE_MS = 5000;
 
@@ -14,15 +13,14 @@ export interface Setup {
 	readonly seed: number;
 	/** Each board also holds a job of its own. */
 	readonly isBusy?: boolean;
-	readonly release?: Release | undefined;
 }
 
 const holds = (board: Board) => board.jobs.has("pump");
 
 /** @returns boards whose pump runs, at a random time between two renewals. `notes.stops` counts the calls of `onStop` */
-async function settled({ boards: count, isBusy, release, seed, terms }: Setup): Promise<Boards> {
+async function settled({ boards: count, isBusy, seed, terms }: Setup): Promise<Boards> {
 	const boards: Boards = await startBoards(
-		release,
+		undefined,
 		({ Cluster }, id) => {
 			const cluster = new Cluster();
 			const options = { ...terms, onStart() {}, onStop: () => boards.notes["stops"]++ };
@@ -33,7 +31,7 @@ async function settled({ boards: count, isBusy, release, seed, terms }: Setup): 
 			seed,
 			rule: ({ all }) => all.filter(holds).length <= 1,
 			// The note about a short lease would come in each run.
-			...(release === undefined && { expectedErrors: /moves later/ }),
+			expectedErrors: /moves later/,
 		},
 	);
 	boards.notes["stops"] = 0;
@@ -71,7 +69,7 @@ export async function survivesDeath(setup: Setup, isBadSite: boolean): Promise<b
 /** Runs the job on a bad site. A write every ten seconds makes the boards erase. */
 export async function badHours(setup: Setup, hours: number): Promise<{ stops: number; elections: number }> {
 	const boards = await settled(setup);
-	const term = () => memberOf(boards.all[0])?.raft.term ?? 0;
+	const term = () => boards.all[0].member?.raft.term ?? 0;
 	const firstTerm = term();
 	worsen(boards, setup.seed);
 	for (let write = 0; write < 360 * hours; write++) {
@@ -117,7 +115,7 @@ function lose({ all, network }: Boards, seed: number, { burstMs, percent }: Loss
 /** Runs the job on lossy Wi-Fi, with a chip's usual flash times and one write a second. No board fails. */
 export async function lossyHours(setup: Setup, loss: Loss, hours: number): Promise<{ stops: number; terms: number }> {
 	const boards = await settled(setup);
-	const term = () => Math.max(...boards.all.map((board) => memberOf(board)?.raft.term ?? 0));
+	const term = () => Math.max(...boards.all.map((board) => board.member?.raft.term ?? 0));
 	const firstTerm = term();
 	lose(boards, setup.seed, loss);
 	for (let write = 0; write < 3600 * hours; write++) {
@@ -142,7 +140,7 @@ export async function electionMs(seed: number, leasesEach: number, hasRouter: bo
 	// Jobs with one name cannot share a lease.
 	for (const board of boards.all.filter((one) => one !== leader))
 		for (let at = 0; at < leasesEach; at++) board.cluster.lead(`own${board.id}`, { seconds: 3, exact: true });
-	await boards.until(() => memberOf(leader)?.store.leases.count === 4 * leasesEach);
+	await boards.until(() => leader.member?.store.leases.count === 4 * leasesEach);
 	await boards.advance(2000 + new Random(seed).below(1000));
 	const startMs = boards.nowMs;
 	boards.all.find(leads)?.cutPower();

@@ -2,14 +2,6 @@
 import type { LeadOptions } from "../../../core/application/job/campaign";
 import { LEADER } from "../../../core/raft/data/role";
 import type { Board } from "../../../host/exports/testing";
-import { LAST_RELEASE, releaseOf } from "../released";
-
-/** The last release without exact leases. */
-export const WITH_FLOOR = releaseOf("0.3.0");
-/** The last release whose shortest lease is 3 s, and whose renewals back off. */
-const WITH_BACKOFF = releaseOf("0.4.0");
-/** The releases that run beside today's code with `--safety`. */
-export const MIXED_RELEASES = [WITH_FLOOR, WITH_BACKOFF, LAST_RELEASE];
 
 export type Terms = Pick<LeadOptions, "seconds" | "exact">;
 
@@ -25,13 +17,8 @@ export function nameOf({ exact, seconds }: Terms): string {
 	return `${seconds} s${exact ? ", exact" : ""}`;
 }
 
-/** Release 0.3.0 has no `Board.member`. */
-export function memberOf(board: Board) {
-	return board.isOn ? board.inside(({ host }) => host.node?.member) : undefined;
-}
-
 export function leads(board: Board): boolean {
-	return memberOf(board)?.raft.role === LEADER;
+	return board.member?.raft.role === LEADER;
 }
 
 export function medianAndWorst(milliseconds: readonly number[]): string {

@@ -37,8 +37,12 @@ const [A, B, Z] = ["a", "b", "z"].map((text) => Buffer.from(text));
 /** The index of the entry that grants it. */
 const LEASE = 6;
 
+/** The level of the configurations in the recorded lines. */
+export const RECORDED_LEVEL = 1;
+
 function configuration(priority = 0): Configuration {
 	const lone = new Configuration(PROFILE_M.members);
+	lone.level = RECORDED_LEVEL;
 	lone.add(1, 1, ROLE_VOTER, ADDRESS, 4000, 0, priority);
 	return lone;
 }

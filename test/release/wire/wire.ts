@@ -8,12 +8,13 @@ import * as problems from "../../../core/wire/problems";
 import * as records from "../../../core/wire/records";
 import { PEER_NAMES } from "../../../core/wire/status";
 import { STATUS_NAMES } from "../../../platform/node/client/status-columns";
-import { conversationLines } from "./conversation";
+import { conversationLines, RECORDED_LEVEL } from "./conversation";
 import { sealedLines } from "./sealed";
 
 /** The tag of each frame between members depends on these. */
 function fingerprintLines(): string[] {
 	const first = new Configuration(3);
+	first.level = RECORDED_LEVEL;
 	for (const id of [1, 2, 3]) first.add(id, 1, ROLE_VOTER, 0x0a4d0000 + id, 4000);
 	const store = new Store(PROFILE_S);
 	const profiles = Object.entries({ F: PROFILE_F, L: PROFILE_L, M: PROFILE_M, S: PROFILE_S });
