@@ -23,7 +23,7 @@ export function profileIn(folder: string, wanted: LocalProfile | undefined, usua
 	if (files.some((name) => formatOf(readLimited(join(flash, name), FLASH_FILE_BYTES, "a flash")) === OLD_FORMAT))
 		throw new Refusal(
 			"UNKNOWN_FORMAT",
-			`${shown} holds a cluster of commit de8e51d; nothing was written. To keep its keys, run \`mv ${shown} ${shown}-old\` and \`balsa migrate ${shown}-old --data ${shown}\`, and start again (docs/migration.md)`,
+			`${shown} holds a cluster of commit de8e51d; nothing was written. To keep its keys, run \`mv ${shown} ${shown}-old\` and \`balsa migrate ${shown}-old --data ${shown}\`, and start again (docs/internals/migration.md)`,
 		);
 	// A damaged flash reads as M, so one flash of another profile decides.
 	const names = files.map((name) => profileOfFile(join(flash, name)).name);

@@ -87,7 +87,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	NOT_READY:
 		"the leader is new: it has not applied its log yet, or has committed no entry of its term; try again. `balsa status` shows how far it has applied. If that number does not rise, the leader cannot reach a majority",
 	LEVEL_NOT_SPOKEN:
-		"a member does not answer, has an image on trial, or runs too old a release; start or update it, or remove it if it is dead (docs/decisions/0013-levels.md)",
+		"a member does not answer, has an image on trial, or runs too old a release; start or update it, or remove it if it is dead (docs/update.md)",
 	QUORUM_AT_RISK:
 		"after this change, too few of the voters would answer for the cluster to go on, so nothing was changed. `balsa status` shows which member does not answer: start it again, or remove it first",
 	TRANSFERRING: "the leader is handing over; try again",

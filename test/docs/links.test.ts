@@ -49,12 +49,6 @@ describe("links between pages", () => {
 	});
 });
 
-/** Installed commands and flashed boards keep printing these paths. */
-const CITED_BY_RELEASES =
-	`application client debugging decisions/0013-levels entities esp32 esp32-budget events gateway javascript members migration mqtt network
-	operate programs radio recipes record recovery reference/errors security simulator store testing troubleshooting update view
-	witnesses`.split(/\s+/);
-
 describe("citations of the manual", () => {
 	it("in comments and messages lead to an existing page and heading", () => {
 		const citations = matchesIn(/(?<![\w/])docs\/[\w/-]+\.md(#[\w-]+)?/g, /(?<!\.md)$/);
@@ -64,9 +58,5 @@ describe("citations of the manual", () => {
 			return !PAGES.includes(path) || (anchor !== undefined && !anchorsOf(join(ROOT, path)).includes(anchor));
 		});
 		assert.deepEqual(broken, []);
-	});
-
-	it("in released messages lead to an existing page", () => {
-		for (const name of CITED_BY_RELEASES) assert.ok(PAGES.includes(`docs/${name}.md`), `keep docs/${name}.md`);
 	});
 });

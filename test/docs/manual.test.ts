@@ -28,13 +28,17 @@ describe("the manual", () => {
 		assertAmong(/(?<=npm run check -- )[a-z][\w-]*/g, list.match(/(?<=^ {2})\S+/gm) ?? []);
 	});
 
-	it("names earlier releases only on the pages about upgrading", () => {
+	it("names releases only on the pages about migration and releases", () => {
 		const names = RELEASES.flatMap(({ commit, version }) => [commit, version.replaceAll(".", "\\.")]);
 		const pattern = new RegExp(String.raw`(?<![\w.])(${names.join("|")})\b`, "g");
-		assert.deepEqual(
-			matchesIn(pattern, MANUAL, /^(?!docs\/(compatibility|internals\/(migration|old-releases))\.md)/),
-			[],
-		);
+		assert.deepEqual(matchesIn(pattern, MANUAL, /^(?!docs\/internals\/(migration|releases)\.md)/), []);
+	});
+
+	it("names no cluster level in the guide and the examples", () => {
+		const pattern = /\bcluster ?level|\blevels? \d|--level\b/gi;
+		const guide = /^(README\.md|docs\/[^/]*\.md|examples\/.*\.(md|json))$/;
+		// The simulator also runs the levels of stored data.
+		assert.deepEqual(matchesIn(pattern, guide, /^(?!docs\/simulator\.md)/), []);
 	});
 
 	it("has the README's figures among its measurements, in the section of their command", () => {

@@ -1,4 +1,4 @@
-/** The command migrate: writes today's flash files from those of a cluster of commit de8e51d (docs/migration.md). */
+/** The command migrate: writes today's flash files from those of a cluster of commit de8e51d (docs/internals/migration.md). */
 import { type Command, Option } from "commander";
 import { RECOVERY_STEP } from "../../../core/replica/recover";
 import { incarnationName } from "../../../platform/node/client/membership";
@@ -114,7 +114,7 @@ function migrate(paths: readonly string[], options: MigrateOptions, output: Outp
 	const content = `revision ${state.revision}, ${state.pairs.length} key${state.pairs.length === 1 ? "" : "s"}, from ${source.path}`;
 	const next =
 		boards === undefined
-			? "give each member its file, and start it with `balsa serve`; docs/migration.md has the steps for an ESP32"
+			? "give each member its file, and start it with `balsa serve`; docs/internals/migration.md has the steps for an ESP32"
 			: `\`npm start -- --folder ${options.data}\` starts the boards`;
 	output.out(
 		`${options.data}: ${isNew ? "" : "migrated already: "}members ${ids.subarray(0, count).join(" ")} of cluster ${clusterIdText(source)}, ${content}\n` +
@@ -143,7 +143,7 @@ export function addMigrateCommand(balsa: Command, output: Output): void {
 			"after",
 			`
 Give the files of all members if you have them, and of a majority at least. Every member gets a new file. The cluster
-keeps its id and its members. After an interruption, run the same command again. docs/migration.md has the steps.
+keeps its id and its members. After an interruption, run the same command again. docs/internals/migration.md has the steps.
 ${example("migrate a/1.flash b/2.flash c/3.flash --data new", "migrate build/cluster-old --data build/cluster")}`,
 		)
 		.action((paths: string[], options: MigrateOptions) => migrate(paths, options, output));

@@ -25,14 +25,14 @@ const RENEW =
 
 /** For a node that is asked over the network: its status does not say which format it found. */
 export const NEWER_OR_OLD =
-	"another version wrote its flash. After an update from commit de8e51d, `balsa migrate` carries the keys over (docs/migration.md). Otherwise a newer Balsa wrote it: run that version";
+	"another version wrote its flash. After an update from commit de8e51d, `balsa migrate` carries the keys over (docs/internals/migration.md). Otherwise a newer Balsa wrote it: run that version";
 
 const ADVICE: { readonly [status: number]: string } = Object.freeze({
 	[UNFORMATTED]:
 		"it was never formatted: run `balsa format` for a first member, or `balsa format --join` for one that is added later",
 	// `adviceAbout` of later-format.ts has other words for a newer format.
 	[UNKNOWN_FORMAT]:
-		"commit de8e51d wrote this flash: stop all members, and `balsa migrate` carries their keys over (docs/migration.md)",
+		"commit de8e51d wrote this flash: stop all members, and `balsa migrate` carries their keys over (docs/internals/migration.md)",
 	[SUPERBLOCK_DAMAGED]: `the flash does not say whose it is. If a format was cut off and the node never ran, it has no keys to save: format it again. Otherwise ${RENEW}`,
 	[FOREIGN_IDENTITY]: `the flash belongs to another node: give each node its own. If that is lost, ${RENEW}`,
 	[GEOMETRY_DIFFERS]: "the flash was formatted with another size or profile: run the build that formatted it",

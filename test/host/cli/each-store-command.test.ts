@@ -148,11 +148,9 @@ describe("the cluster level of a command", () => {
 		assert.throws(() => checkSparesUsers(refused), /would also delete the users/);
 	});
 
-	it("is explained in docs/update.md", () => {
-		const text = page("docs/update.md");
-		for (let level = 2; level <= HIGHEST_LEVEL; level++)
-			assert.ok(text.includes(`\n| ${level} | `), `add level ${level} to the table of levels in docs/update.md`);
-		const raise = `member set --level ${HIGHEST_LEVEL}`;
-		assert.ok(text.includes(raise), `the steps in docs/update.md must end with "${raise}"`);
+	it("is explained in docs/internals/protocol.md", () => {
+		const text = page("docs/internals/protocol.md");
+		for (let level = 1; level <= HIGHEST_LEVEL; level++)
+			assert.ok(text.includes(`\n| ${level} | `), `add level ${level} to the table in docs/internals/protocol.md`);
 	});
 });

@@ -57,7 +57,7 @@ describe("keys beside the records of users", () => {
 			const [, command] = /four bytes that begin with 00 75.*`balsa (range [^`]*)`/.exec(error) ?? assert.fail(line);
 			assert.match(await done(command), /^0075abcd\tbeef$/m);
 		}
-		for (const words of commandsIn("docs/internals/old-releases.md", "--hex")) await done(words.join(" "));
+		for (const words of commandsIn("docs/internals/migration.md", "--hex")) await done(words.join(" "));
 		assert.equal(await done("get --hex 0175abcd"), "beef\n");
 		assert.equal((await run("range")).error, "");
 	});
