@@ -137,7 +137,8 @@ export class RunCursor extends Cursor {
 		this.enter(table, this.tables.blockOf(this.runs.sectorOf(this.run, table), bytes, key, keyLength));
 		for (;;) {
 			const order = compare(this.bytes, this.key, this.keyLength, bytes, key, keyLength);
-			if (order >= 0 || !this.next()) return order;
+			// A lookup of a key without the run's prefix may begin in any table, and must not walk through all later ones.
+			if (order >= 0 || this.table > table || !this.next()) return order;
 		}
 	}
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { manifestBytesMax, openRuns, readManifest, writeManifest } from "../../../core/lsm/manifest";
 import { LAST_LEVEL, PRESENT, RUNS_MAX, SNAPSHOTS } from "../../../core/lsm/runs";
 import { FLASH_WORN_TEXT } from "../../../core/ports";
-import { WORK_BLOCK } from "../../../core/work";
+import { WORK_BLOCK, WORK_RECORD } from "../../../core/work";
 import { measureFilter } from "../../../sim/bench/filter";
 import { SimulatedFlash } from "../../../sim/flash/simulated-flash";
 import { Random } from "../../../sim/random";
@@ -71,6 +71,21 @@ describe("core/lsm", () => {
 			assert.deepEqual(shelf.scan(), shelf.expected());
 			assert.ok(levels.has(2), "no run came below level 1");
 		});
+
+	it("reads no more for a key beyond all others than one table, although a filter errs", () => {
+		const shelf = new Shelf();
+		const random = new Random(1);
+		for (let number = 0; number < KEYS; number++) putPaced(shelf, random, plain(number), "value");
+		const { work } = shelf.tree.tables;
+		const workFor = (key: string) => {
+			work.left = 0;
+			assert.equal(shelf.get(key), undefined);
+			return -work.left;
+		};
+		// These keys lack the prefix of each run, so the fences may select its first table.
+		const mostBeyond = Math.max(...Array.from({ length: 5000 }, (_, number) => workFor(`later!!!!!!${number}`)));
+		assert.ok(mostBeyond < (KEYS / 4) * WORK_RECORD, `a lookup has cost ${mostBeyond}`);
+	});
 
 	it("makes room by itself for a caller that gives it no step", () => {
 		const shelf = new Shelf();
