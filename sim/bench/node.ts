@@ -9,6 +9,7 @@ import { formatNode } from "../../core/replica/format";
 import type { Member } from "../../core/replica/member";
 import type { NodePorts } from "../../core/replica/node-ports";
 import { Replica } from "../../core/replica/replica";
+import { STAYING_BUILD } from "../world/builds";
 
 export const CLUSTER = Object.freeze({ clusterHigh: 1, clusterLow: 2, incarnation: 1 });
 
@@ -62,7 +63,7 @@ export class BenchNode<Chip extends Flash = Flash> {
 
 	/** @param Kind `LsmReplica` for a profile that keeps its keys on flash */
 	start(Kind = Replica): this {
-		this.replica = new Kind(this.ports, this.limits);
+		this.replica = new Kind(this.ports, this.limits, undefined, STAYING_BUILD);
 		return this;
 	}
 

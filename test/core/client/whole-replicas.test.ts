@@ -5,8 +5,8 @@ import { World } from "../../../sim/world/world";
 import { ask, booted, OPTIONS } from "../replica/asked-world";
 import { SimulatedClient } from "./simulated-client";
 
-function world(seed: number, network: NetworkFaults): World {
-	return booted(new World({ ...OPTIONS, seed, nodes: 5, network }));
+function world(seed: number, network: NetworkFaults, level?: number): World {
+	return booted(new World({ ...OPTIONS, seed, nodes: 5, network, level }));
 }
 
 /** Several clients increment one counter by compare-and-put: each success must give a different number. */
@@ -71,8 +71,9 @@ describe("client and whole replicas", () => {
 		assert.equal(ask(w, (answered) => client.get("round", answered)).value, "5");
 	});
 
-	it("keeps a board's idle session alive while a thousand clients register, write and close", () => {
-		const w = world(7, CALM);
+	it("keeps a board's idle session alive while a thousand clients register, write and close, at level 1", () => {
+		// At later levels a board loses an idle session without harm (test/core/replica/registrations.test.ts).
+		const w = world(7, CALM, 1);
 		const board = new SimulatedClient(w, 1, 7);
 		assert.equal(ask(w, (answered) => board.put("board", "1", answered)).reason, DONE);
 		const session = board.client.attempts.session.id;

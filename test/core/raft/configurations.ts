@@ -1,7 +1,7 @@
 /**
  * Configurations as text: `{1,2,3}` are three voters, `~4` is a learner, `!5` a witness, `!~6` a witness that does not
  * vote yet, `2.3` is node 2 in its third incarnation, `3+2` is voter 3 with priority 2. `{1,2,3|1,2,4}` is a joint
- * configuration whose outgoing half is the first one. A level above 1 follows the members.
+ * configuration whose outgoing half is the first one. A level other than the first or the highest follows the members.
  */
 import assert from "node:assert/strict";
 import {
@@ -12,6 +12,7 @@ import {
 	ROLE_WITNESS,
 	ROLE_WITNESS_LEARNER,
 } from "../../../core/configuration";
+import { HIGHEST_LEVEL } from "../../../core/level";
 import { ENCODING } from "./encoding";
 
 /** More members than any test has. */
@@ -34,7 +35,7 @@ export function configurationTextOf(configuration: Configuration): string {
 		return names.join(",");
 	};
 	const left = configuration.isJoint() ? `${half(configuration.outgoingRoles)}|` : "";
-	const level = configuration.level > 1 ? ` at level ${configuration.level}` : "";
+	const level = ![1, HIGHEST_LEVEL].includes(configuration.level) ? ` at level ${configuration.level}` : "";
 	return `{${left}${half(configuration.roles)}${level}}`;
 }
 

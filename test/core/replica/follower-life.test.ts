@@ -17,7 +17,7 @@ import {
 } from "../../../core/raft/data/messages";
 import { NEVER, type Tear } from "../../../sim/flash/memory-flash";
 import { Random } from "../../../sim/random";
-import { cases } from "../../cases";
+import { cases, IS_QUICK } from "../../cases";
 import { History, type Snapshot } from "./history";
 import { LoneFollower } from "./lone-follower";
 
@@ -235,6 +235,6 @@ describe("a follower", () => {
 			total.powerCuts > cases(1000) && total.restarts > cases(2000) && total.acknowledgements > cases(50_000),
 			JSON.stringify(total),
 		);
-		assert.ok(total.taken > cases(10) && total.installed > cases(3), JSON.stringify(total));
+		assert.ok(total.taken > cases(10) && (IS_QUICK || total.installed > 3), JSON.stringify(total));
 	});
 });

@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { Command, PUT, REGISTER } from "../../../core/command";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import { ENTRY_COMMAND, ENTRY_HEADER_BYTES, ENTRY_NO_OP, writeEntryHeader } from "../../../core/entry";
+import { HIGHEST_LEVEL } from "../../../core/level";
 import { DATAGRAM_BYTES, type Limits, limitsFingerprint } from "../../../core/limits";
 import {
 	APPEND_REQUEST,
@@ -90,9 +91,9 @@ export class LoneFollower {
 	private readonly frames: Frame[] = [];
 	private readonly codec = new Codec();
 
-	constructor(limits: Limits, flashBytes: number) {
+	constructor(limits: Limits, flashBytes: number, level = HIGHEST_LEVEL) {
 		this.limits = limits;
-		const configuration = new Configuration(limits.members);
+		const configuration = Object.assign(new Configuration(limits.members), { level });
 		this.configuration = configuration;
 		for (let id = 1; id <= MEMBERS; id++) configuration.add(id, 1, ROLE_VOTER, id, PORT);
 		for (let id = 1; id <= MEMBERS; id++) {

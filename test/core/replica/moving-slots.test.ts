@@ -34,7 +34,7 @@ describe("the snapshot slots of a node", () => {
 	});
 
 	it("may move when the raise is applied, not when it is only in the log", () => {
-		const lone = new LoneFollower(LIMITS, FLASH_BYTES);
+		const lone = new LoneFollower(LIMITS, FLASH_BYTES, 1);
 		const next = new Configuration(LIMITS.members);
 		next.copyFrom(lone.configuration);
 		next.level = MOVING_SLOTS_LEVEL;

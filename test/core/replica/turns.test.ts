@@ -99,9 +99,9 @@ describe("a command that takes several turns", () => {
 		it(`is applied whole although its entry rots in its middle, in profile ${name}`, () => {
 			const { w, client } = filled(limits, 250, 400);
 			const node = followerOf(w);
-			assert.equal(askNode(w, client, remove(0, 249)).reason, DONE);
-			w.run(w.nowMs + 2000);
-			// After a restart the entry is only on flash.
+			assert.ok(client.call(remove(0, 249), () => undefined));
+			assert.ok(w.runUntil(() => memberOf(node).store.keys.count < 200, w.nowMs + 5000));
+			// After a restart the entry is only on flash. A node that had applied it would have taken a snapshot.
 			w.crash(node);
 			w.boot(node);
 			const { journal, raft, snapshots, store, work } = memberOf(node);

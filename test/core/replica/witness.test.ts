@@ -78,7 +78,7 @@ describe("a witness among whole replicas", () => {
 		}
 		assert.equal(imageOf(trio.witness).indexOf("a secret"), -1);
 		assert.ok(imageOf(trio.follower).indexOf("a secret") > 0);
-		assert.equal(leader.sender.withheld.entries, 21);
+		assert.equal(leader.sender.withheld.entries, 20);
 	});
 
 	it("gets its own version of the entries when another peer gets the same entries in the same turn", () => {

@@ -39,8 +39,11 @@ const RELEASED = {
 const HIGH = 0x01234567;
 const LOW = 0x89abcdef;
 
+/** The vectors never change, whatever level a new cluster has. */
+const atFirstLevel = (slots: number) => Object.assign(new Configuration(slots), { level: 1 });
+
 function members(): Configuration {
-	const configuration = new Configuration(5);
+	const configuration = atFirstLevel(5);
 	for (let id = 1; id <= 5; id++) configuration.add(id, 1, ROLE_VOTER, 0x0a4d0000 + id, 4000);
 	return configuration;
 }
@@ -82,7 +85,7 @@ function commands(): [string, Uint8Array][] {
 
 /** Joint, with a priority. */
 function preferred(): Configuration {
-	const joint = new Configuration(2);
+	const joint = atFirstLevel(2);
 	joint.add(1, 1, ROLE_VOTER, 0x0a4d0001, 4000, ROLE_VOTER, 3);
 	joint.add(2, 1, ROLE_VOTER, 0x0a4d0002, 4000);
 	joint.index = 9;
@@ -96,7 +99,7 @@ function encoded(configuration: Configuration): Uint8Array {
 
 /** Two boards, a witness, and a witness that is still a learner. */
 function witnesses(): Configuration {
-	const configuration = new Configuration(4);
+	const configuration = atFirstLevel(4);
 	const roles = [ROLE_VOTER, ROLE_VOTER, ROLE_WITNESS, ROLE_WITNESS_LEARNER];
 	for (let id = 1; id <= 4; id++) configuration.add(id, 1, roles[id - 1], 0x0a4d0000 + id, 4000);
 	configuration.index = 1000;
