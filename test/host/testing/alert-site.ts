@@ -1,5 +1,6 @@
 /** Simulated boards that post their problems, and the server that gets the posts. */
 import { NO_STATUS, type Post } from "../../../core/application/alerts/post";
+import { SENDERS } from "../../../core/application/alerts/records";
 import type { State } from "../../../core/application/page/protocol";
 import type { AlertOptions, sendAlerts } from "../../../host/exports/alerts";
 import type { servePage } from "../../../host/exports/page";
@@ -59,6 +60,9 @@ export async function start(
 	const alarm = (id: number, name: string, text?: string | null) => alarms.set(id, { ...alarms.get(id), [name]: text });
 	const messages = () => taken.filter(({ state }) => state !== "alive").map(({ message }) => message);
 	const posted = (message: string, withinMs = MINUTE_MS) => boards.until(() => messages().includes(message), withinMs);
+	/** In a new cluster's first seconds, a board does not yet wait for those that are missing from the list of senders. */
+	const sendersListed = () =>
+		boards.until(({ all }) => all.every(({ cluster }) => cluster.get(SENDERS)?.split(" ").length === all.length));
 	const put = (key: string, value: string | Uint8Array) => boards.wait(site.leader.cluster.put(key, value));
 	async function fill(): Promise<void> {
 		const fits = (key: string, bytes: number) =>
@@ -73,5 +77,21 @@ export async function start(
 	const ask = (board: Board, route: string, fields = {}) =>
 		askPage(boards, board, route, { token: tokens[1], ...fields });
 	const page = async (board: Board): Promise<State> => JSON.parse((await ask(board, "GET /state")).text);
-	return { ask, fill, page, tokens, alarm, alarms, boards, messages, posted, put, server, site, taken, tries };
+	return {
+		ask,
+		fill,
+		page,
+		tokens,
+		alarm,
+		alarms,
+		boards,
+		messages,
+		posted,
+		put,
+		sendersListed,
+		server,
+		site,
+		taken,
+		tries,
+	};
 }

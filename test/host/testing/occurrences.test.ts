@@ -1,7 +1,7 @@
 /** The owner hears of each occurrence of an alarm, whatever else has been posted or has failed. */
 import assert from "node:assert/strict";
 import { NO_CONNECTION, NO_STATUS } from "../../../core/application/alerts/post";
-import { POSTED, SENDERS } from "../../../core/application/alerts/records";
+import { POSTED } from "../../../core/application/alerts/records";
 import { MINUTE_MS, start } from "./alert-site";
 import type { Kit } from "./problem-site";
 
@@ -212,9 +212,8 @@ describe("an occurrence of an alarm", () => {
 
 	// Seed 938106749 of the sites.
 	it("has its text in its end, although the first board lacks that and keeps posting about others", async () => {
-		const { alarm, boards, messages } = await start();
-		// The others wait for the first board only if it is in the list of senders.
-		await boards.until(({ all }) => all.every(({ cluster }) => cluster.get(SENDERS)?.split(" ").length === 3));
+		const { alarm, boards, messages, sendersListed } = await start();
+		await sendersListed();
 		for (const text of ["full", undefined]) {
 			alarm(3, "pit", text);
 			if (text) boards.all[0].cutPower();

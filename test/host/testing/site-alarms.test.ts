@@ -40,7 +40,8 @@ describe("an alarm of the site", () => {
 
 	for (const letters of ["ab", "abcdef"])
 		it(`keeps its long text among ${letters.length} on seven boards`, async () => {
-			const { alarm, boards, messages, site } = await startSite({ boards: 7 });
+			const { alarm, boards, messages, sendersListed, site } = await startSite({ boards: 7 });
+			await sendersListed();
 			const texts = Array.from(letters, (letter) => letter.repeat(100));
 			for (const text of texts) alarm(7, text[0], text);
 			await boards.advance(20_000);

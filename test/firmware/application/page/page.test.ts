@@ -168,7 +168,9 @@ describe("the page of simulated boards", () => {
 			boards.network.send({ from: 1, fromPort, to: MDNS_GROUP, toPort: MDNS_PORT, bytes });
 			await boards.advance(1100);
 			const answers = heard.filter(({ toPort }) => toPort === fromPort).map((each) => decode(Buffer.from(each.bytes)));
-			return answers.flatMap((each) => each.answers?.map((a) => a.type === "A" && `${a.name} ${a.data} ${a.ttl}`));
+			return answers
+				.flatMap((each) => each.answers?.map((a) => a.type === "A" && `${a.name} ${a.data} ${a.ttl}`))
+				.sort();
 		}
 		one.cutPower();
 		const living = ["pump.local 192.168.1.12 10", "pump.local 192.168.1.13 10"];
