@@ -28,7 +28,7 @@ function textOf(path: string): string {
 }
 
 /** It goes by the names of included files, so a misplaced comma or a missing node_modules does not switch the cluster. */
-function profileOf(manifest: string, seen = new Set<string>()): ProfileName | undefined {
+export function profileOf(manifest: string, seen = new Set<string>()): ProfileName | undefined {
 	if (seen.has(manifest)) return undefined;
 	seen.add(manifest);
 	for (const [, path] of textOf(manifest).matchAll(/"([^"]+\.json)"/g)) {

@@ -4,11 +4,13 @@ import type { Cluster } from "../../core/application/cluster";
 import { checkOptions } from "../../core/application/data";
 import type { Runtime } from "../../core/application/runtime";
 import type { Member } from "../../core/replica/member";
+import { RESET_SOFTWARE } from "../../core/text/resets";
 import { consolePinNote } from "../../firmware/application/console-pins";
 import type { Supervisor } from "../../firmware/application/supervisor";
 import { SimulatedOutputs } from "../../platform/simulated/outputs";
 import { provided } from "../../platform/simulated/provided";
 import type { Connections, DS18B20, I2CDevice, SerialDevice } from "../../platform/simulated/wiring";
+import { PowerCut } from "../../sim/flash/memory-flash";
 import type { Random } from "../../sim/random";
 import { TICK_MS } from "./esp32/air";
 import type { Chip } from "./esp32/chip";
@@ -55,6 +57,8 @@ export interface Bench {
 	readonly isClockUnset: boolean;
 	/** The chip that the project names, such as "esp32c6"; "" if it names none. */
 	readonly chipName: string;
+	/** True if the test begins with keys in its store. */
+	readonly hasKeys: boolean;
 	readonly usage: Usage;
 	readonly modules: readonly (readonly [name: string, make: (board: Board) => unknown])[];
 	readonly links: Map<Board | null, Link>;
@@ -136,16 +140,27 @@ export class Board implements Connections {
 	#partLine = "";
 	#startsTrial = false;
 	#isIdle = false;
+	/** True from a call of `System.restart` until the boot. */
+	#isRestarting = false;
 
 	/** @internal */
 	constructor(id: number, chip: Chip, bench: Bench) {
 		this.id = id;
 		this.chip = chip;
 		this.#bench = bench;
+		const programTimers = () => this.#monitor?.timers;
 		this.#wiring = new LooseWiring({
 			onDevice: (device, part) => bench.onDevice(this, device, part),
 			get timers() {
 				return chip.timers;
+			},
+			get programTimers() {
+				return programTimers();
+			},
+			restart: () => {
+				chip.cutPower();
+				this.#isRestarting = true;
+				throw new PowerCut();
 			},
 			ticks: () => bench.ticks + this.#readClock().uptimeMs,
 			dateMs: () => bench.startMs + this.#readClock().turnMs,
@@ -171,6 +186,7 @@ export class Board implements Connections {
 		chip.onOutput = (bytes) => this.#print(bytes.toString());
 		chip.callbackCount = () => this.#wiring.callbackCount;
 		chip.beforeBoot = () => {
+			this.#isRestarting = false;
 			if (this.#boots > 0) bench.onRestart();
 			if (++this.#boots > 1) bench.onEvent(this, "boots");
 		};
@@ -425,6 +441,7 @@ export class Board implements Connections {
 	 * await boards.until(() => holder.cluster.isReady);
 	 */
 	cutPower(): void {
+		this.#isRestarting = false;
 		this.chip.cutPower();
 	}
 
@@ -454,6 +471,7 @@ export class Board implements Connections {
 	 * @internal
 	 */
 	run(): boolean {
+		if (this.#isRestarting) this.chip.boot(RESET_SOFTWARE);
 		const boot = this.#boot;
 		enter(boot);
 		if (this.#writes.length > 0) this.#showWrites();
@@ -538,7 +556,7 @@ export class Board implements Connections {
 			return passOn(reason);
 		};
 		const onCrash = (thrown: unknown) => {
-			if (!this.#bench.isExpected(thrown)) this.#bench.onCrash(thrown);
+			if (!(thrown instanceof PowerCut || this.#bench.isExpected(thrown))) this.#bench.onCrash(thrown);
 			return passOn(thrown);
 		};
 		const makeCluster = async () => ({ result: void new Own() });
@@ -565,7 +583,11 @@ export class Board implements Connections {
 		const standIns = bench.modules.map(([name, make]) => [name, { default: make(this) }]);
 		this.#monitor = new Monitor(bench, this.chip.timers, flash, standIns);
 		const observer: Observer = {
-			onMake: () => flash.refuse("new Cluster"),
+			onMake(options) {
+				flash.refuse("new Cluster");
+				if (options?.machine && bench.hasKeys)
+					throw new TypeError("keys need the key-value store; with your own state machine, leave out the option keys");
+			},
 			onNote: (text) => bench.usage.note(text),
 			usage: bench.usage,
 			onTimeOfDay: () => (bench.usage.clock.shared = true),
@@ -616,7 +638,12 @@ export class Board implements Connections {
 	}
 }
 
-/** Wraps an object so that each use of it, and of a watch or a campaign that it returns, runs on the given board. */
+/** Whether a call's result acts on its board later, as a watch, a job, an output and the iterator of `list` do. */
+function isHandle(result: unknown): result is object {
+	return ["close", "next", "write"].some((method) => typeof Object(result)[method] === "function");
+}
+
+/** Wraps an object so that each use of it, and of a handle that it returns, runs on the given board. */
 function entering<Target extends object>(target: Target, boot: Boot): Target {
 	const get = (_: Target, name: string | symbol) => {
 		const member = on(boot, () => Reflect.get(target, name));
@@ -625,7 +652,7 @@ function entering<Target extends object>(target: Target, boot: Boot): Target {
 			const result = on(boot, () => member.apply(target, given));
 			// The test may await a call only after time has passed.
 			if (result instanceof Promise) result.catch(() => {});
-			return typeof result?.close === "function" ? entering(result, boot) : result;
+			return isHandle(result) ? entering(result, boot) : result;
 		};
 	};
 	return new Proxy(target, { get });

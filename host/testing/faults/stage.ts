@@ -2,7 +2,8 @@
 import { LEASE_SECONDS } from "../../../core/application/job/lease";
 import { Random } from "../../../sim/random";
 import { type Bench, type Board, NoCluster } from "../board";
-import { ask, type Boards, type BoardsOptions, type Rule } from "../boards";
+import type { Boards, BoardsOptions, Rule } from "../boards";
+import { ask, unmet } from "../conditions";
 import { isJoined } from "../network";
 import type { Place } from "../usage/places";
 import { HOUR_MS, seconds } from "./duration";
@@ -28,8 +29,8 @@ export const RECOVERY_MS = LEASE_MS + 3 * 2400;
 export interface StageOptions {
 	/**
 	 * A condition that the boards must reach. It must hold whenever a majority has been able to communicate for `goalMs`
-	 * without a new fault, and that time has also passed since each client board came back. A result such as 0 or `null`
-	 * counts as `false`, but `undefined` does not.
+	 * without a new fault, and that time has also passed since each client board came back. Each falsy result fails, also
+	 * `undefined`.
 	 */
 	readonly goal?: Rule;
 	/**
@@ -320,9 +321,9 @@ export class Stage {
 		try {
 			if (condition === undefined) return undefined;
 			const answer = ask(condition, boards);
-			if (answer || answer === undefined) return undefined;
+			if (answer) return undefined;
 			const afterMs = boards.nowMs - this.#recovery.disturbedMs;
-			throw new Error(`${name} does not hold at ${boards.nowMs} ms, ${afterMs} ms after a fault: ${condition}`);
+			return { error: unmet(name, `at ${boards.nowMs} ms, ${afterMs} ms after a fault`, condition, answer) };
 		} catch (error) {
 			return { error };
 		}

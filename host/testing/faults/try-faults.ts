@@ -3,6 +3,7 @@ import { relative } from "node:path";
 import { checkOptions, checkRange } from "../../../core/application/data";
 import { Random } from "../../../sim/random";
 import { BOARDS_OPTIONS, isExpected, type Programs, programsOf, STRICT_ADVICE } from "../boards";
+import { mayOnlyAssert } from "../conditions";
 import type { Costs } from "./calm";
 import { DAY_MS, duration } from "./duration";
 import { type FaultReport, reportText, Totals } from "./report";
@@ -164,13 +165,24 @@ function check(options: FaultOptions): void {
 	for (const name of ["goalMs", "pauseMs", "extraMs"] as const) checkRange(options[name] ?? 0, name, 0, 1e9);
 }
 
+/** All runs share the conditions, so that `undefined` fails one that has returned a value in any of them. */
+function completed(options: FaultOptions): FaultOptions {
+	const { atEnd, rule, strict = true } = options;
+	return {
+		...options,
+		strict,
+		...(rule && { rule: mayOnlyAssert("the rule", rule) }),
+		...(atEnd && { atEnd: mayOnlyAssert("atEnd", atEnd) }),
+	};
+}
+
 /**
  * `tryFaults` without the printed report.
  * @param shrinks false saves time if nobody reads the timeline of a failure
  */
 export async function tryQuietly(given: FaultOptions, shrinks = true): Promise<FaultReport> {
 	check(given);
-	const options = { ...given, strict: given.strict ?? true };
+	const options = completed(given);
 	const isThorough = options.thorough !== false;
 	const [first, seeds] = seedsOf(options);
 	checkRange(seeds, "seeds", 1, 1e9);

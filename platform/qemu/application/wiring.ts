@@ -2,7 +2,7 @@
 import { SimulatedTimeServer } from "../../simulated/time-server";
 import { Timers } from "../../simulated/timers";
 import { Wiring } from "../../simulated/wiring";
-import { milliseconds, print } from "../board";
+import { milliseconds, print, restart } from "../board";
 import { hostSeconds, inputLevel, inputMillivolts, outputLevel, outputOpen } from "./natives";
 
 /** How often the board looks for edges, while the program waits for one. */
@@ -26,6 +26,7 @@ class BoardWiring extends Wiring {
 		const told = new Set<string>();
 		super({
 			timers: new Timers({ milliseconds, delay }),
+			restart,
 			ticks: () => Math.floor(milliseconds()),
 			dateMs: () => bootMs + milliseconds(),
 			onOutput: (pin, level, isNew) => isNew && print(`pin ${pin} is ${Math.ceil(level * 1000) / 1000}`),

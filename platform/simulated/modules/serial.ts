@@ -70,8 +70,9 @@ export default class Serial extends Io {
 
 	constructor(options: SerialOptions) {
 		super(options, "buffer", "number");
-		const { baud, port = 0, receive, transmit } = options;
-		this.#options = { ...options };
+		const { baud, onReadable, onWritable, port = 0, receive, transmit } = options;
+		// The callbacks may be methods of a class, which a spread would leave out.
+		this.#options = { baud, onReadable, onWritable, transmit } as SerialOptions;
 		this.#pins = [transmit, receive]
 			.filter((pin) => pin !== undefined)
 			.map((pin) => freePin(pin, pin === transmit ? MODES.Output : MODES.Input));

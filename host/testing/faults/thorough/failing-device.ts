@@ -1,6 +1,7 @@
 /** One run in which a device fails in each way. After each fault, the program must come back to its work. */
 import type { Board } from "../../board";
-import { ask, type Rule } from "../../boards";
+import type { Rule } from "../../boards";
+import { ask } from "../../conditions";
 import { isSerial, LATE_MS, type OnDevice } from "../../loose-wiring";
 import { currentPlace } from "../../usage/places";
 import { duration, HOUR_MS } from "../duration";
@@ -178,8 +179,7 @@ function placeOn({ program }: Board): string | undefined {
 
 function holds(goal: Rule, { boards }: Stage): boolean {
 	try {
-		const answer = ask(goal, boards);
-		return Boolean(answer) || answer === undefined;
+		return Boolean(ask(goal, boards));
 	} catch {
 		return false;
 	}

@@ -1,6 +1,7 @@
 /** A run with one fault under which the test's rule must hold. Warnings and `atEnd` do not count in it. */
 import { NoCluster } from "../../board";
-import type { Boards, Rule } from "../../boards";
+import type { Rule } from "../../boards";
+import { quoting } from "../../conditions";
 import { type Outcome, type RunOptions, run } from "../run";
 import type { Stage } from "../stage";
 import { judged, quiet, type Trial, type Trials, unjudged } from "./trial";
@@ -15,16 +16,14 @@ export interface RuleTrial extends Pick<Trial, "advice" | "fault"> {
 
 /** The condition may count on a board that is now off. */
 function lenient(condition: Rule, isOver: () => boolean): Rule {
-	const check = (boards: Boards) => {
+	return quoting(condition, (boards) => {
 		try {
 			return isOver() || condition(boards);
 		} catch (error) {
 			if (error instanceof NoCluster) return true;
 			throw error;
 		}
-	};
-	// A failure quotes the condition.
-	return Object.assign(check, { toString: () => String(condition) });
+	});
 }
 
 export function runTrial(

@@ -1,0 +1,39 @@
+/** What the answers of a test's functions mean. */
+import type { Boards, Rule } from "./boards";
+
+/**
+ * Evaluates a condition or a model.
+ * @throws TypeError if it returns a promise, which would always count as true
+ */
+export function ask<Given extends unknown[]>(rule: (...given: Given) => unknown, ...given: Given): unknown {
+	const answer = rule(...given);
+	if (typeof (answer as Promise<unknown> | undefined)?.then !== "function") return answer;
+	Promise.resolve(answer).catch(() => {});
+	throw new TypeError(`no time passes within a rule or a condition, so it cannot be async; use get for a key: ${rule}`);
+}
+
+/** @returns a stand-in for a condition, which a failure quotes with the condition's own source */
+export function quoting(condition: Rule, standIn: Rule): Rule {
+	return Object.assign(standIn, { toString: () => String(condition) });
+}
+
+/** @param when such as "at 100 ms" */
+export function unmet(name: string, when: string, condition: Rule, answer: unknown): Error {
+	const hint = answer === undefined ? "\nIt has returned undefined. Let it return true wherever it holds" : "";
+	return new Error(`${name} does not hold ${when}: ${condition}${hint}`);
+}
+
+/**
+ * A rule or `atEnd` may only assert, and never return anything. But once it has returned a value, `undefined` is an
+ * answer, as from a `find` that has found nothing.
+ * @returns the same condition, which now gives `true` in place of an `undefined` that means nothing
+ */
+export function mayOnlyAssert(name: string, condition: Rule): Rule {
+	let hasAnswered = false;
+	return quoting(condition, (boards: Boards) => {
+		const answer = ask(condition, boards);
+		if (answer === undefined && hasAnswered) throw unmet(name, `at ${boards.nowMs} ms`, condition, answer);
+		hasAnswered ||= answer !== undefined;
+		return answer === undefined || answer;
+	});
+}
