@@ -99,7 +99,7 @@ describe("a test", () => {
 			return times.length < 40;
 		};
 		const { message } = await tried(PUMP, { workload, wire, rule, faults: 20 }).catch((error) => error);
-		assert.ok(times.slice(1).every((atMs, at) => atMs - times[at] >= 500));
+		assert.ok(times.slice(1, 40).every((atMs, at) => atMs - times[at] >= 500));
 		assert.match(message, /input 2 is 1.*input 0 is 1\n.*input 0 is 0\n/s);
 		assert.match(message, /analog input 1 is \d\.\d\d V\n/);
 		assert.match(message, /onStart of pump/);

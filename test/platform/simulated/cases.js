@@ -45,6 +45,19 @@ const CASES = [
 		},
 	],
 	[
+		"System has timers, and its deepSleep returns",
+		2,
+		async () => {
+			let calls = 0;
+			System.deepSleep(1_000_000);
+			System.clearTimeout(System.setTimeout(() => (calls += 10), 10));
+			const timer = System.setInterval(() => ++calls === 2 && System.clearInterval(timer), 10);
+			while (calls < 2) await sleep(10);
+			await new Promise((resolve) => System.setTimeout(resolve, 50));
+			return calls;
+		},
+	],
+	[
 		"a timer that was paused in its callback can be scheduled again",
 		2,
 		async () => {
