@@ -331,7 +331,11 @@ export class Run implements Watcher {
 	/** Once all members answer, a cluster of our build must reach the base level without being told. */
 	private awaitRaise(): void {
 		const { level, raisesItself } = this.options;
-		if (level >= BASE_LEVEL || !raisesItself || this.world.nodes.some((node) => node.isWiped)) return;
+		if (level >= BASE_LEVEL || !raisesItself) return;
+		this.awaitLeader("a healed cluster has no leader");
+		// A member whose board was wiped, or has begun its next incarnation, never answers.
+		const members = this.configuration()?.ids.filter((id) => id !== 0).length;
+		if (this.world.nodes.filter((node) => this.isMember(node)).length !== members) return;
 		const isRaised = () => (this.configuration()?.level ?? level) >= BASE_LEVEL && this.agree();
 		this.await(isRaised, ANSWER_TIMEOUTS, "a healed cluster does not raise its level");
 	}

@@ -1,7 +1,6 @@
 /** Boards are updated one after another under all faults, in the seeds that have updates. */
 import assert from "node:assert/strict";
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
-import { BUILD } from "../../core/raft/data/levels";
 import { Updater } from "../../sim/actors/updater";
 import { drawOptions } from "../../sim/options/options";
 import { NEXT_BUILD, NEXT_LEVEL } from "../../sim/world/builds";
@@ -69,7 +68,7 @@ describe("levels in the simulator", () => {
 		const { raft } = leader.replica.member;
 		const other = world.nodes.find((node) => node !== leader);
 		assert.ok(other);
-		assert.deepEqual([other.build, leader.build], [BUILD, NEXT_BUILD]);
+		assert.deepEqual([other.build, leader.build], [world.build, NEXT_BUILD]);
 		watch(world, updater);
 		// Simulates a leader that did not ask the members.
 		raft.levels.lacks = () => false;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Attempts } from "../../../core/client/attempts";
 import { Session } from "../../../core/client/session";
-import { OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level";
+import { HIGHEST_LEVEL, OPENINGS_LEVEL } from "../../../core/level";
 import { BUSY, SESSION_LIMIT } from "../../../core/reasons";
 import { Sessions } from "../../../core/store/sessions";
 import { SESSION_SCOPES } from "../../../sim/explore/sessions/scopes";
@@ -64,7 +64,7 @@ describe("the search of the sessions", () => {
 		const { open } = Sessions.prototype;
 		assertFinds(
 			/^close/,
-			OPERATIONS_LEVEL,
+			HIGHEST_LEVEL,
 			Sessions.prototype,
 			"open",
 			function (this: Sessions, index, high, low, since, level) {
