@@ -18,7 +18,8 @@ export function checkValues(order: { manifest: string; target: string; values: r
 	const isGiven = (name: string) =>
 		order.values.some((value) => value.startsWith(`${name}=`)) || parts.some(({ config }) => Object(config)[name]);
 	const names = OF_CLUSTER.filter(isGiven).join(", ");
-	if (names !== "")
+	// Without `members`, a value such as `key` is the program's own.
+	if (isGiven("members"))
 		throw new BuildFailed(
 			`CLUSTER_IN_BUILD: a build cannot set up a cluster. Remove ${names} from the command line and from "config" in the manifest, and set up new boards with \`balsa adopt\`. A member keeps its cluster and its key. If a value is your program's own, rename it.`,
 		);

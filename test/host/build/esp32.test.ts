@@ -317,11 +317,18 @@ describe("the builds for an ESP32", () => {
 				return `${status} ${stdout}${stderr}`;
 			};
 			const refusal = (names: string) => new RegExp(`^1 .*CLUSTER_IN_BUILD: .*Remove ${names} from .*balsa adopt`, "s");
-			assert.match(printed("application", {}, ` node=2 key=${KEY}`), refusal("node, key"));
-			assert.match(printed("application", { config: { cluster: "5d1c0a7be2f94c36" } }), refusal("cluster"));
-			assert.match(printed("application", { platforms: { esp32: { config: { key: KEY } } } }), refusal("key"));
-			assert.match(printed("application", { config: { key: "", clusterLevel: "3" } }, " ssid=barn"), /^0 .*ssid.*\n$/);
-			assert.match(printed("library", { config: { node: "2" } }), /^0 /);
+			assert.match(
+				printed("application", {}, ` members=2=192.168.1.12 node=2 key=${KEY}`),
+				refusal("members, node, key"),
+			);
+			const config = { cluster: "5d1c0a7be2f94c36", members: "1=192.168.1.11" };
+			assert.match(printed("application", { config }), refusal("cluster, members"));
+			assert.match(printed("application", { platforms: { esp32: { config } } }), refusal("cluster, members"));
+			assert.match(
+				printed("application", { config: { key: "of the program", clusterLevel: "3" } }, " ssid=barn"),
+				/^0 .*ssid.*\n$/,
+			);
+			assert.match(printed("library", { config }), /^0 /);
 		});
 
 		it("take the target from the manifest, unless the command names one", () => {
