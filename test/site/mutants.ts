@@ -185,18 +185,18 @@ export const NIGHT_MUTANTS: readonly {
 	},
 ];
 
-/** Mistakes that any 120 seeds in a row must find, each with the turn of the night that shows it (plan.ts). */
+/** Mistakes that the episodes of the sweep are there to find, each with the seed of a night that shows it. */
 export const EPISODE_MUTANTS = [
 	{
 		name: "all alarms share one limit",
 		promise: 9,
-		turn: 0,
+		seed: 240,
 		edit: { in: "isRare", find: "count <= MANY", replace: "false" },
 	},
 	{
 		name: "a board without a majority posts nothing",
 		promise: 9,
-		turn: 6,
+		seed: 192,
 		edit: {
 			in: "Sender.beginNext",
 			find: "this.problemsUrl.isUnreadable",
@@ -206,13 +206,13 @@ export const EPISODE_MUTANTS = [
 	{
 		name: "a restart forgets an alarm that no majority has stored",
 		promise: 17,
-		turn: 2,
+		seed: 144,
 		edit: { in: "SavedAlarms.hold", find: "alarm === undefined", replace: "true" },
 	},
 	{
 		name: '"Seen" never ends',
 		promise: 9,
-		turn: 8,
+		seed: 216,
 		edit: {
 			in: "Entry.close",
 			find: "this.state = UNCERTAIN",

@@ -4,7 +4,7 @@ import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash";
 import { trySeeds } from "../cases";
 import { AIMS, scriptedNight } from "./aims";
 import { EPISODE_MUTANTS, MUTANTS, NIGHT_MUTANTS, OPERATED_MUTANTS, withMutant } from "./mutants";
-import { drawLife, drawPlan, NIGHT_EVERY, type Plan } from "./plan";
+import { drawLife, drawPlan, type Plan } from "./plan";
 import { type RunOptions, runSite } from "./run";
 import type { Spell } from "./spells";
 
@@ -54,10 +54,10 @@ describe("the simulator of whole sites", function () {
 				assert.ok(failure?.promises.includes(promise), failure?.report);
 			}));
 
-	for (const { edit, name, promise, turn } of EPISODE_MUTANTS)
+	for (const { edit, name, promise, seed } of EPISODE_MUTANTS)
 		it(`notices in a night of the sweep that ${name}`, () =>
 			withMutant(edit, async (sources) => {
-				const { failure } = await runSite(drawLife(NIGHT_EVERY * (10 + turn)), { sources, endsAt: promise });
+				const { failure } = await runSite(drawLife(seed), { sources, endsAt: promise });
 				assert.ok(failure?.promises.includes(promise), failure?.report);
 			}));
 
