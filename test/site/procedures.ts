@@ -24,7 +24,7 @@ async function onDesk({ world }: Operator, boards: readonly Board[], work: () =>
 	for (const { id } of boards) world.health.sick.delete(id);
 }
 
-async function remove(operator: Operator, board: Board): Promise<void> {
+export async function remove(operator: Operator, board: Board): Promise<void> {
 	const { network } = operator.stage.boards;
 	network.members = network.members.filter((other) => other !== board);
 	await operator.balsa(["member", "remove", board.id], NO_MEMBER);

@@ -4,7 +4,9 @@ import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash";
 import { trySeeds } from "../cases";
 import { AIMS, scriptedNight } from "./aims";
 import { EPISODE_MUTANTS, MUTANTS, NIGHT_MUTANTS, OPERATED_MUTANTS, withMutant } from "./mutants";
+import { PATIENCE_MS } from "./owner";
 import { drawLife, drawPlan, type Plan } from "./plan";
+import { remove } from "./procedures";
 import { type RunOptions, runSite } from "./run";
 import type { Spell } from "./spells";
 
@@ -65,12 +67,7 @@ describe("the simulator of whole sites", function () {
 		pass(siteOf(27010245, ["late boot", "hang", "router", "ordinary", "death"], { freeKeys: undefined })));
 
 	it("follows an event that a restore makes active again, and that several boards then share", () =>
-		pass(
-			siteOf(884823493, ["ordinary", "live replacement", "renumbering", "restore", "router"], {
-				freeKeys: 0,
-				old: undefined,
-			}),
-		));
+		pass(siteOf(884823493, ["live replacement", "restore"], { seed: 1, freeKeys: 0, old: undefined })));
 
 	it("keeps the contact of a joining board open during an alarm of the site", () =>
 		pass(siteOf(884823178, ["renumbering", "recovery on the console"], { old: undefined })));
@@ -89,7 +86,21 @@ describe("the simulator of whole sites", function () {
 		pass(siteOf(499001336, ["witness"])));
 
 	it("expects no end of an alarm that only a removed board remembers", () =>
-		pass({ ...drawLife(308454311), freeKeys: 0 }));
+		pass(scriptedNight({}, { freeKeys: 0 }), {
+			async script(operator) {
+				const { stage, world } = operator;
+				const [sender, ...others] = stage.boards.all;
+				const [smoke] = world.sensors;
+				smoke.isBad = true;
+				await stage.boards.until(() => world.phone.says("smoke"));
+				sender.cutPower();
+				for (const board of others) board.powerOn();
+				smoke.isBad = false;
+				await stage.pass(10_000);
+				await remove(operator, sender);
+				await stage.pass(PATIENCE_MS + 60_000);
+			},
+		}));
 
 	it("takes the late end of a removed board's alarm, with its text, as news of it", () => pass(drawLife(955291091)));
 
