@@ -23,7 +23,6 @@ import {
 import { contentsOf, readManifest } from "../../host/build/moddable/manifest";
 import { writePreload } from "../../host/build/moddable/preload";
 import { findUnchecked } from "../../host/build/moddable/release";
-import { compileForRiscv } from "../../host/build/moddable/riscv";
 import { writeSettings } from "../../host/build/moddable/sdkconfig";
 import { assignsFields } from "../../host/build/toolchain/plain-fields";
 import { ROOT } from "../../host/paths";
@@ -31,6 +30,7 @@ import { npmCommand } from "../../host/terminal/npm-command";
 import { loadEach, measureExamples, testExamples } from "./check-drivers";
 import { judgeSize, linkedBytes } from "./image-sizes";
 import { addTools, BALSA, installPackage, PROJECTS, SENSORS, writeProject } from "./package/projects";
+import { compileForRiscv } from "./riscv";
 
 const MANIFEST = join(ROOT, "manifest.json");
 const LIBRARY = join(ROOT, "manifest-library.json");

@@ -8,8 +8,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { chipOf } from "../../../host/build/moddable/chips";
-import { RISCV_COMPILER, RISCV_FLAGS } from "../../../host/build/moddable/riscv";
 import { ROOT } from "../../../host/paths";
+import { RISCV_COMPILER, RISCV_FLAGS } from "../../../scripts/build/riscv";
 import { describeXs } from "../../xs-tools";
 import { espHeaders } from "./esp-headers";
 
