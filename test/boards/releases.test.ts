@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { BASE_LEVEL } from "../../core/level";
+import { waitFor } from "../../host/emulator/expect";
 import { MEMBERS } from "../../host/emulator/local-cluster";
 import { statePath } from "../../host/emulator/state";
 import { RELEASES } from "../stored/releases";
@@ -29,7 +31,7 @@ describe("an emulated cluster of a release", () => {
 	}
 
 	for (const { commit } of RELEASES)
-		it(`starts with the keys that commit ${commit} has left, and with all of its boards`, async () => {
+		it(`starts with the keys that commit ${commit} has left, with all of its boards, and reaches the base level`, async () => {
 			unpack(commit, folder);
 			launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", "--folder", folder]);
 			await launcher.until(() => /^Ready after/m.test(launcher.output) || launcher.child.exitCode !== null);
@@ -38,5 +40,7 @@ describe("an emulated cluster of a release", () => {
 			assert.equal(await balsa("get release"), commit);
 			await balsa("put release today");
 			assert.equal(await balsa("get release --follower --from 3"), "today");
+			const level = async () => JSON.parse(await balsa("member list --json")).level;
+			await waitFor("the base level", 60_000, level, (now) => now === BASE_LEVEL);
 		});
 });

@@ -10,6 +10,11 @@ import { keysOf, type SumpTold, startSump } from "./sump";
 import { eventsOf } from "./well";
 
 const FAULT = "no flow at 41 °C";
+const CHANGING = /^balsa\/alerts\/(events|posted)/;
+const KEYS_OF_THE_RAISE = [
+	["balsa/alerts/senders", "2 3"],
+	["balsa/alerts/site/cellar", "wet"],
+].map(([key, value]) => [key, Buffer.from(value).toString("hex")]);
 /** At level 3, no sender had heard of board 1's fault, and each board had an alarm of its own in place of the site's. */
 const NEWS_OF_THE_RAISE = [
 	"begun: 0 ALARM cellar",
@@ -44,13 +49,14 @@ for (let level = 1; level <= HIGHEST_LEVEL; level++)
 			it("has the base level on each board, with every key and event", async () => {
 				const { board, boards } = await boot(golden, name);
 				assert.deepEqual(boards.all.map(levelOf), [BASE_LEVEL, BASE_LEVEL, BASE_LEVEL]);
-				const keys = told.keys.filter(([key]) => !/^balsa\/alerts\/(events|posted)/.test(key));
-				for (const each of boards.all)
-					assert.deepEqual(
-						keysOf(each).filter(([key]) => keys.some(([old]) => old === key)),
-						keys,
-					);
+				const steady = (keys: SumpTold["keys"]) => keys.filter(([key]) => !CHANGING.test(key));
+				const wanted = steady([...told.keys, ...(level === 3 ? KEYS_OF_THE_RAISE : [])]).sort();
+				for (const each of boards.all) assert.deepEqual(steady(keysOf(each)), wanted);
 				assert.deepEqual(eventsOf(board).slice(0, told.events.length), told.events);
+				await boards.advance(60_000);
+				const { revision } = board.member!.store;
+				await boards.advance(10_000);
+				assert.equal(board.member!.store.revision, revision, "a board that misreads a key keeps writing it");
 			});
 
 			it("keeps the job from the board with a fault, until its program clears that", async () => {
