@@ -18,7 +18,7 @@ const PUMP = Object.freeze({
 /** Like a laptop, a client board has only UDP. */
 const SENSOR = Object.freeze({ program: new URL("../../../examples/sensor/main.js", import.meta.url) });
 
-export interface Setup extends Pick<BoardsOptions, "log" | "wire"> {
+export interface Setup extends Pick<BoardsOptions, "log"> {
 	readonly seed: number;
 	readonly boards: number;
 	/** The share of the datagrams and frames between two boards that is lost. By default 0.05. */
