@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import * as commands from "../../../core/command";
 import { COMMANDS, has, RESULT } from "../../../core/command";
 import { ENTRY_COMMAND } from "../../../core/entry";
-import { HIGHEST_LEVEL, OPENINGS_LEVEL } from "../../../core/level";
+import { BASE_LEVEL, HIGHEST_LEVEL } from "../../../core/level";
 import { type Limits, PROFILE_S } from "../../../core/limits";
 import { BAD_REQUEST, DONE, LEVEL_NOT_SPOKEN, SESSION_EXPIRED } from "../../../core/reasons";
 import { pairBytes } from "../../../core/store/capacity";
@@ -15,8 +15,8 @@ import { StoreModel } from "../../../sim/store/model";
 import { type Arguments, argumentsOf, LEASE, nameOf, OPERATIONS, sampleOf } from "./command-samples";
 import { encode, Machine, onFlash, storeOf } from "./machine";
 
-/** The commands that builds of level 3 know. */
-const KNOWN_AT_LEVEL_3 = 13;
+/** The commands that the previous release knows. */
+const RELEASED = 13;
 
 const put = (key: string, value: string, lease = 0) => ({ kind: "put", key, value, lease }) as const;
 
@@ -75,7 +75,7 @@ describe("each command", () => {
 
 		it(`${name} has a level, and a leader refuses it below`, () => {
 			assert.ok(level >= 1 && level <= HIGHEST_LEVEL, "raise HIGHEST_LEVEL in core/level.ts");
-			assert.ok(operation <= KNOWN_AT_LEVEL_3 || level > OPENINGS_LEVEL, "old builds would stop: give it a new level");
+			assert.ok(operation <= RELEASED || level > BASE_LEVEL, "old builds would stop: give it a new level");
 			const { bytes, store } = new Trial(operation);
 			const isLeaderOnly = has(operation, commands.OF_LEADER);
 			assert.equal(store.check(bytes, 0, bytes.length), isLeaderOnly ? BAD_REQUEST : DONE);
