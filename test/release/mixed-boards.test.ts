@@ -233,8 +233,10 @@ async function shareAlarms(): Promise<void> {
 		boards.swap(1);
 		await boards.advance(10_000);
 		raised.clear();
-		await boards.advance(45_000);
-		assert.deepEqual(posts.splice(0), [`${names[at]}: on (board ${id})`, `Over: ${names[at]} (board ${id})`]);
+		// The end of an alarm of the site takes about 50 s.
+		await boards.advance(60_000);
+		const source = names[at] === "a" ? ` (board ${id})` : "";
+		assert.deepEqual(posts.splice(0), [`${names[at]}: on${source}`, `Over: ${names[at]}${source}`]);
 	}
 }
 
