@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { addTools, installPackage } from "../../scripts/build/package/projects";
 import { LAST_RELEASE } from "../stored/releases";
-import { inHistory, releasedBuild, rootOf } from "./builds";
+import { inHistory, releasedBuild, rootOf, todaysSeed } from "./builds";
 import { done } from "./mixed-cluster";
 
 const NEW = [["new"], ["new", "--site"]];
@@ -45,15 +45,18 @@ function describePrograms(): void {
 			await passes(project);
 		});
 
-	for (const name of readdirSync(examples))
-		if (existsSync(join(examples, name, TEST)) && !IN_PROJECTS.includes(name))
-			it(`the example ${name}`, async () => {
-				// Its manifest finds Balsa two folders up.
-				const example = join(folder, "node_modules/balsa/examples", name);
-				rmSync(example, { recursive: true, force: true });
-				cpSync(join(examples, name), example, { recursive: true });
-				await passes(example);
-			});
+	// Each simulates for up to a minute, so they take turns.
+	const names = readdirSync(examples).filter(
+		(one) => existsSync(join(examples, one, TEST)) && !IN_PROJECTS.includes(one),
+	);
+	const name = process.env["BALSA_EXAMPLE"] ?? names[todaysSeed() % names.length];
+	it(`the example ${name}`, async () => {
+		// Its manifest finds Balsa two folders up.
+		const example = join(folder, "node_modules/balsa/examples", name);
+		rmSync(example, { recursive: true, force: true });
+		cpSync(join(examples, name), example, { recursive: true });
+		await passes(example);
+	});
 }
 
 describe(`the programs of ${LAST_RELEASE.version} pass their tests with today's package:`, () =>
