@@ -1,6 +1,7 @@
 /** `balsa/testing`, and with it the module "balsa" of an ESP32. */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { PROFILE_M } from "../../../core/limits";
 import { checkedLine } from "../../../firmware/board/serial/checked-line";
 import { Boards, RuleBroken, tryFaults } from "../../../host/exports/testing";
 import { startFirmware } from "../../../host/testing/esp32/firmware";
@@ -73,6 +74,9 @@ describe("the pump", () => {
 		const boards = await Boards.start({ program: PUMP, boards: 1 });
 		const [board] = boards.all;
 		const { start } = board.chip;
+		board.chip.flash.bytes.fill(0xff);
+		board.chip.nvs.clear();
+		board.chip.format(PROFILE_M);
 		board.chip.start = (modules) => startFirmware("M", modules);
 		board.powerOn();
 		await boards.advance(3000);

@@ -6,6 +6,9 @@ import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import { MINUTE_MS, start } from "./alert-site";
 import { CONTACT } from "./problem-site";
 
+/** Five power cuts in a row are a problem of their own. */
+const isOfAlarm = (message: string) => !message.includes("RESTARTS");
+
 describe("the messages to the owner", () => {
 	it("say that an alarm still stands when it moves to another board", async () => {
 		const { alarm, boards, taken } = await start();
@@ -131,7 +134,8 @@ describe("the messages to the owner", () => {
 			await boards.advance(flap % 2 === 1 ? 10_000 : 50_000);
 			if (flap % 20 === 0) boards.all[0].powerOn();
 		}
-		assert.ok(messages().length >= 20 && messages().length <= 17 + 6, `${messages().length}`);
+		const { length } = messages().filter(isOfAlarm);
+		assert.ok(length >= 20 && length <= 17 + 6, `${length}`);
 	});
 
 	it("use the program's names, and everyday words", async () => {
@@ -170,7 +174,10 @@ describe("the messages to the owner", () => {
 		assert.equal((await ask(last, "POST /seen", { seen: uptimeMs, token: tokens[0] })).status, 403);
 		assert.deepEqual([reminds, (await ask(last, "POST /seen", { seen: uptimeMs })).status], [true, 200]);
 		await restartAll(25 * 60 * MINUTE_MS);
-		assert.deepEqual(messages().slice(3), ["unseen: later (board 2)", "Still: unseen: later (board 2)"]);
+		assert.deepEqual(messages().filter(isOfAlarm).slice(3), [
+			"unseen: later (board 2)",
+			"Still: unseen: later (board 2)",
+		]);
 		await site.shows("ALARM pit at 2, ALARM unseen at 2");
 		alarm(2, "pit");
 		await posted("Over: pit (board 2)", 2 * MINUTE_MS);

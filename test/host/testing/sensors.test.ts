@@ -164,9 +164,9 @@ describe("simulated sensors", () => {
 		assert.match(`${await onBus(code, { celsius: 0, serial: 0xa1b2c3d4e5f6 })}`, /^..a1b2c3d4e5f628,104,true,false$/);
 	});
 
-	it("read ones from an empty 1-Wire bus, and after two seconds zeros from a shorted one", async () => {
+	it("read ones from an empty 1-Wire bus, and after a second zeros from a shorted one", async () => {
 		const code = "say(timed(() => read(new ArrayBuffer(8))));";
-		assert.deepEqual([await onBus(code), await onBus(code, { celsius: 9, holdsBus: true })], [["bad,7"], ["0,2000"]]);
+		assert.deepEqual([await onBus(code), await onBus(code, { celsius: 9, holdsBus: true })], [["bad,7"], ["0,1000"]]);
 	});
 
 	it("count an encoder in both directions, also while the board is blocked, up to the hardware's limit", async () => {
