@@ -3,11 +3,9 @@ import assert from "node:assert/strict";
 import { NO_CONNECTION, NO_STATUS } from "../../../core/application/alerts/post";
 import { checkAlertOptions } from "../../../core/application/alerts/wording";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
+import { RESET_SOFTWARE } from "../../../core/text/resets";
 import { MINUTE_MS, start } from "./alert-site";
 import { CONTACT } from "./problem-site";
-
-/** Five power cuts in a row are a problem of their own. */
-const isOfAlarm = (message: string) => !message.includes("RESTARTS");
 
 describe("the messages to the owner", () => {
 	it("say that an alarm still stands when it moves to another board", async () => {
@@ -134,7 +132,8 @@ describe("the messages to the owner", () => {
 			await boards.advance(flap % 2 === 1 ? 10_000 : 50_000);
 			if (flap % 20 === 0) boards.all[0].powerOn();
 		}
-		const { length } = messages().filter(isOfAlarm);
+		// The power cuts are a problem of their own.
+		const { length } = messages().filter((message) => !message.includes("RESTARTS"));
 		assert.ok(length >= 20 && length <= 17 + 6, `${length}`);
 	});
 
@@ -155,7 +154,8 @@ describe("the messages to the owner", () => {
 			for (const board of boards.all) {
 				board.cutPower();
 				board.chip.nvs.set("alertsClock", `${Number(board.chip.nvs.get("alertsClock")) + laterMs}`);
-				board.powerOn();
+				// After five power cuts, the boards would also report RESTARTS.
+				board.chip.boot(RESET_SOFTWARE);
 			}
 			await boards.advance(130_000);
 		}
@@ -174,10 +174,7 @@ describe("the messages to the owner", () => {
 		assert.equal((await ask(last, "POST /seen", { seen: uptimeMs, token: tokens[0] })).status, 403);
 		assert.deepEqual([reminds, (await ask(last, "POST /seen", { seen: uptimeMs })).status], [true, 200]);
 		await restartAll(25 * 60 * MINUTE_MS);
-		assert.deepEqual(messages().filter(isOfAlarm).slice(3), [
-			"unseen: later (board 2)",
-			"Still: unseen: later (board 2)",
-		]);
+		assert.deepEqual(messages().slice(3), ["unseen: later (board 2)", "Still: unseen: later (board 2)"]);
 		await site.shows("ALARM pit at 2, ALARM unseen at 2");
 		alarm(2, "pit");
 		await posted("Over: pit (board 2)", 2 * MINUTE_MS);
