@@ -1,5 +1,6 @@
 /** What the answers of a test's functions mean. */
-import type { Boards, Rule } from "./boards";
+
+type Condition<Boards> = (boards: Boards) => unknown;
 
 /**
  * Evaluates a condition or a model.
@@ -13,12 +14,12 @@ export function ask<Given extends unknown[]>(rule: (...given: Given) => unknown,
 }
 
 /** @returns a stand-in for a condition, which a failure quotes with the condition's own source */
-export function quoting(condition: Rule, standIn: Rule): Rule {
+export function quoting<Boards>(condition: Condition<Boards>, standIn: Condition<Boards>): Condition<Boards> {
 	return Object.assign(standIn, { toString: () => String(condition) });
 }
 
 /** @param when such as "at 100 ms" */
-export function unmet(name: string, when: string, condition: Rule, answer: unknown): Error {
+export function unmet(name: string, when: string, condition: Condition<never>, answer: unknown): Error {
 	const hint = answer === undefined ? "\nIt has returned undefined. Let it return true wherever it holds" : "";
 	return new Error(`${name} does not hold ${when}: ${condition}${hint}`);
 }
@@ -28,9 +29,12 @@ export function unmet(name: string, when: string, condition: Rule, answer: unkno
  * answer, as from a `find` that has found nothing.
  * @returns the same condition, which now gives `true` in place of an `undefined` that means nothing
  */
-export function mayOnlyAssert(name: string, condition: Rule): Rule {
+export function mayOnlyAssert<Boards extends { readonly nowMs: number }>(
+	name: string,
+	condition: Condition<Boards>,
+): Condition<Boards> {
 	let hasAnswered = false;
-	return quoting(condition, (boards: Boards) => {
+	return quoting(condition, (boards) => {
 		const answer = ask(condition, boards);
 		if (answer === undefined && hasAnswered) throw unmet(name, `at ${boards.nowMs} ms`, condition, answer);
 		hasAnswered ||= answer !== undefined;

@@ -1,6 +1,7 @@
 /** The keys with which a test begins. Boards without the program store them, and each run starts on a copy of their flash. */
-import type { Boards } from "./boards";
+import type { Board } from "./board";
 import type { Chip } from "./esp32/chip";
+import type { Time } from "./page";
 
 export type Keys = Readonly<Record<string, string | Uint8Array>>;
 
@@ -18,7 +19,7 @@ export function checkKeys(keys: Keys): void {
 }
 
 /** @param boards new ones that run no program @returns their chips */
-export async function storeKeys(boards: Boards, keys: Keys): Promise<Chip[]> {
+export async function storeKeys(boards: Time & { readonly all: readonly Board[] }, keys: Keys): Promise<Chip[]> {
 	const { all } = boards;
 	await boards.until(() => all.every(({ cluster }) => cluster.isReady));
 	for (const [key, value] of Object.entries(keys))

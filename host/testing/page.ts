@@ -10,7 +10,7 @@ const PATIENCE_MS = 10_000;
 const POLL_MS = 1000;
 
 /** What `Boards` has to let time pass. */
-interface Time {
+export interface Time {
 	readonly nowMs: number;
 	advance(milliseconds: number): Promise<void>;
 	until(condition: () => unknown): Promise<void>;

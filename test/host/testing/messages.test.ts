@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { NO_CONNECTION, NO_STATUS } from "../../../core/application/alerts/post";
 import { checkAlertOptions } from "../../../core/application/alerts/wording";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
-import { RESET_SOFTWARE } from "../../../core/text/resets";
 import { MINUTE_MS, start } from "./alert-site";
 import { CONTACT } from "./problem-site";
 
@@ -154,8 +153,9 @@ describe("the messages to the owner", () => {
 			for (const board of boards.all) {
 				board.cutPower();
 				board.chip.nvs.set("alertsClock", `${Number(board.chip.nvs.get("alertsClock")) + laterMs}`);
-				// After five power cuts, the boards would also report RESTARTS.
-				board.chip.boot(RESET_SOFTWARE);
+				// In the skipped hours, the board would have forgotten its power cuts.
+				if (laterMs > 0) board.chip.nvs.set("restarts", "0");
+				board.powerOn();
 			}
 			await boards.advance(130_000);
 		}
