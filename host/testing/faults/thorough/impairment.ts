@@ -34,10 +34,18 @@ export function busiestOf({ boards, states }: Stage, ids: readonly number[]): Bo
 	return chosen.reduce((best, board) => (rank(board) > rank(best) ? board : best));
 }
 
-/** Repeats a failed run, in which those boards now stay members but do no work. @returns true if it fails in the same way */
-async function needsBoards(trials: Trials, passed: Outcome, failed: Outcome, { aim }: Impairment): Promise<boolean> {
+function impairedIn({ stage }: Outcome): number[] {
+	return stage.boards.network.boards.flatMap(({ id, impairment }) => (impairment ? id : []));
+}
+
+/**
+ * Repeats a failed run with a single fault: from a time on, its impaired boards stay members but do no work.
+ * @returns true if it fails in the same way
+ */
+async function needsBoards(trials: Trials, passed: Outcome, failed: Outcome, atMs: number): Promise<boolean> {
 	async function play(stage: Stage): Promise<void> {
-		for (const board of await aim(stage)) {
+		await stage.pass(atMs - stage.boards.nowMs);
+		for (const board of stage.boards.network.boards.filter(({ id }) => impairedIn(failed).includes(id))) {
 			board.dropProgram();
 			board.powerOn();
 		}
@@ -51,8 +59,10 @@ async function needsBoards(trials: Trials, passed: Outcome, failed: Outcome, { a
 export async function tryImpairment(trials: Trials, passed: Outcome, impairment: Impairment) {
 	const { aim, begin, fault, judgesRule, kind, remedy } = impairment;
 	const options = judgesRule ? passed.options : unjudged(passed.options);
+	let atMs = 0;
 	async function play(stage: Stage): Promise<void> {
 		const boards = await aim(stage);
+		atMs = stage.boards.nowMs;
 		for (const board of boards) impair(board, kind);
 		const isOver = begin(stage, boards);
 		await (judgesRule ? endure(stage, passed.stage, isOver) : stage.pass(LONG_MS_MIN, isOver));
@@ -60,9 +70,9 @@ export async function tryImpairment(trials: Trials, passed: Outcome, impairment:
 	const excuse = `. If the program cannot help it, let the rule excuse a board whose impairment is "${kind}"`;
 	const advice = remedy + (judgesRule ? excuse : "");
 	const failed = await tryRule(trials, options, { fault, advice, isLong: true, play });
-	const ids = failed?.stage.boards.network.boards.flatMap((board) => (board.impairment ? board.id : [])) ?? [];
+	const ids = failed ? impairedIn(failed) : [];
 	if (!failed || !judgesRule || ids.length === 0) return failed;
-	if (!(await needsBoards(trials, passed, failed, impairment))) return failed;
+	if (!(await needsBoards(trials, passed, failed, atMs))) return failed;
 	// It is no news that a machine needs at least one of its boards.
 	if (ids.length < passed.stage.boards.all.length)
 		trials.note(
