@@ -3,7 +3,7 @@
 import type { Poster } from "../../../core/application/alerts/post";
 import type { Limits } from "../../../core/limits";
 import { FIRMWARE_RUNNING } from "../../../core/ports";
-import { Slicer } from "../../../core/slices";
+import { atOnce } from "../../../core/slices";
 import { RESET_DEEP_SLEEP, RESET_POWER_ON, RESET_SOFTWARE } from "../../../core/text/resets";
 import type { AbortHook } from "../../../firmware/board/abort";
 import { formatMember } from "../../../firmware/board/format";
@@ -86,8 +86,6 @@ export class Chip {
 	private bootMs = 0;
 	/** Nothing runs until then, because the flash works or the script is held up. */
 	busyUntilMs = 0;
-	/** The time that `format` has taken. It passes after the first turn, so that a program still begins at time 0. */
-	private formatMs = 0;
 	private isRestarting = false;
 
 	/**
@@ -133,9 +131,7 @@ export class Chip {
 		return this.isOn && !isDeaf ? channel : 0;
 	}
 
-	/**
-	 * Makes a new chip the first member that `config` names, as `balsa adopt` would. Call it before the first boot.
-	 */
+	/** Makes a new chip the first member that `config` names, as `balsa adopt` would. Call it before the first boot. */
 	format(limits: Limits): void {
 		const { config, flash, mac, nvs } = this;
 		const { cluster, key, members, node } = config;
@@ -143,15 +139,9 @@ export class Chip {
 		if (!cluster || settings.admit(null, mac) !== NEW_BOARD) return;
 		flash.powerOn();
 		const secrets = key ? [parseKey(key)] : [];
-		const slicer = new Slicer(formatMember({ flash, limits, mac, settings }, cluster, node, members, secrets));
-		let tookMs = 0;
-		for (let goesOn = true; goesOn; flash.busyMs = 0) {
-			goesOn = slicer.step();
-			// A board does one slice in each turn.
-			tookMs += Math.max(1, Math.ceil(flash.busyMs / TICK_MS)) * TICK_MS;
-		}
+		atOnce(formatMember({ flash, limits, mac, settings }, cluster, node, members, secrets));
+		flash.busyMs = 0;
 		this.cutPower();
-		this.formatMs = tookMs;
 	}
 
 	/** Ends the connection to the access point. @param host the last byte of the address that the chip gets next */
@@ -189,7 +179,6 @@ export class Chip {
 	cutPower(): void {
 		this.flash.isOff = true;
 		this.wakeMs = Infinity;
-		this.formatMs = 0;
 	}
 
 	boot(resetReason = RESET_POWER_ON): void {
@@ -256,8 +245,7 @@ export class Chip {
 			this.radio.run();
 			this.timers.fire(TICK_MS);
 		});
-		this.busyUntilMs = this.turnMs + this.flash.busyMs + this.formatMs;
-		this.formatMs = 0;
+		this.busyUntilMs = this.turnMs + this.flash.busyMs;
 		if (this.isRestarting) this.boot(RESET_SOFTWARE);
 		return true;
 	}

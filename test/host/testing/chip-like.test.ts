@@ -45,7 +45,7 @@ describe("a simulated board", () => {
 
 	it("fails a test whose serial port loses bytes, because nobody reads them", async () => {
 		const boards = await start("new device.io.Serial({ port: 1, baud: 9600, receive: 17 });");
-		await boards.advance(500);
+		await boards.advance(10);
 		boards.all[0].sendSerial(1, "x".repeat(129));
 		await boards.advance(100);
 		await assert.rejects(boards.advance(100), /holds 128 bytes, and loses the rest/);

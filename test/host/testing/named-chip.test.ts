@@ -109,7 +109,6 @@ describe("a project that names its chip", () => {
 		const received = async (bytes: number, pauseMs: number, sentAtMs: number) => {
 			const boards = await on(undefined, SERIAL, { expectedErrors: /serial port/ });
 			const [board] = boards.all;
-			await boards.advance(500);
 			board.pause(pauseMs);
 			await boards.advance(sentAtMs);
 			board.sendSerial(1, "x".repeat(bytes));
