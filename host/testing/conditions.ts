@@ -18,10 +18,14 @@ export function quoting<Boards>(condition: Condition<Boards>, standIn: Condition
 	return Object.assign(standIn, { toString: () => String(condition) });
 }
 
+/** @returns a line for the failure of a condition that may have forgotten its `return`, or nothing */
+export function hintAt(answer: unknown): string {
+	return answer === undefined ? "\nIt has returned undefined. Let it return true wherever it holds" : "";
+}
+
 /** @param when such as "at 100 ms" */
-export function unmet(name: string, when: string, condition: Condition<never>, answer: unknown): Error {
-	const hint = answer === undefined ? "\nIt has returned undefined. Let it return true wherever it holds" : "";
-	return new Error(`${name} does not hold ${when}: ${condition}${hint}`);
+export function unmet(name: string, when: string, condition: Rule, answer: unknown): Error {
+	return new Error(`${name} does not hold ${when}: ${condition}${hintAt(answer)}`);
 }
 
 /**

@@ -50,7 +50,7 @@ describe("the verdict of a test", () => {
 		for (const name of ["rule", "goal", "atEnd"])
 			await assert.rejects(tried(PUMP, { ...SHORT, [name]: async () => false }), /cannot be async/);
 		const boards = await Boards.start({ program: project("new Cluster();"), boards: 1, key: false });
-		await assert.rejects(boards.until(holder, 1000), /still does not hold/);
+		await assert.rejects(boards.until(holder, 1000), /still does not hold.*returned undefined/s);
 		await assert.rejects(
 			boards.until(async () => false),
 			/cannot be async/,
