@@ -147,7 +147,7 @@ describeInBrowser("the owner of emulated boards", () => {
 		const seconds = Math.round((performance.now() - startMs) / 1000);
 		console.log(`      the pump runs ${seconds} s after the change`);
 		assert.ok(seconds < 60);
-		await seeTitle("The program has crashed");
+		await seeTitle("All is well");
 		await shoot("recovered");
 	}).timeout(3 * PATIENCE_MS);
 

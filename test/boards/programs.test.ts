@@ -212,7 +212,8 @@ describe("the examples on emulated boards", () => {
 		const [first] = high(1);
 		await follow([["put", "stop", `${first}`, "--timeout", `${PATIENCE_MS}`]]);
 		await launcher.until(() => high(1).length === 1 && high(1)[0] !== first);
-		const names = (status: string) => new RegExp(`member ${first}: the program does not write pin 4`).test(status);
+		const names = (status: string) =>
+			status.includes(`JOB_FAULT: member ${first} cannot do the job heating: the program does not write pin 4`);
 		await waitFor("the problem", PATIENCE_MS, () => balsa("status"), names);
 	});
 

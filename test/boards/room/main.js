@@ -1,4 +1,4 @@
-// A job, the page and the alerts, as a program of 0.5.0 has them. At first no problem stands, then 5, and then 80.
+// A job, the page and the alerts. At first no problem stands, then 5, and then 80.
 import Cluster from "balsa";
 import { sendAlerts } from "balsa/alerts";
 import { servePage } from "balsa/page";

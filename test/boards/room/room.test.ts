@@ -3,16 +3,19 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { measureMemory } from "../../../host/build/chip/memory";
 
-/** The free bytes that `measureMemory` of 24c49dbc gives for this folder's program. Measure again if that changes. */
+/**
+ * The free bytes that `measureMemory` of 52182f03 gives for this folder's program, in a cluster of that release's highest
+ * level. Measure again if the program changes.
+ */
 const RELEASED = [
-	{ problems: 0, untilMs: 30_000, slots: 34_944, chunks: 35_068 },
-	{ problems: 5, untilMs: 45_000, slots: 33_344, chunks: 34_028 },
-	{ problems: 80, untilMs: 60_000, slots: 17_184, chunks: 22_232 },
+	{ problems: 0, untilMs: 30_000, slots: 33_584, chunks: 35_032 },
+	{ problems: 5, untilMs: 45_000, slots: 31_104, chunks: 33_792 },
+	{ problems: 80, untilMs: 60_000, slots: 19_376, chunks: 23_056 },
 ];
 /** An object with four fields. */
 const PROBLEM_BYTES_MIN = 5 * 16;
 
-describe("a program with the page and the alerts has as much free in each pool as with 0.6.0", () => {
+describe("a program with the page and the alerts has as much free in each pool as with 0.8.0", () => {
 	let output = "";
 	before(async () => {
 		({ output } = await measureMemory(join(import.meta.dirname, "manifest.json"), { minutes: 1 }));
