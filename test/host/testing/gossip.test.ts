@@ -5,6 +5,8 @@ import { MINUTE_MS, start } from "./alert-site";
 
 async function startFull(boards = 3, remindMinutes = 2) {
 	const site = await start({ boards }, { alerts: { remindMinutes }, entities: {}, ofSite: true });
+	// A full store has no room for a further sender, and the others do not wait for one that is not listed.
+	await site.sendersListed();
 	await site.fill();
 	/** Each post about the alarm "pit", as in "1 begun". */
 	const told = () =>

@@ -78,8 +78,10 @@ describe("an occurrence of an alarm", () => {
 
 	for (const waitMs of [0, 2000])
 		it(`is covered by a "Seen" that comes ${waitMs} ms after the page has first listed it`, async () => {
-			const { alarm, ask, boards, messages, page } = await start({}, WITH_REMINDERS);
+			const { alarm, ask, boards, messages, page, site } = await start({}, WITH_REMINDERS);
 			const [board] = boards.all;
+			// The page has no state until its board has a list of problems.
+			await site.shows("");
 			alarm(2, "pit", "full");
 			let state = await page(board);
 			for (let polls = 0; polls < 100 && state.problems.length === 0; polls++) state = await page(board);
