@@ -19,14 +19,24 @@ const QUIET_MS = 60_000;
 /** With keys of 12 bytes, 128 such values make 8 KiB. */
 const VALUE_BYTES = 52;
 
-/** @returns false if the store has refused the key */
-async function put(cluster: Cluster, key: string): Promise<boolean> {
+function keyOf(prefix: string, number: number): string {
+	return prefix + String(number).padStart(7, "0");
+}
+
+/** @returns DONE, or the code of the call's error */
+async function outcomeOf(call: Promise<unknown>): Promise<string> {
 	let outcome = "";
-	cluster.put(key, "v".repeat(VALUE_BYTES)).then(
+	call.then(
 		() => (outcome = "DONE"),
 		(error) => (outcome = error.code),
 	);
 	while (outcome === "") await run(STEP_MS);
+	return outcome;
+}
+
+/** @returns false if the store has refused the key */
+async function put(cluster: Cluster, key: string): Promise<boolean> {
+	const outcome = await outcomeOf(cluster.put(key, "v".repeat(VALUE_BYTES)));
 	if (outcome !== "DONE" && outcome !== "NO_SPACE") throw new Error(`a put has ended as ${outcome}`);
 	return outcome === "DONE";
 }
@@ -34,12 +44,18 @@ async function put(cluster: Cluster, key: string): Promise<boolean> {
 /** @returns how many keys it has put. The keys of profile F take no memory, so 300 are enough */
 export async function fill(cluster: Cluster, prefix: string): Promise<number> {
 	let keys = 0;
-	while (keys < 300 && (await put(cluster, prefix + String(keys).padStart(7, "0")))) keys++;
+	while (keys < 300 && (await put(cluster, keyOf(prefix, keys)))) keys++;
 	return keys;
 }
 
 export function allocated(): number {
 	return 16 * counter(SLOTS_ALLOCATED) + counter(CHUNK_BYTES_ALLOCATED);
+}
+
+/** A store that refuses writes is the problem NO_SPACE, and a board allocates while it has a problem. */
+async function makeRoom(cluster: Cluster): Promise<void> {
+	for (let key = 0; key < 8; key++) await outcomeOf(cluster.delete(keyOf("pump/", key)));
+	await put(cluster, keyOf("pump/", 0));
 }
 
 function countQuiet(): void {
@@ -57,6 +73,7 @@ async function measure(cluster: Cluster): Promise<void> {
 	// The objects of the last call go with the next turns.
 	await run(1000);
 	report("its store is full, and it watches every key");
+	await makeRoom(cluster);
 	countQuiet();
 }
 

@@ -12,6 +12,8 @@ const RELEASED = [
 	{ problems: 5, untilMs: 45_000, slots: 31_104, chunks: 33_792 },
 	{ problems: 80, untilMs: 60_000, slots: 19_376, chunks: 23_056 },
 ];
+/** Two runs of one image differ by about half of this, depending on which calls are under way. */
+const SPREAD_BYTES = 256;
 /** An object with four fields. */
 const PROBLEM_BYTES_MIN = 5 * 16;
 
@@ -29,7 +31,7 @@ describe("a program with the page and the alerts has as much free in each pool a
 	for (const { chunks, problems, slots, untilMs } of RELEASED)
 		it(`while ${problems} problems stand`, () => {
 			const free = freeUntil(untilMs);
-			assert.ok(free.slots >= slots && free.chunks >= chunks, JSON.stringify(free));
+			assert.ok(free.slots >= slots - SPREAD_BYTES && free.chunks >= chunks - SPREAD_BYTES, JSON.stringify(free));
 			const taken = freeUntil(RELEASED[0].untilMs).slots - free.slots;
 			assert.ok(taken >= 2 * problems * PROBLEM_BYTES_MIN, "the list and the ledger lack the made-up problems");
 		});

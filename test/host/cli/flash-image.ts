@@ -10,7 +10,8 @@ class Follower extends LoneFollower {
 	private index = 1;
 
 	constructor() {
-		super(PROFILE_M, PARTITION_BYTES);
+		// At this level the slots stay and the count of entries decides on a snapshot, which the tests rely on.
+		super(PROFILE_M, PARTITION_BYTES, 1);
 		this.append(2, 3, [0, 0], 1, [register(3)]);
 	}
 

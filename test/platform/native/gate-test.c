@@ -35,8 +35,7 @@ static int verdictOf(const uint8_t *bytes, uint32_t length, uint32_t millisecond
 	if (reason < 0)
 		return reason;
 	crc = crcUpdate(gateCrc(&gate, bytes), bytes, cut);
-	reason = gateJudge(&gate, head, crcUpdate(crc, bytes + cut, length - cut), milliseconds);
-	return reason == GATE_TAG ? gateBadTag(&gate, bytes, length) : reason;
+	return gateJudge(&gate, head, crcUpdate(crc, bytes + cut, length - cut), milliseconds);
 }
 
 int main(void)
