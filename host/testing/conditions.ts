@@ -24,7 +24,7 @@ export function hintAt(answer: unknown): string {
 }
 
 /** @param when such as "at 100 ms" */
-export function unmet(name: string, when: string, condition: Rule, answer: unknown): Error {
+export function unmet(name: string, when: string, condition: Condition<never>, answer: unknown): Error {
 	return new Error(`${name} does not hold ${when}: ${condition}${hintAt(answer)}`);
 }
 
