@@ -1,5 +1,7 @@
 /** Boards with the real firmware of the last release share a site with today's. The site's promises are checked meanwhile. */
 import assert from "node:assert/strict";
+import { SENDERS } from "../../core/application/alerts/records";
+import { LOOK_MS } from "../../core/application/runtime";
 import { checkOut, inHistory } from "../release/builds";
 import { LAST_RELEASE } from "../stored/releases";
 import { scriptedNight } from "./aims";
@@ -22,6 +24,11 @@ async function updateAndReturn({ stage, world }: Operator): Promise<void> {
 		}
 	};
 
+	// A board waits only for the senders that it has read from the store, so a new site may post an alarm twice.
+	await boards.until(() =>
+		boards.all.every(({ cluster }) => cluster.get(SENDERS)?.split(" ").length === boards.all.length),
+	);
+	await stage.pass(2 * LOOK_MS);
 	room.isBad = true;
 	await hear("room0", "begun");
 	await stage.pass(22_000);

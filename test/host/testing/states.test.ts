@@ -8,12 +8,15 @@ const MINUTE = 60_000;
 const running = (boards: Boards) => boards.high(4).length;
 const KINDS = ["cut off from the others", "the power fails", "the power of the whole site fails", "the router is off"];
 
-/** A loop starts a compressor some time after its board has got the job. */
-function compressor(delayMs: number, onStop: string): string {
+/**
+ * A loop starts a compressor some time after its board has got the job.
+ * @param idleMs for this long after `onStart` the loop writes nothing, so the level of the board's last run shows
+ */
+function compressor(delayMs: number, onStop: string, idleMs = 0): string {
 	return `let since = 0;
 		const job = new Cluster().lead("a", { onStart() { since = Time.ticks; }, onStop() { ${onStop} } });
 		const output = job.output(4);
-		Timer.repeat(() => job.token && output.write(Time.delta(since) >= ${delayMs}), 5000);`;
+		Timer.repeat(() => job.token && Time.delta(since) >= ${idleMs} && output.write(Time.delta(since) >= ${delayMs}), 5000);`;
 }
 
 function rests(restMs: number) {
@@ -24,6 +27,14 @@ function rests(restMs: number) {
 		if (notes["isOn"]) notes["onMs"] = nowMs;
 		return !isEarly;
 	};
+}
+
+/** After an outage of the router the boards race for the job. This restarts each winner but the previous holder. */
+function returnJob(boards: Boards): void {
+	const { all, network, notes } = boards;
+	if (network.ssid === "") notes["holder"] ??= boards.high(4)[0];
+	if (!notes["holder"]) return;
+	for (const board of all) if (board !== notes["holder"] && board.jobs.size > 0) board.powerOn();
 }
 
 describe("the states of the outputs", () => {
@@ -42,7 +53,7 @@ describe("the states of the outputs", () => {
 
 	it("show a compressor that restarts too soon after an outage of the router", () =>
 		assert.rejects(
-			tried(compressor(5 * MINUTE, ""), { boards: 3, rule: rests(5 * MINUTE) }),
+			tried(compressor(5 * MINUTE, "", 1000), { boards: 3, model: returnJob, rule: rests(5 * MINUTE) }),
 			/the rule does not hold.*while pin 4 is on, the router is off/s,
 		));
 
