@@ -80,6 +80,11 @@ export class Runtime {
 	 * may go on making calls.
 	 */
 	declare isWindingDown?: boolean;
+	/**
+	 * The last error of an outage or a full store that the program has left uncaught. That is no crash, but it may have ended
+	 * the loop that writes an output. Each such error makes a new object, and a turn follows.
+	 */
+	declare excused?: { readonly code: string; readonly atMs: number };
 	readonly activities: Activity[] = [];
 
 	constructor(host: Host) {
