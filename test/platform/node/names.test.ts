@@ -100,7 +100,8 @@ describe("host names of members", () => {
 			name("127.0.0.1");
 			for (const words of [
 				["put", "k", "v", "--timeout", "60000"],
-				["get", "k", "--local", "--from", "1"],
+				// Member 1 may not have applied the put yet, so it is asked for what it must wait for.
+				["get", "k", "--follower", "--from", "1"],
 			]) {
 				const { code, error } = await balsa(...words);
 				assert.equal(code, 0, error);
