@@ -3,6 +3,7 @@
 export const RESET_POWER_ON = 1;
 export const RESET_PIN = 2;
 export const RESET_SOFTWARE = 3;
+export const RESET_TASK_WATCHDOG = 6;
 export const RESET_DEEP_SLEEP = 8;
 export const RESET_USB = 11;
 

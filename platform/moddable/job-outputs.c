@@ -1,4 +1,4 @@
-/* The outputs of an ESP32: those of a job go off at their deadline, and a restart releases all of them. */
+/* The outputs of an ESP32: those of a job go off at their deadline. A restart releases all of them, and so does an overdue `onStop`. */
 #include "xsmc.h"
 #include "xsHost.h"
 #include "mc.defines.h"
@@ -8,10 +8,12 @@
 #include "esp_attr.h"
 #include "esp_freertos_hooks.h"
 #include "esp_private/esp_gpio_reserve.h"
+#include "esp_private/system_internal.h"
 #include "esp_system.h"
 #include "esp_timer.h"
 #include "hal/gpio_ll.h"
 #include "sdkconfig.h"
+#include "soc/gpio_reg.h"
 #include "soc/gpio_sig_map.h"
 #include "soc/io_mux_reg.h"
 #include "soc/uart_pins.h"
@@ -22,6 +24,9 @@
 
 /* The pins that can drive, without those of the flash, the PSRAM, a console on pins of the user's choice, and the manifest's. */
 static uint64_t usable;
+/* The pins that were driven until `disableAll`. */
+static uint64_t disabled;
+static esp_timer_handle_t restarter;
 static portMUX_TYPE lock = portMUX_INITIALIZER_UNLOCKED;
 
 static bool isUsable(unsigned pin)
@@ -41,7 +46,7 @@ static bool isDriven(gpio_num_t pin)
 static void releaseAll(void)
 {
 	for (gpio_num_t pin = 0; pin < GPIO_NUM_MAX; pin++) {
-		if (!isUsable(pin) || !isDriven(pin))
+		if (!isUsable(pin) || !(isDriven(pin) || (disabled & BIT_OF(pin))))
 			continue;
 		gpio_set_pull_mode(pin, GPIO_FLOATING);
 		/* This also takes the pin from a peripheral such as the PWM. */
@@ -88,12 +93,43 @@ static uint64_t IRAM_ATTR uptimeMs(void)
 	return (uint64_t)esp_timer_get_time() / 1000;
 }
 
+/*
+ * The part of `releaseAll` that needs no flash. ESP-IDF 6.0 does not always inline `gpio_ll_set_output_enable_ctrl`, and a
+ * shift of 64 bits by a variable may call a library.
+ */
+static void IRAM_ATTR __attribute__((flatten)) disableAll(void)
+{
+	disabled |= REG_READ(GPIO_ENABLE_REG);
+#if SOC_GPIO_PIN_COUNT > 32
+	disabled |= (uint64_t)REG_READ(GPIO_ENABLE1_REG) << 32;
+#endif
+	uint8_t pin = 0;
+	for (uint64_t left = usable; left != 0; left >>= 1, pin++) {
+		if (!(left & 1))
+			continue;
+		gpio_ll_output_disable(GPIO_LL_GET_HW(0), pin);
+		gpio_ll_set_output_enable_ctrl(GPIO_LL_GET_HW(0), pin, false, false);
+	}
+}
+
+/* `esp_restart` needs a task, which also waits for the end of an erase. The next boot reports a hang. */
+static void restart(void *context)
+{
+	(void)context;
+	esp_reset_reason_set_hint(ESP_RST_TASK_WDT);
+	esp_restart();
+}
+
 static void IRAM_ATTR onTimer(void *context)
 {
 	(void)context;
 	portENTER_CRITICAL_SAFE(&lock);
-	outputsExpire(uptimeMs());
+	bool isOverdue = outputsExpire(uptimeMs());
 	portEXIT_CRITICAL_SAFE(&lock);
+	if (!isOverdue)
+		return;
+	disableAll();
+	esp_timer_start_once(restarter, 0);
 }
 
 #if CONFIG_ESP_TIMER_IN_IRAM && !CONFIG_FREERTOS_USE_TICKLESS_IDLE
@@ -129,6 +165,12 @@ static bool startTimer(void)
 }
 #endif
 
+static void needTimer(xsMachine *the)
+{
+	if (!startTimer())
+		xsUnknownError("no memory, or no free tick hook of FreeRTOS, for the timer of the outputs");
+}
+
 static unsigned pinOf(xsMachine *the)
 {
 	double pin = xsmcToNumber(xsArg(0));
@@ -144,8 +186,7 @@ void xs_balsa_outputOpen(xsMachine *the)
 	bool offLevel = xsmcToBoolean(xsArg(1));
 	const gpio_config_t config = { .pin_bit_mask = BIT_OF(pin), .mode = GPIO_MODE_OUTPUT };
 
-	if (!startTimer())
-		xsUnknownError("no memory, or no free tick hook of FreeRTOS, for the timer of the outputs");
+	needTimer(the);
 	/* The level comes before the direction, or a relay that is active low would click. */
 	portENTER_CRITICAL(&lock);
 	outputOpen(pin, offLevel);
@@ -162,4 +203,17 @@ void xs_balsa_outputDrive(xsMachine *the)
 	bool isInTime = outputDrive(pin, untilMs, uptimeMs());
 	portEXIT_CRITICAL(&lock);
 	xsmcSetBoolean(xsResult, isInTime);
+}
+
+void xs_balsa_outputsRestartAt(xsMachine *the)
+{
+	static const esp_timer_create_args_t arguments = { .callback = restart };
+	uint64_t restartMs = (uint64_t)xsmcToNumber(xsArg(0));
+
+	if (!restarter && ESP_OK != esp_timer_create(&arguments, &restarter))
+		xsUnknownError("no memory for the timer of onStop");
+	needTimer(the);
+	portENTER_CRITICAL(&lock);
+	outputs.restartMs = restartMs;
+	portEXIT_CRITICAL(&lock);
 }

@@ -23,6 +23,7 @@ export function freeBytes(which: number): number;
 /** As `OutputDriver` of core/application/host.ts. */
 export function outputOpen(pin: number, offLevel: number): void;
 export function outputDrive(pin: number, untilMs: number): boolean;
+export function outputsRestartAt(atMs: number): void;
 
 /** Collects garbage. @returns bytes of slots and chunks of XS that are alive */
 export function heapUsedBytes(): number;

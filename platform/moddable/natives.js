@@ -15,6 +15,7 @@ export function freeBytes(which) @ "xs_balsa_freeBytes";
 
 export function outputOpen(pin, offLevel) @ "xs_balsa_outputOpen";
 export function outputDrive(pin, untilMs) @ "xs_balsa_outputDrive";
+export function outputsRestartAt(atMs) @ "xs_balsa_outputsRestartAt";
 
 export function heapUsedBytes() @ "xs_balsa_heapUsedBytes";
 export function heapBytes() @ "xs_balsa_heapBytes";

@@ -22,6 +22,8 @@ static struct {
 	/* By pin: its deadline, which stays after it has passed; 0 while the pin is switched off. */
 	uint64_t untilMs[OUTPUT_PINS];
 	bool offLevel[OUTPUT_PINS], isOn[OUTPUT_PINS];
+	/* When an `onStop` is overdue, so that the board must restart; 0 for never. */
+	uint64_t restartMs;
 } outputs;
 
 OUTPUT_INLINE void outputSwitch(unsigned pin, bool isOn)
@@ -48,11 +50,13 @@ static bool outputDrive(unsigned pin, uint64_t untilMs, uint64_t nowMs)
 	return isInTime;
 }
 
-OUTPUT_INLINE void outputsExpire(uint64_t nowMs)
+/* Returns true if the caller must release all pins and restart the board. */
+OUTPUT_INLINE bool outputsExpire(uint64_t nowMs)
 {
 	for (unsigned pin = 0; pin < OUTPUT_PINS; pin++)
 		if (outputs.isOn[pin] && nowMs >= outputs.untilMs[pin])
 			outputSwitch(pin, false);
+	return outputs.restartMs != 0 && nowMs >= outputs.restartMs;
 }
 
 #endif

@@ -4,7 +4,7 @@ import type { Poster } from "../../../core/application/alerts/post";
 import type { Limits } from "../../../core/limits";
 import { FIRMWARE_RUNNING } from "../../../core/ports";
 import { atOnce } from "../../../core/slices";
-import { RESET_DEEP_SLEEP, RESET_POWER_ON, RESET_SOFTWARE } from "../../../core/text/resets";
+import { RESET_DEEP_SLEEP, RESET_POWER_ON, RESET_SOFTWARE, RESET_TASK_WATCHDOG } from "../../../core/text/resets";
 import type { AbortHook } from "../../../firmware/board/abort";
 import { formatMember } from "../../../firmware/board/format";
 import { parseKey } from "../../../firmware/board/key";
@@ -87,6 +87,8 @@ export class Chip {
 	/** Nothing runs until then, because the flash works or the script is held up. */
 	busyUntilMs = 0;
 	private isRestarting = false;
+	/** When an `onStop` is overdue, by the chip's own clock. */
+	private overdueMs = Infinity;
 
 	/**
 	 * The chip is off until `boot`.
@@ -187,6 +189,7 @@ export class Chip {
 		this.flash.powerOn();
 		this.wakeMs = Infinity;
 		this.isRestarting = false;
+		this.overdueMs = Infinity;
 		this.bootMs = this.air.nowMs;
 		this.input = [];
 		this.timers = this.newTimers();
@@ -234,6 +237,7 @@ export class Chip {
 	run(): boolean {
 		const { nowMs } = this.air;
 		if (nowMs >= this.wakeMs) this.boot(RESET_DEEP_SLEEP);
+		if (this.isOn && (nowMs - this.bootMs) * this.rate >= this.overdueMs) this.boot(RESET_TASK_WATCHDOG);
 		if (!this.isOn || nowMs < this.turnMs) return false;
 		this.uptimeMs = Math.max(this.uptimeMs, Math.floor((nowMs - this.bootMs) * this.rate));
 		this.turnMs = nowMs;
@@ -336,6 +340,10 @@ export class Chip {
 			resetReason: () => resetReason,
 			outputOpen: (pin, offLevel) => this.outputs?.open(pin, offLevel),
 			outputDrive: (pin, untilMs) => this.outputs?.drive(pin, untilMs) ?? false,
+			outputsRestartAt: (atMs) => {
+				// A script that has been held up for too long runs on ahead of the network's time, but cannot undo the restart.
+				if (this.uptimeMs < this.overdueMs) this.overdueMs = atMs || Infinity;
+			},
 			freeBytes: () => 0,
 			heapUsedBytes: () => 0,
 			heapBytes: () => 0,

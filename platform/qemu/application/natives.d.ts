@@ -24,6 +24,7 @@ export function postAnswer(): number;
 /** As `OutputDriver` of core/application/host.ts. */
 export function outputOpen(pin: number, offLevel: number): void;
 export function outputDrive(pin: number, untilMs: number): boolean;
+export function outputsRestartAt(atMs: number): void;
 /** @returns the level of such an output; 0 for any other pin */
 export function outputLevel(pin: number): number;
 

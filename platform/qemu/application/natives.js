@@ -8,4 +8,5 @@ export function hostSeconds() @ "application_hostSeconds";
 export function postAnswer() @ "application_postAnswer";
 export function outputOpen(pin, offLevel) @ "application_outputOpen";
 export function outputDrive(pin, untilMs) @ "application_outputDrive";
+export function outputsRestartAt(atMs) @ "application_outputsRestartAt";
 export function outputLevel(pin) @ "application_outputLevel";

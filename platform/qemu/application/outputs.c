@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 enum { TIMER_CONTROL = 0x00, TIMER_RELOAD = 0x08, TIMER_CLEAR = 0x0c };
+enum { STALL_MS = 200 };
 
 /* host/emulator/application-lines.ts reads these lines. */
 static void tell(unsigned pin, const char* verb, bool level)
@@ -57,8 +58,15 @@ static unsigned pinOf(txMachine* the) { return fxToUnsigned(the, mxArgv(0)) % OU
 
 void outputsInterrupt(void)
 {
+	static uint64_t lastMs;
+	uint64_t nowMs = boardMicroseconds() / 1000;
 	REGISTER(TIMER1 + TIMER_CLEAR) = 1;
-	outputsExpire(boardMicroseconds() / 1000);
+	/* If even this timer is late, the host has stopped the emulator, and the program has had no time to call `onStop`. */
+	if (outputs.restartMs != 0 && lastMs != 0 && nowMs > lastMs + STALL_MS) outputs.restartMs += nowMs - lastMs;
+	lastMs = nowMs;
+	if (!outputsExpire(nowMs)) return;
+	boardPrint("\nwatchdog: onStop is overdue\n");
+	watchdogRestart();
 }
 
 void application_outputOpen(txMachine* the)
@@ -80,6 +88,15 @@ void application_outputDrive(txMachine* the)
 	bool isInTime = outputDrive(pin, untilMs, boardMicroseconds() / 1000);
 	interruptsRestore(mask);
 	fxBoolean(the, mxResult, isInTime);
+}
+
+void application_outputsRestartAt(txMachine* the)
+{
+	uint64_t restartMs = (uint64_t)fxToNumber(the, mxArgv(0));
+	uint32_t mask = interruptsMask();
+	outputs.restartMs = restartMs;
+	interruptsRestore(mask);
+	startOutputTimer();
 }
 
 void application_outputLevel(txMachine* the)

@@ -17,6 +17,8 @@ __attribute__((noreturn)) void boardRestart(void);
 
 /* Stops the watchdog until the next restart, for programs without turns. */
 void boardStopWatchdog(void);
+/* Restarts a board that hangs. */
+void watchdogRestart(void);
 
 /* Time since boot; monotonic, and never wraps. */
 uint64_t boardMicroseconds(void);

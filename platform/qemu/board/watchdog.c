@@ -49,6 +49,12 @@ void watchdogFeed(void)
 	REGISTER(WATCHDOG + CLEAR) = 1;
 }
 
+void watchdogRestart(void)
+{
+	REGISTER(NEXT_RESET) = STUCK;
+	boardRestart();
+}
+
 __attribute__((used)) static void expired(const uint32_t* stacked)
 {
 	REGISTER(WATCHDOG + CLEAR) = 1;
@@ -56,8 +62,7 @@ __attribute__((used)) static void expired(const uint32_t* stacked)
 	char line[64];
 	snprintf(line, sizeof line, "watchdog: stuck at pc %08lx\n", (unsigned long)stacked[6]);
 	boardPrint(line);
-	REGISTER(NEXT_RESET) = STUCK;
-	boardRestart();
+	watchdogRestart();
 }
 
 __attribute__((naked)) void watchdogInterrupt(void)

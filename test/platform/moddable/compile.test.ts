@@ -28,7 +28,17 @@ const OF_COMPILER = /^__[a-z]+[sd][fi]\d?$/;
 /** ESP-IDF has these functions only for a chip without atomic instructions (esp_libc/src/stdatomic.c). */
 const ATOMICS = /^__atomic_(load|store|exchange|fetch_add|add_fetch)_4$/;
 /** Our variables, and what ESP-IDF has in RAM. Code or constants in the flash would show as `.text` or `.rodata`. */
-const REACHED_BY_TICK = [".bss", "esp_timer_get_time", "gpio_ll_set_level", "vPortEnterCritical", "vPortExitCritical"];
+const REACHED_BY_TICK = [
+	".bss",
+	"REG_READ",
+	"esp_timer_get_time",
+	"esp_timer_start_once",
+	"gpio_ll_output_disable",
+	"gpio_ll_set_level",
+	"gpio_ll_set_output_enable_ctrl",
+	"vPortEnterCritical",
+	"vPortExitCritical",
+];
 /** The lwIP of an ESP32-C3 and C6 has IPv6. The headers of mbed TLS are Debian's. */
 const RISCV = [...RISCV_FLAGS, "-DLWIP_IPV6=1", "-idirafter", "/usr/include"];
 

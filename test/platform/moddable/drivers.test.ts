@@ -114,7 +114,7 @@ describeXs("the drivers of an ESP32", () => {
 	it("count the timers, inputs and sockets that may call the program", () => run("callbacks", "undefined", CALLBACKS));
 	it("lose only a datagram if the cipher finds no memory, and count no garbage as used", () =>
 		run("memory", "undefined", MEMORY));
-	it("switch a job's outputs off at their deadline, and release all outputs at a restart and a boot", () =>
+	it("switch a job's outputs off at their deadline, and release all outputs at a restart, a boot and an overdue onStop", () =>
 		run("outputs", "undefined", OUTPUTS, KEEP_PINS));
 	it("keep that deadline in a build whose light sleep stops the tick", () =>
 		run("outputs", "undefined", OUTPUTS, KEEP_PINS, "-DCONFIG_FREERTOS_USE_TICKLESS_IDLE"));

@@ -1,7 +1,7 @@
 /** job-outputs.c over model/gpio.c, on a chip that has restarted with a pump at pin 4 and a PWM at pin 5. Pin 7 holds its power. */
-import { outputDrive, outputOpen } from "../../../platform/moddable/natives";
+import { outputDrive, outputOpen, outputsRestartAt } from "../../../platform/moddable/natives";
 import { print } from "../../../platform/qemu/board";
-import { jumpTo, runUntil, shutDown, stateOf, wasLow } from "./model/gpio";
+import { jumpTo, openLoads, runTask, runUntil, shutDown, stateOf, wasLow } from "./model/gpio";
 
 function expect(what: string, found: unknown, wanted: unknown): void {
 	if (`${found}` !== `${wanted}`) print(`${what}: ${found}, and not ${wanted}`);
@@ -40,6 +40,16 @@ export default function main(): void {
 	expect("a late renewal before the timer", drive(2 ** 32 + 7000), "false,false,low,high");
 	shutDown();
 	expect("a restart", loads(), "released,released");
+	openLoads();
+	outputsRestartAt(2 ** 32 + 4000);
+	outputsRestartAt(0);
+	runUntil(2 ** 32 + 5000);
+	outputsRestartAt(2 ** 32 + 6001);
+	runUntil(2 ** 32 + 6000);
+	expect("an onStop in time", [...loads(), runTask()], "high,PWM,0");
+	runUntil(2 ** 32 + 6021);
+	expect("an overdue onStop, before any task runs", loads(), "pulled up,released");
+	expect("its restart", [runTask(), ...loads()], "6,released,released");
 	expect("power, button, flash and console", [7, 9, 14, 21].map(stateOf), "high,pulled up,high,high");
 	print("done");
 }

@@ -1,5 +1,5 @@
-/** Lets a board hang with an output on, until its watchdog restarts it. Only a job's output goes off meanwhile. */
-import { RESETS } from "../../../../core/text/resets";
+/** Lets a board hang with an output on, until its watchdog restarts it. A plain pin stays on until then. */
+import { RESET_TASK_WATCHDOG } from "../../../../core/text/resets";
 import type { Outcome, RunOptions } from "../run";
 import type { Stage } from "../stage";
 import { tryRule } from "./rule-trial";
@@ -7,7 +7,7 @@ import type { Stint, Survey } from "./survey";
 import { firstFailure, type Trials, WATCHDOG_MS } from "./trial";
 
 const ADVICE =
-	"a plain pin or a PWM output keeps its level while its program hangs, and an output of a job goes off within the lease (docs/application.md#outputs-of-a-job). If that does no harm, let the rule leave out a board while its isHanging is true";
+	"a plain pin or a PWM output keeps its level while its program hangs, unless its job has an onStop. An output of a job goes off within the lease (docs/application.md#outputs-of-a-job). If that does no harm, let the rule leave out a board while its isHanging is true";
 
 async function hang(stage: Stage, { id, work }: Stint, atMs: number): Promise<void> {
 	const board = stage.boards.all[id - 1];
@@ -15,8 +15,10 @@ async function hang(stage: Stage, { id, work }: Stint, atMs: number): Promise<vo
 	stage.record(`board ${id}: its program hangs while ${work}`);
 	board.hang();
 	await stage.pass(WATCHDOG_MS);
+	// An overdue `onStop` has restarted it sooner.
+	if (!board.isHanging) return;
 	stage.record(`board ${id}: the watchdog restarts it`);
-	board.chip.boot(RESETS.indexOf("task watchdog"));
+	board.chip.boot(RESET_TASK_WATCHDOG);
 }
 
 /** @returns the first run that fails the test */

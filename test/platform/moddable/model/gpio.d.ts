@@ -9,3 +9,7 @@ export function runUntil(milliseconds: number): void;
 export function jumpTo(milliseconds: number): void;
 /** Does what `esp_restart` does before it resets the processor. */
 export function shutDown(): void;
+/** Opens pin 4 as a plain output that is high, and pin 5 as a PWM. */
+export function openLoads(): void;
+/** Lets the task of esp_timer run. @returns the reason of the reset that it has caused, or 0 */
+export function runTask(): number;
