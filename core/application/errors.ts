@@ -1,7 +1,7 @@
 /** The error of a failed call, and the handling of exceptions in the program's callbacks. */
 import { nameError } from "../assert";
-import { DONE, OUTCOME_UNKNOWN, reasonName, SESSION_LIMIT } from "../reasons";
-import { ERROR_NAMES } from "../text/thrown";
+import { DONE, LEASE_LIMIT, LEASE_NOT_FOUND, NO_SPACE, OUTCOME_UNKNOWN, reasonName, SESSION_LIMIT } from "../reasons";
+import { CALLBACK_STOP, CALLBACK_WATCH, ERROR_NAMES } from "../text/thrown";
 import type { Runtime } from "./runtime";
 
 /** How many frames of a stack trace are printed on the console. */
@@ -20,6 +20,12 @@ export const TIMEOUT = -2;
 /** A reason for a failed call that never comes from the cluster: the call's option `signal` has cancelled it. */
 export const CANCELLED = -3;
 const OWN_CODES: readonly string[] = Object.freeze(["CLOSED", "TIMEOUT", "CANCELLED"]);
+/** How many errors deep `excuseOf` follows a `cause`, which may form a cycle. */
+const CAUSES_MAX = 4;
+
+function codeOf(reason: number): string {
+	return reason < 0 ? OWN_CODES[-1 - reason] : reasonName(reason);
+}
 
 /**
  * The error of a call that the cluster has refused or has not answered. A wrong argument is a `TypeError` or a
@@ -65,7 +71,7 @@ export class ClusterError extends Error {
 	 * @internal
 	 */
 	constructor(reason: number, subject: string, goesOn = false) {
-		const code = reason < 0 ? OWN_CODES[-1 - reason] : reasonName(reason);
+		const code = codeOf(reason);
 		const isUnknown = reason === OUTCOME_UNKNOWN;
 		const outcome = isUnknown ? "may have happened; read to find out" : "did not happen";
 		super(`${code}: ${subject} ${goesOn ? "is late; the board keeps trying" : outcome}`);
@@ -94,11 +100,41 @@ export function isPassing(reason: number): boolean {
 	return reason === SESSION_LIMIT || (reason !== CLOSED && reason !== CANCELLED && !isLasting(reason));
 }
 
+/** Whether a correct program can meet this reason: in an outage, with a full store, or after it has ended the call itself. */
+function isExcused(reason: number): boolean {
+	return (
+		reason !== DONE && (!isLasting(reason) || [NO_SPACE, LEASE_LIMIT, LEASE_NOT_FOUND, SESSION_LIMIT].includes(reason))
+	);
+}
+
 /**
- * Runs a callback of the program, and reports what it throws or what its promise rejects with.
+ * Tells a mistake from the error of an outage or a full store. All boards meet those together, so they must crash none. The
+ * program may have wrapped such an error: as a `cause`, with `Promise.any`, or by quoting it in an error of its own.
+ * @param needsMessage true if a quoted code alone is no proof, because the error may be the Raft node's
+ * @returns the code of the failed call; undefined for a mistake
+ */
+export function excuseOf(thrown: unknown, needsMessage = false, depth = 0): string | undefined {
+	const { cause, code, errors, message = thrown, name } = Object(thrown);
+	// The engine's own errors quote names and values of the program, and a `ClusterError` quotes keys.
+	const text = typeof message === "string" && ERROR_NAMES.indexOf(name) <= 0 ? message : "";
+	const hasMessage = text.includes("happen") || text.includes("is late;");
+	for (let reason = CANCELLED; reason <= OUTCOME_UNKNOWN; reason++) {
+		if (!isExcused(reason)) continue;
+		const excuse = codeOf(reason);
+		if (code === excuse && name === "ClusterError") return excuse;
+		// A driver's error may say TIMEOUT or CLOSED too.
+		if ((hasMessage || (reason > DONE && !needsMessage)) && (code === excuse || text.includes(excuse))) return excuse;
+	}
+	const inner = cause ?? errors?.[0];
+	return inner && depth < CAUSES_MAX ? excuseOf(inner, needsMessage, depth + 1) : undefined;
+}
+
+/**
+ * Runs a callback of the program, and gives `report` what it throws or what its promise rejects with.
  * @param kind a CALLBACK constant of core/text/thrown.ts
  * @param name of the callback, for the console
- * @param onEnd is called with the outcome: at once, or when the callback's promise has settled
+ * @param onEnd is called with the outcome: at once, or when the callback's promise has settled. It is not called before a
+ * crash, so a failed `onStop` hands no job over while its pins may still be on
  */
 export function guarded(
 	runtime: Runtime,
@@ -108,8 +144,7 @@ export function guarded(
 	onEnd?: (hasSucceeded: boolean, error?: unknown) => void,
 ): void {
 	const fail = (error: unknown) => {
-		report(runtime, kind, name, error);
-		onEnd?.(false, error);
+		if (report(runtime, kind, name, error)) onEnd?.(false, error);
 	};
 	let result: unknown;
 	try {
@@ -121,9 +156,14 @@ export function guarded(
 	else onEnd?.(true);
 }
 
-/** Prints a callback's exception with its stack, and records an event for `balsa log`. */
-export function report(runtime: Runtime, kind: number, name: string, thrown: unknown): void {
+/**
+ * Handles a callback's exception. Most callbacks leave it uncaught, as a timer does. `onStart`, a worker and a counter have a
+ * backoff instead, so their exception is only printed with its stack, and recorded as an event for `balsa log`.
+ * @returns false if the program crashes
+ */
+export function report(runtime: Runtime, kind: number, name: string, thrown: unknown): boolean {
 	const { host, nowMs } = runtime;
+	if (host.onUncaught && (kind === CALLBACK_STOP || kind === CALLBACK_WATCH)) return host.onUncaught(thrown);
 	const error = thrown instanceof Error ? thrown : null;
 	host.print(`${name} has thrown ${error === null ? textOf(thrown) : `${error.name}: ${error.message}`}`);
 	const lines = String(error?.stack).split("\n");
@@ -132,10 +172,11 @@ export function report(runtime: Runtime, kind: number, name: string, thrown: unk
 
 	// The node's ring buffer of events is small. A callback that keeps throwing must not push the events of elections out
 	// of it.
-	if (++runtime.exceptions > EVENTS_AT_ONCE && nowMs < runtime.exceptionEventMs + EVENT_PAUSE_MS) return;
+	if (++runtime.exceptions > EVENTS_AT_ONCE && nowMs < runtime.exceptionEventMs + EVENT_PAUSE_MS) return true;
 	runtime.exceptionEventMs = nowMs;
 	const errorKind = Math.max(0, ERROR_NAMES.indexOf(error?.name ?? ""));
 	runtime.side.noteException(kind, errorKind, runtime.exceptions);
+	return true;
 }
 
 /** Describes a thrown value. It does not convert objects, because `String` throws for some of them. */

@@ -80,6 +80,12 @@ export interface Host {
 	 * second, and the host passes the call on to `lookForProblems` of problems/reporter.ts.
 	 */
 	lookForProblems?(): void;
+	/**
+	 * Takes the error of a callback that has no rule of its own. A host that cannot crash, as the client of `connect`, lacks
+	 * this method, and the error is only printed.
+	 * @returns false if the program crashes, soon after the caller has returned
+	 */
+	onUncaught?(thrown: unknown): boolean;
 	/** Prints one line for the operator. */
 	print(line: string): void;
 	/** Asks for one turn of the Raft node and the runtime, soon after the caller has returned. */
@@ -99,6 +105,8 @@ export interface OutputDriver {
 	 * @returns false if the pin's previous deadline has passed. The pin then stays off until it has been driven with 0
 	 */
 	drive(pin: number, untilMs: number): boolean;
+	/** Releases all pins and restarts the board at this time, even if the program hangs. 0 cancels that. Only a board can. */
+	restartAt?(atMs: number): void;
 }
 
 /** Carries the packets of SNTP. */

@@ -85,6 +85,10 @@ export class Runtime {
 	 * the loop that writes an output. Each such error makes a new object, and a turn follows.
 	 */
 	declare excused?: { readonly code: string; readonly atMs: number };
+	/** True during `turn`, and so while a watch or a job calls the program. */
+	isTurning = false;
+	/** What the program has read without a copy of the store (job/guesses.ts). It exists only while that matters. */
+	declare guesses?: object;
 	readonly activities: Activity[] = [];
 
 	constructor(host: Host) {
@@ -157,6 +161,14 @@ export class Runtime {
 		return link;
 	}
 
+	/** Notes an uncaught error that is no crash. @param code the result of `excuseOf` */
+	excuse(code: string): void {
+		// The program has ended such a call on purpose.
+		if (code === "CLOSED" || code === "CANCELLED") return;
+		this.excused = { code, atMs: this.nowMs };
+		this.host.wake();
+	}
+
 	begin<Begun extends Activity>(activity: Begun): Begun {
 		this.activities.push(activity);
 		this.host.wake();
@@ -197,6 +209,7 @@ export class Runtime {
 	 */
 	turn(): number {
 		const { activities, calls, side } = this;
+		this.isTurning = true;
 		const lookMs = calls.nowMs - (calls.nowMs % LOOK_MS) + LOOK_MS;
 		calls.tick(this.nowMs);
 		side.beginTurn(calls, calls.nowMs);
@@ -209,6 +222,7 @@ export class Runtime {
 			if (activity.isOver) activities.splice(at--, 1);
 		}
 		calls.turn(side);
+		this.isTurning = false;
 		return Math.max(0, Math.min(Math.min(dueMs, calls.dueMs) - this.nowMs, IDLE_MS_MAX));
 	}
 }

@@ -14,7 +14,7 @@ import type { Replica } from "../../core/replica/replica";
 import { between, type Slices } from "../../core/slices";
 import { DeviceClock } from "../../platform/moddable/clock";
 import { DeviceEntropy } from "../../platform/moddable/entropy";
-import { chipName, outputDrive, outputOpen } from "../../platform/moddable/natives";
+import { chipName, outputDrive, outputOpen, outputsRestartAt } from "../../platform/moddable/natives";
 import { Board } from "../board/board";
 import { checkJournalVersion, followReturn, journalOwner, WIPING } from "../board/journal-owner";
 import { messageOf } from "../board/text";
@@ -28,7 +28,7 @@ import type { Supervisor } from "./supervisor";
 const REPEAT_MS = 60_000;
 /** The key of `Host.note` among the settings. */
 const NOTE = "leases";
-const OUTPUTS = Object.freeze({ open: openOutput, drive: outputDrive });
+const OUTPUTS = Object.freeze({ open: openOutput, drive: outputDrive, restartAt: outputsRestartAt });
 
 /** The note comes first, because the console may be gone afterwards. */
 function openOutput(pin: number, offLevel: number): void {
@@ -126,6 +126,10 @@ export class ApplicationBoard extends Board implements Host {
 	lookForProblems(): void {
 		this.crashes.reviewRestarts(this.runtime);
 		lookForProblems(this.runtime, this.crashes.reviewFailure(this.runtime));
+	}
+
+	onUncaught(thrown: unknown): boolean {
+		return this.crashes.onUncaught(thrown);
 	}
 
 	print(text: string): void {

@@ -2,7 +2,7 @@
 import config from "mc/config";
 import Timer from "timer";
 import type { TimeSocket } from "../../core/application/host";
-import { callbackCount, resetReason, startIpStack, timeReceive, timeSend } from "../../platform/moddable/natives";
+import { lookForRejections, resetReason, startIpStack, timeReceive, timeSend } from "../../platform/moddable/natives";
 import { DeviceTextStore } from "../../platform/moddable/settings-store";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 import { limitTrial } from "../../platform/native/update";
@@ -12,6 +12,9 @@ import { type Platform, Supervisor } from "./supervisor";
 
 const DEAD_STRIP =
 	"dead strip: the build left out a built-in function that no module names. Write view.getInt16, not view[name] (docs/debugging.md)";
+
+/** The third look finds an uncaught rejection, so it crashes the program well within a second. */
+const REJECTIONS_MS = 250;
 
 /** Modules are frozen into flash, so these are globals. */
 interface Globals extends AbortHook {
@@ -27,7 +30,6 @@ export function marked(text: string): string {
 export const CHIP: Platform = Object.freeze({
 	timers: Timer,
 	firmware: NATIVE_FIRMWARE,
-	callbackCount,
 	print: (line: string) => printLine(marked(line)),
 	restart: restartNow,
 });
@@ -43,6 +45,7 @@ export function supervisorOfBoot<Kind extends Supervisor>(make: (store: TextStor
 		// Before the store opens, which fails if another firmware has left its own there.
 		globals.abort = onAbort;
 		startIpStack();
+		Timer.set(lookForRejections, REJECTIONS_MS, REJECTIONS_MS);
 		globals.balsaSupervisor = make(new DeviceTextStore(), resetReason());
 	}
 	return globals.balsaSupervisor as Kind;
@@ -68,7 +71,7 @@ function onAbort(reason: string, thrown: unknown): boolean {
 	const supervisor = globals.balsaSupervisor;
 	// If the lines below throw or find no memory, XS calls the hook again.
 	globals.abort = restartNow;
-	if (reason === "unhandled rejection") supervisor?.onRejection(thrown);
+	if (reason === "unhandled rejection") supervisor?.onUncaught(thrown);
 	else if (reason !== "unhandled exception" || !supervisor?.survives(thrown)) {
 		const explained = reason === "dead strip" ? DEAD_STRIP : reason;
 		printAbort(supervisor ?? CHIP, explained, thrown);

@@ -2,6 +2,7 @@
 import type { Post } from "../../core/application/alerts/post";
 import type { Cluster } from "../../core/application/cluster";
 import { checkOptions } from "../../core/application/data";
+import { excuseOf } from "../../core/application/errors";
 import type { Runtime } from "../../core/application/runtime";
 import type { Member } from "../../core/replica/member";
 import { RESET_SOFTWARE } from "../../core/text/resets";
@@ -85,7 +86,7 @@ export interface Bench {
 	onDevice(board: Board, ...exchange: Parameters<OnDevice>): ReturnType<OnDevice>;
 	/** A board is about to start a job. */
 	onStart(job: string): void;
-	/** A callback of the program has thrown. A real board prints that, and goes on. */
+	/** A callback of the program has thrown, or a promise has rejected that nobody catches. */
 	onThrown(where: string, thrown: unknown): void;
 	/** The program has thrown an exception that would restart a real board, or has misused the hardware. */
 	onCrash(error: unknown): void;
@@ -488,9 +489,9 @@ export class Board implements Connections {
 		return true;
 	}
 
-	/** An exception that nobody catches fails the test. If the test expects it, the firmware gets it as on a chip. */
+	/** An exception that nobody catches fails the test. If it is an outage's, or the test expects it, the firmware gets it as on a chip. */
 	#abort(thrown: unknown): void {
-		if (!this.#bench.isExpected(thrown)) throw thrown;
+		if (!excuseOf(thrown, true) && !this.#bench.isExpected(thrown)) throw thrown;
 		this.chip.abort(this.#boot.globals, thrown, () => this.#bench.onEvent(this, "an exception restarts the board"));
 	}
 
@@ -556,6 +557,7 @@ export class Board implements Connections {
 			return passOn(reason);
 		};
 		const onCrash = (thrown: unknown) => {
+			if (excuseOf(thrown)) return onEnd(thrown);
 			if (!(thrown instanceof PowerCut || this.#bench.isExpected(thrown))) this.#bench.onCrash(thrown);
 			return passOn(thrown);
 		};

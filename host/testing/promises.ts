@@ -17,7 +17,7 @@ function onSettled(promise: Promise<unknown>): void {
 
 /**
  * Counts promises while some work runs, and takes the uncaught rejections away from Node.js and from the test runner.
- * On a board, such a rejection is a line on the console. In Node.js it would end the process.
+ * Such a rejection crashes only its board, but in Node.js it would end the process.
  * @param work must await `reported` now and then
  */
 export async function watchingPromises<Result>(

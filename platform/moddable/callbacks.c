@@ -1,6 +1,6 @@
 /*
  * Counts what may still call JavaScript. Each timer, input and socket of the SDK keeps itself or its callback alive with
- * xsRemember, so the count comes from that list.
+ * xsRemember, so the count comes from that list. Also looks for rejected promises that have no callback.
  */
 #include "../native/private-xs.h"
 #include "xsmc.h"
@@ -10,6 +10,8 @@
 #include <math.h>
 
 #if BALSA_PRIVATE_XS
+
+#include "../native/rejections.h"
 
 static int gCount;
 
@@ -41,12 +43,27 @@ void xs_balsa_callbackCount(xsMachine *the)
 	xsmcSetInteger(xsResult, gCount);
 }
 
+void xs_balsa_lookForRejections(xsMachine *the)
+{
+	rejectionsAge(the);
+}
+
 #else
 
 /* No public function shows the list. */
 void xs_balsa_callbackCount(xsMachine *the)
 {
 	xsmcSetNumber(xsResult, NAN);
+}
+
+/* Only a collection is left. It takes long, and misses a promise that the program keeps in a variable. */
+void xs_balsa_lookForRejections(xsMachine *the)
+{
+	static int looks;
+
+	looks = (looks + 1) % 3;
+	if (0 == looks)
+		xsCollectGarbage();
 }
 
 #endif

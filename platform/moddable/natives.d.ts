@@ -31,6 +31,8 @@ export function heapUsedBytes(): number;
 export function heapBytes(): number;
 /** @returns how many timers, inputs and sockets may still call JavaScript; NaN with an SDK that Balsa does not know */
 export function callbackCount(): number;
+/** Lets XS give the global `abort` each rejection that is still uncaught at the third call (../native/rejections.h). */
+export function lookForRejections(): void;
 
 /** @returns false in a debug build, where the port is the debugger's */
 export function consoleOpen(): boolean;

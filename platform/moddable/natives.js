@@ -20,6 +20,7 @@ export function outputsRestartAt(atMs) @ "xs_balsa_outputsRestartAt";
 export function heapUsedBytes() @ "xs_balsa_heapUsedBytes";
 export function heapBytes() @ "xs_balsa_heapBytes";
 export function callbackCount() @ "xs_balsa_callbackCount";
+export function lookForRejections() @ "xs_balsa_lookForRejections";
 
 export function consoleOpen() @ "xs_balsa_consoleOpen";
 export function consoleRead(target) @ "xs_balsa_consoleRead";

@@ -16,12 +16,28 @@ const cluster = new Cluster();
 const job = cluster.lead("pump", { seconds: 3 });
 job.output(4).write(1);
 job.output(5, { activeLow: true }).write(1);
+let isBroken = false;
+async function control() {
+	while (!isBroken) await new Promise((resolve) => Timer.set(resolve, 100));
+	Timer.repeat(() => trace("a quarter of a second\\n"), 250);
+	throw new RangeError("no reading");
+}
+// No collection frees this promise.
+globalThis.loop = control();
+// Neither an outage's error nor a rejection that is caught a little later is a crash.
+cluster.put("early", "", { timeoutMs: 1 }).catch((error) => {
+	Timer.set(() => { throw error; });
+	throw error;
+});
+const late = Promise.reject(new Error("late"));
+Timer.set(() => late.catch(() => {}), 100);
 Timer.repeat(() => {
 	const fault = cluster.get("fault");
 	if (!job.token || !fault) return;
 	cluster.delete("fault").then((isMine) => {
 		if (!isMine) return;
 		trace("begins to ", fault, "\\n");
+		if (fault === "reject") return void (isBroken = true);
 		if (fault === "hang") for (;;) {}
 		for (let list = null; ; ) list = { list };
 	});
@@ -74,6 +90,14 @@ describe("the outputs of a job on emulated boards", () => {
 		const list = new Program(process.execPath, words, { BALSA_STATE: statePath(folder) });
 		await list.ended();
 		assert.equal(JSON.parse(list.output).level, HIGHEST_LEVEL);
+	});
+
+	it("go off within a second if the program's loop ends with a mistake, and the job moves", async () => {
+		assert.match(launcher.output, /nobody has caught [A-Z_]+: the put of early/);
+		assert.doesNotMatch(launcher.output, /stopped: /);
+		const [untilCrash] = (await fail("reject", /stopped: .*RangeError: no reading/s)).split("stopped: ");
+		// The timers of a board keep their order, however slow the computer is.
+		assert.ok(untilCrash.split("a quarter of a second").length - 1 < 4, untilCrash);
 	});
 
 	it("go off in an endless loop, before the watchdog and before the next board's go on", async () => {

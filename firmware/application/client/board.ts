@@ -6,8 +6,8 @@ import { RESET_PIN, RESET_POWER_ON, RESET_SOFTWARE, RESET_USB } from "../../../c
 import { DeviceClock } from "../../../platform/moddable/clock";
 import { DeviceEntropy } from "../../../platform/moddable/entropy";
 import {
+	callbackCount,
 	consoleFlush,
-	heapUsedBytes,
 	macAddress,
 	multicastAddress,
 	multicastJoin,
@@ -38,8 +38,6 @@ const SEARCH_MS = 2000;
 const AWAKE_MS = 130_000;
 /** After a start by a person or by `balsa adopt`. A chip's own USB port is gone while it sleeps, so nothing could reach it otherwise. */
 const WELCOME_MS = 20_000;
-/** XS reports an uncaught rejection only when it collects the promise, and an idle board would never collect. */
-const COLLECT_MS = 3000;
 
 function flushAndSleep(milliseconds: number): void {
 	consoleFlush();
@@ -48,7 +46,7 @@ function flushAndSleep(milliseconds: number): void {
 
 export function clientSupervisor(): ClientSupervisor {
 	return supervisorOfBoot(
-		(store, reason) => new ClientSupervisor({ ...CHIP, deepSleep: flushAndSleep }, store, reason),
+		(store, reason) => new ClientSupervisor({ ...CHIP, callbackCount, deepSleep: flushAndSleep }, store, reason),
 	);
 }
 
@@ -93,7 +91,6 @@ export class ClientBoard extends ClientHost implements Adoptee {
 	start(): void {
 		const { enrolledAs, settings, store } = this;
 		Timer.set(() => this.supervisor.calm(), CALM_MS, CALM_MS);
-		Timer.set(() => heapUsedBytes(), COLLECT_MS, COLLECT_MS);
 		Timer.set(() => this.step(), STEP_MS, STEP_MS);
 		try {
 			settings.checkVersion();

@@ -39,6 +39,10 @@ export abstract class ClientHost implements Host, Remote {
 	abstract wake(): void;
 	protected beforeSleep?(): void;
 
+	onUncaught(thrown: unknown): boolean {
+		return this.supervisor.onUncaught(thrown);
+	}
+
 	sleep(milliseconds: number): void {
 		this.sleepMs = milliseconds;
 		this.farewell.begin(this.runtime, this.link);

@@ -11,8 +11,12 @@ const FAILED = "failed";
 const FAILED_MAX = 4;
 /** The sleep after the first failed waking. Each further one doubles it, up to 16 minutes. */
 const RETRY_MS = 60_000;
+/** How often the supervisor looks whether a program that has failed has anything left to run. */
+const LOOK_MS = 100;
 
 export interface ClientPlatform extends Platform {
+	/** Counts the timers, inputs and sockets that may still call JavaScript. */
+	callbackCount(): number;
 	/** The board boots when the time is over. */
 	deepSleep(milliseconds: number): void;
 }
@@ -21,11 +25,15 @@ export class ClientSupervisor extends Supervisor {
 	declare protected readonly platform: ClientPlatform;
 	private options: ClusterOptions = {};
 	private hasEnded = false;
+	declare private isLooking?: true;
+	/** The part of `callbackCount` that is not the program's. */
+	private ownCallbacks: number;
 	/** False after a power-on, and once the board has stayed awake for long, as one on mains power does. */
 	private hasJustSlept = this.resetReason === RESET_DEEP_SLEEP;
 
 	constructor(platform: ClientPlatform, store: TextStore, resetReason: number) {
 		super(platform, store, resetReason);
+		this.ownCallbacks = platform.callbackCount();
 		if (this.count === 0 && !this.hasJustSlept) this.noteIfPossible("", FAILED);
 	}
 
@@ -36,6 +44,14 @@ export class ClientSupervisor extends Supervisor {
 	/** True if this waking cannot succeed any more, or has used up its time. */
 	hasFailed(nowMs: number): boolean {
 		return this.hasEnded || nowMs >= (this.options.awakeMs ?? Infinity);
+	}
+
+	/** Runs a function whose timers and sockets belong to Balsa, and last until the next boot. */
+	owning<Result>(act: () => Result): Result {
+		const before = this.platform.callbackCount();
+		const result = act();
+		this.ownCallbacks += this.platform.callbackCount() - before;
+		return result;
 	}
 
 	/** Sleeps as the program has asked. */
@@ -81,8 +97,21 @@ export class ClientSupervisor extends Supervisor {
 		this.hasEnded = true;
 	}
 
-	protected override onEnd(reason: unknown): void {
-		this.hasEnded = true;
-		super.onEnd(reason);
+	/** The error may have ended the program before its `sleep`. The waking has failed once nothing is left to run. */
+	protected override onExcused(): void {
+		if (this.isLooking) return;
+		const { platform } = this;
+		let idleLooks = 0;
+		const look = () => {
+			const isQuiet = platform.callbackCount() <= this.ownCallbacks;
+			// The runtime forgets a call that has ended only in its next turn.
+			if (isQuiet) this.runtime?.host.wake();
+			const isBusy = this.runtime?.activities.some(({ isPassive }) => !isPassive);
+			idleLooks = isQuiet && !isBusy ? idleLooks + 1 : 0;
+			// At the first look, the job of a promise may still be waiting.
+			if (idleLooks === 2) this.hasEnded = true;
+		};
+		this.isLooking = true;
+		this.owning(() => platform.timers.set(look, LOOK_MS, LOOK_MS));
 	}
 }

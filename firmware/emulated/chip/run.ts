@@ -3,7 +3,7 @@
  * host/build/chip/memory.ts reads the lines that begin with "chip: ".
  */
 
-import { collectGarbage, runJobs } from "../../../platform/qemu/application/natives";
+import { collectGarbage, lookForRejections, runJobs } from "../../../platform/qemu/application/natives";
 import {
 	CHUNK_BYTES_CAPACITY,
 	CHUNK_BYTES_USED,
@@ -110,6 +110,7 @@ class Run {
 const NATIVES: Readonly<Record<string, unknown>> = Object.freeze({
 	milliseconds: () => wiring.clock.nowMs,
 	callbackCount: () => wiring.callbackCount,
+	lookForRejections,
 	restart: () => exit(1),
 	outputOpen: (pin: number, offLevel: number) => wiring.openForJob(pin, offLevel),
 	outputDrive(pin: number, untilMs: number) {

@@ -5,7 +5,7 @@ import { type ClusterOptions, checkClusterOptions } from "../../../core/applicat
 import * as recipes from "../../../core/application/recipes/all";
 import { RESET_POWER_ON } from "../../../core/text/resets";
 import { Supervisor } from "../../../firmware/application/supervisor";
-import { messageOf } from "../../../firmware/board/text";
+import { framesOf, messageOf } from "../../../firmware/board/text";
 import { NodeHost } from "../../../platform/node/member/application";
 import type { BalsaMember, MemberOptions } from "../../../platform/node/member/member";
 import { Refusal } from "../../../platform/node/refusal";
@@ -25,9 +25,9 @@ const ADVICE = "for other modules, write a program for Node.js that imports bals
 type Served = Pick<BalsaMember, "running" | "port" | "resign" | "close">;
 type Options = MemberOptions & Required<Pick<MemberOptions, "failed">>;
 
-/** A crash ends the process, as does a program that ends without a `Cluster`. So there is no restart and no setting. */
-function supervisorOf(timers: Timers, print: (line: string) => void): Supervisor {
-	const platform = { timers, firmware: { state: () => 0 }, callbackCount: () => NaN, print, restart() {} };
+/** A crash ends the process, as does a program that ends without a `Cluster`. So does a restart, and there is no setting. */
+function supervisorOf(timers: Timers, print: (line: string) => void, restart: () => void): Supervisor {
+	const platform = { timers, firmware: { state: () => 0 }, print, restart };
 	return new Supervisor(platform, { read: () => "", write() {} }, RESET_POWER_ON);
 }
 
@@ -41,8 +41,13 @@ class Application {
 	});
 	readonly #steps = setInterval(() => this.#step(), STEP_MS);
 	readonly #wiring = this.#newWiring();
-	readonly #supervisor = supervisorOf(this.#timers, (line) => this.#print(line));
+	readonly #supervisor = supervisorOf(
+		this.#timers,
+		(line) => this.#print(line),
+		() => this.#fail(new Error("the top level of the program has not finished; start it again")),
+	);
 	#host: NodeHost | null = null;
+	#locate = (text: string) => text;
 
 	constructor(options: Options, output: Output) {
 		this.#options = options;
@@ -51,11 +56,12 @@ class Application {
 
 	/** @returns when the program has made its `Cluster`. Its default export may go on forever */
 	start(program: Program): Promise<NodeHost> {
+		this.#locate = program.locate;
 		const locate = (error: unknown) =>
 			error instanceof Error && Reflect.set(error, "stack", program.locate(error.stack ?? ""));
 		process.on("unhandledRejection", (error) => {
 			locate(error);
-			this.#supervisor.onRejection(error);
+			this.#supervisor.onUncaught(error);
 		});
 		return new Promise((resolve, reject) => {
 			const Own = this.#clusterClass(resolve);
@@ -124,6 +130,8 @@ class Application {
 		try {
 			this.#timers.fire(STEP_MS);
 		} catch (error) {
+			if (this.#supervisor.survives(error)) return;
+			for (const frame of framesOf(error)) this.#print(`  ${this.#locate(frame)}`);
 			this.#fail(error);
 		}
 	}

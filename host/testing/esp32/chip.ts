@@ -348,6 +348,8 @@ export class Chip {
 			heapUsedBytes: () => 0,
 			heapBytes: () => 0,
 			callbackCount: () => this.callbackCount(),
+			// Node.js finds them (../promises.ts).
+			lookForRejections() {},
 			consoleOpen: () => true,
 			consoleRead: (target) => {
 				if (this.input.length === 0) return 0;

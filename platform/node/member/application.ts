@@ -1,7 +1,9 @@
 /** The module "balsa" on Node.js: an application beside a member in the same process (docs/client.md). */
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { inspect } from "node:util";
 import { Cluster } from "../../../core/application/cluster";
+import { excuseOf } from "../../../core/application/errors";
 import type { Host, OutputDriver } from "../../../core/application/host";
 import { type ClusterOptions, checkClusterOptions } from "../../../core/application/options";
 import { lookForProblems } from "../../../core/application/problems/reporter";
@@ -22,7 +24,7 @@ import { profileOfFile } from "./profile";
 const FAREWELL_MS = 1000;
 const FAREWELL_LOOK_MS = 10;
 
-type Program = NonNullable<NodePorts["program"]>;
+type Program = NonNullable<NodePorts["program"]> & Pick<Host, "onUncaught">;
 
 export interface NodeClusterOptions extends ClusterOptions {
 	/** Only on Node.js, which needs it: the member that this process is, as for `BalsaMember.open`. */
@@ -43,6 +45,7 @@ export class NodeHost implements Host {
 	readonly opened: Promise<BalsaMember>;
 	readonly #alarm = new Alarm(() => this.wake());
 	readonly #program: Program;
+	readonly #failed: MemberOptions["failed"];
 	#member: BalsaMember | null = null;
 	#hasEnded = false;
 
@@ -55,6 +58,7 @@ export class NodeHost implements Host {
 		this.print = print;
 		this.note = new NoteFile(path);
 		this.#program = program;
+		this.#failed = options.failed;
 		this.opened = this.#open(options, program);
 	}
 
@@ -68,6 +72,15 @@ export class NodeHost implements Host {
 
 	lookForProblems(): void {
 		if (!this.#hasEnded) lookForProblems(this.runtime, this.#program.failure);
+	}
+
+	/** Without a supervisor, a crash ends the member as a failure of its node does. */
+	onUncaught(thrown: unknown): boolean {
+		if (this.#program.onUncaught && !this.#hasEnded) return this.#program.onUncaught(thrown);
+		const goesOn = this.#hasEnded || excuseOf(thrown) !== undefined;
+		if (goesOn) this.print(`nobody has caught ${thrown instanceof Error ? thrown : inspect(thrown)}`);
+		else setImmediate(() => this.#hasEnded || this.#fail(thrown));
+		return goesOn;
 	}
 
 	wake(): void {
@@ -92,17 +105,19 @@ export class NodeHost implements Host {
 		this.runtime.closeAll();
 	}
 
+	#fail(error: unknown): void {
+		const failed = this.#failed;
+		this.close();
+		if (failed === undefined) throw error;
+		failed(error);
+	}
+
 	async #open(options: MemberOptions, program: Program): Promise<BalsaMember> {
-		const failed = (error: unknown) => {
-			this.close();
-			if (options.failed === undefined) throw error;
-			options.failed(error);
-		};
 		const waitsToReturn = () => !this.#hasEnded && (options.waitsToReturn?.() ?? true);
 		try {
 			const member = await BalsaMember.open({
 				...options,
-				failed,
+				failed: (error) => this.#fail(error),
 				waitsToReturn,
 				guest: {
 					program,

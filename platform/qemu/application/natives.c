@@ -1,6 +1,7 @@
 /* The functions of natives.js, documented in natives.d.ts. */
 #include "../engine/internal.h"
 
+#include "../../native/rejections.h"
 #include "../board/board.h"
 #include "../board/control.h"
 
@@ -11,20 +12,23 @@ void application_runJobs(txMachine* the)
 			the->promiseJobs = 0;
 			fxRunPromiseJobs(the);
 		}
-		/* The list has two slots for each promise: the promise, and its reason. */
-		txSlot* list = mxUnhandledPromises.value.reference;
-		if (!list->next) break;
-		txSlot* reason = list->next->next;
+		/* As `fxCheckUnhandledRejections`, with a callback in place of `fxAbort`. */
+		txSlot** link = &mxUnhandledPromises.value.reference->next;
+		while (*link && (*link)->value.weakRef.target) link = &(*link)->next->next;
+		if (!*link) break;
+		txSlot* reason = (*link)->next;
 		mxPushUndefined();
 		mxPushSlot(mxArgv(0));
 		mxCall();
 		mxPushSlot(reason);
-		list->next = reason->next;
+		*link = reason->next;
 		mxRunCount(1);
 		mxPop();
 	}
 	fxEndJob(the);
 }
+
+void application_lookForRejections(txMachine* the) { rejectionsAge(the); }
 
 void application_collectGarbage(txMachine* the) { fxCollectGarbage(the); }
 

@@ -3,8 +3,12 @@
 /**
  * Runs the jobs of promises until none is left. After a turn the engine would do that itself, but it would restart the board
  * for a rejection that nobody has caught.
+ * @param onUnhandled gets such a rejection as late as on a chip: after a collection, or after `lookForRejections`
  */
 export function runJobs(onUnhandled: (reason: unknown) => void): void;
+
+/** As in platform/moddable/natives.d.ts. */
+export function lookForRejections(): void;
 
 /** Without it, `Math.random` gives the same numbers on each board and after each boot. */
 export function seedRandom(): void;

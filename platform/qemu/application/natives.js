@@ -1,5 +1,6 @@
 /* Types and documentation are in natives.d.ts, the C functions in natives.c and outputs.c. */
 export function runJobs(onUnhandled) @ "application_runJobs";
+export function lookForRejections() @ "application_lookForRejections";
 export function collectGarbage() @ "application_collectGarbage";
 export function seedRandom() @ "application_seedRandom";
 export function inputLevel(pin) @ "application_inputLevel";

@@ -14,7 +14,7 @@ import {
 import { BoardGauges } from "../gauges";
 import { sleepAndRestart } from "./drivers";
 
-export { outputDrive, outputsRestartAt } from "../application/natives";
+export { lookForRejections, outputDrive, outputsRestartAt } from "../application/natives";
 export {
 	datagramAddress,
 	datagramHear,

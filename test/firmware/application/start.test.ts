@@ -22,7 +22,7 @@ async function restartsOf(importMain: () => Promise<object>): Promise<string[]> 
 		.replace('import("main")', "importMain()")
 		.replace("export default", "return");
 	const timers = new Timers({ milliseconds: () => 0, delay() {} });
-	const platform = { timers, firmware: { state: () => 0 }, callbackCount: () => 0, print() {}, restart() {} };
+	const platform = { timers, firmware: { state: () => 0 }, print() {}, restart() {} };
 	const supervisor = () => new Supervisor(platform, { read: () => "", write() {} }, RESET_POWER_ON);
 	compileFunction(text, ["importMain", "Cluster"])(importMain, { supervisor })();
 	await settle();
@@ -46,10 +46,8 @@ describe("an application on an ESP32", () => {
 		assert.deepEqual(await restartsOf(async () => ({ default: () => assert.fail("default") })), ["default"]);
 	});
 
-	it("does not restart the board if the promise of its default export rejects", async () => {
-		const outage = Promise.reject(new Error("NO_LEADER"));
-		outage.catch(() => {});
-		assert.deepEqual(await restartsOf(async () => ({ default: () => outage })), []);
+	it("restarts the board if the promise of its default export rejects", async () => {
+		assert.deepEqual(await restartsOf(async () => ({ default: async () => assert.fail("later") })), ["later"]);
 	});
 
 	it("leaves the Wi-Fi to Balsa with manifest-io.json", () =>

@@ -7,7 +7,7 @@ import { Boards } from "../../../host/testing/boards";
 const MINUTE = 60_000;
 const TASK_WATCHDOG = 6;
 const program = new URL("./failing.program.js", import.meta.url);
-const expectedErrors = /bad program|wacth|KEY_TOO_LARGE/;
+const expectedErrors = /bad program|wacth|KEY_TOO_LARGE|has ended/;
 
 // biome-ignore lint/suspicious/noExplicitAny: these programs make mistakes that types would forbid
 type Parts = Record<"Analog" | "add" | "Cluster" | "Digital" | "Queue" | "Serial" | "SNTP" | "Timer", any>;
@@ -114,11 +114,16 @@ describe("a member whose program fails", () => {
 
 	const misspelt: Main = async ({ Cluster }) => new Cluster().wacth("pump/");
 
-	it("stays on after its main has rejected, and prints where", async () => {
-		const { board, boards, state } = await start(misspelt);
-		await boards.advance(20_000);
-		assert.match(board.lines.join("\n"), /nobody has caught .*wacth.*\n +at .*supervisor\.test\.ts:\d+/);
+	it("stays on after an outage has ended its main, and reports that", async () => {
+		const { board, boards, state } = await start(({ Cluster }) => new Cluster().put("k", "v", { timeoutMs: 1 }));
+		await boards.advance(90_000);
 		assert.deepEqual([state.runs, failureOf(board)?.kind], [1, wire.PROGRAM_ENDED]);
+	});
+
+	it("prints where its main has rejected", async () => {
+		const { board, boards } = await start(misspelt);
+		await boards.advance(1000);
+		assert.match(board.lines.join("\n"), /TypeError: .*wacth.*\n +at .*misspelt/);
 	});
 
 	it("reports another uncaught rejection, with at most 200 characters", async () => {
@@ -126,7 +131,7 @@ describe("a member whose program fails", () => {
 			({ Cluster }) => void [new Cluster(), Promise.reject("bad program".repeat(50))],
 		);
 		await boards.advance(10_000);
-		assert.deepEqual([failureOf(board)?.kind, failureOf(board)?.error.length], [wire.PROGRAM_ERROR, 200]);
+		assert.deepEqual([failureOf(board)?.kind, failureOf(board)?.error.length], [wire.PROGRAM_LEFT_OUT, 200]);
 	});
 
 	it("reports nothing if a waiting call ends because the Cluster is closed", async () => {
@@ -140,14 +145,17 @@ describe("a member whose program fails", () => {
 	const TRIALS: [name: string, main: Main, isKept: boolean][] = [
 		["has a typing mistake in its async main", misspelt, false],
 		["waits for a sensor before it has a Cluster", () => new Promise(() => {}), false],
-		["ends with a failed call", ({ Cluster }) => new Cluster().put("k".repeat(500), ""), true],
+		["leaves a rejection uncaught", ({ Cluster }) => void [new Cluster(), Promise.reject("bad program")], false],
+		["makes a call that can never succeed", ({ Cluster }) => new Cluster().put("k".repeat(500), ""), false],
+		["ends in an outage", ({ Cluster }) => new Cluster().put("k", "v", { timeoutMs: 1 }), true],
 		["works", idle, true],
 	];
 	for (const [name, main, isKept] of TRIALS)
 		it(`${isKept ? "keeps" : "gives up"} an image on trial that ${name}`, async () => {
 			const { board, boards, state } = await start(idle);
 			await boards.advance(10_000);
-			state.main = main;
+			// Any restart brings the old image back.
+			state.main = (parts, own) => (state.runs === 2 ? main : idle)(parts, own);
 			board.powerOn({ isOnTrial: true });
 			await boards.advance(65_000);
 			assert.equal(state.runs, isKept ? 2 : 3);
@@ -242,8 +250,7 @@ describe("a client board whose program fails", () => {
 			let close = () => {};
 			const { board, boards, state } = await start(async (parts) => {
 				close = open(parts);
-				new parts.Cluster();
-				fail();
+				await new parts.Cluster().put("sensors/soil", "0", { timeoutMs: 1 });
 			}, true);
 			await boards.advance(40_000);
 			assert.deepEqual([board.isOn, state.runs], [true, 1]);

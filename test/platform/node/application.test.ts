@@ -141,7 +141,20 @@ describe("an application on Node.js", () => {
 		assert.match(served.output, /shut\nbalsa: STOPPED: dry$/);
 	});
 
-	it("prints the stack of an exception in a callback, and tells `balsa log`", async () => {
+	const MISTAKES = {
+		watch: 'cluster.watch("dry", fail), cluster.put("dry", "yes")',
+		"promise that nobody catches": "Promise.resolve().then(fail)",
+	};
+	for (const [name, code] of Object.entries(MISTAKES))
+		it(`does the same after a mistake in a ${name}, and prints where`, async () => {
+			const served = serveText(`const cluster = new Cluster();
+				function fail() { throw new Error("dry"); }
+				cluster.lead("valve", { onStart() { ${code}; }, onStop: () => trace("shut\\n") });`);
+			assert.equal(await served.ended, 1);
+			assert.match(served.output, /at fail \(.*program\.js:\d+.*shut\nbalsa: STOPPED: dry$/s);
+		});
+
+	it("prints the stack of an exception in onStart, and tells `balsa log`", async () => {
 		const served = serveText('new Cluster().lead("gate", { onStart: () => misspelt, onStop() {} });');
 		await until(() => served.output.includes("has thrown"));
 		assert.match(served.output, /^onStart has thrown ReferenceError: misspelt is not defined\n {2}at .*onStart/m);
@@ -150,9 +163,9 @@ describe("an application on Node.js", () => {
 		await served.ended;
 	});
 
-	it("tells `balsa status` that main has ended with an error, in text that cannot steer a terminal", async () => {
+	it("tells `balsa status` that a failed call has ended main, in text that cannot steer a terminal", async () => {
 		const served = serveText(
-			'export default async function main() { new Cluster(); throw new Error("21 °C 🌱\\n\\x1b[2J"); }',
+			'export default async function main() { const cause = await new Cluster().ready({ timeoutMs: 1 }).catch((error) => error); throw new Error("21 °C 🌱\\n\\x1b[2J", { cause }); }',
 		);
 		let status = await balsa("status");
 		while (!status.out.includes("PROGRAM_") || status.out.includes("NO_LEADER")) status = await balsa("status");
