@@ -69,6 +69,7 @@ esp_err_t esp_ota_end(esp_ota_handle_t update);
 esp_err_t esp_ota_abort(esp_ota_handle_t update);
 esp_err_t esp_ota_set_boot_partition(const esp_partition_t *partition);
 esp_err_t esp_ota_mark_app_valid_cancel_rollback(void);
+esp_err_t esp_ota_mark_app_invalid_rollback(void);
 
 typedef struct esp_timer *esp_timer_handle_t;
 typedef struct {
@@ -111,6 +112,11 @@ esp_err_t gpio_set_pull_mode(gpio_num_t pin, int mode);
 esp_err_t gpio_set_level(gpio_num_t pin, uint32_t level);
 /* The real one is inline, and only writes a register. */
 void gpio_ll_set_level(void *registers, uint32_t pin, uint32_t level);
+void gpio_ll_output_disable(void *registers, uint32_t pin);
+void gpio_ll_set_output_enable_ctrl(void *registers, uint8_t pin, bool isByPeripheral, bool isInverted);
+enum { GPIO_ENABLE_REG = 0x60004020, ESP_RST_TASK_WDT = 6 };
+uint32_t REG_READ(uint32_t address);
+void esp_reset_reason_set_hint(int reason);
 #define GPIO_LL_GET_HW(NUMBER) NULL
 bool esp_gpio_is_reserved(uint64_t pins);
 esp_err_t esp_register_shutdown_handler(void (*handler)(void));
