@@ -255,6 +255,11 @@ export interface Firmware {
 	 * @returns false if the flash fails
 	 */
 	confirm(): boolean;
+	/**
+	 * Gives a confirmed image up: all later boots use the image that has installed it.
+	 * @returns false if the other slot no longer has that image, or if the flash fails
+	 */
+	revert?(): boolean;
 	/** Restarts the board after a short delay, so that a response can still be sent. */
 	restart(): void;
 }

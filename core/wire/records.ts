@@ -85,9 +85,15 @@ export const PROGRAM_LEFT_OUT = 5;
 
 /**
  * RECORDS with this limit: the jobs of the program beside the node (core/application/member/job-report.ts). The answer is
- * empty if there is no program.
+ * empty if there is no program. The question also releases the jobs that an image on trial holds back.
  */
 export const RECORD_JOBS = 0xfffe;
+
+/**
+ * RECORDS with this limit, plus the number of rows to skip: the jobs with their pins and faults, and the board's own outputs.
+ * The answer is empty if there is no program, and from firmware of 0.8.0.
+ */
+export const RECORD_WORK = 0xfc00;
 
 /**
  * RECORDS with this limit: the problems of the program beside the node, as the bytes of a report (problems.ts). The answer

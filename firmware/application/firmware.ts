@@ -1,19 +1,44 @@
 /** The port `Firmware` of a node beside an application. */
+import { releaseWork } from "../../core/application/member/job-report";
 import type { Runtime } from "../../core/application/runtime";
 import { FIRMWARE_PHASE, type Firmware, PHASE_RESTARTING } from "../../core/ports";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 
-/**
- * Before an update restarts the board, each `onStop` runs to its end, and the next board need not wait for the lease.
- * @param timers the application's callbacks must not run within a turn of the node
- */
-export function firmwareBeside(runtime: Runtime, timers: { set(callback: () => void): unknown }): Firmware {
-	// What it inherits stays in flash.
-	const firmware: Firmware = Object.create(NATIVE_FIRMWARE);
-	const restart = () => {
-		const state = (column: number) => (column === FIRMWARE_PHASE ? PHASE_RESTARTING : NATIVE_FIRMWARE.state(column));
-		Object.defineProperty(firmware, "state", { value: state, configurable: true });
-		timers.set(() => runtime.windDown(() => NATIVE_FIRMWARE.restart()));
-	};
-	return Object.defineProperty(firmware, "restart", { value: restart });
+interface Timers {
+	set(callback: () => void): unknown;
+}
+
+interface Beside extends Firmware {
+	/** job/saved-faults.ts adds `faults` to a runtime whose program has any. */
+	runtime: Runtime & { readonly faults?: { refuseImage(): void } };
+	timers: Timers;
+	isRestarting?: true;
+}
+
+/** It is a prototype, so that its methods stay in flash. */
+const BESIDE: Firmware = Object.freeze({
+	...NATIVE_FIRMWARE,
+	state(this: Beside, column: number): number {
+		return this.isRestarting && column === FIRMWARE_PHASE ? PHASE_RESTARTING : NATIVE_FIRMWARE.state(column);
+	},
+	confirm(this: Beside): boolean {
+		const isConfirmed = NATIVE_FIRMWARE.confirm();
+		if (isConfirmed) releaseWork(this.runtime.activities);
+		return isConfirmed;
+	},
+	revert(this: Beside): boolean {
+		const isReverted = NATIVE_FIRMWARE.revert?.() === true;
+		if (isReverted) this.runtime.faults?.refuseImage();
+		return isReverted;
+	},
+	/** Before an update restarts the board, each `onStop` runs to its end, and the next board need not wait for the lease. */
+	restart(this: Beside): void {
+		this.isRestarting = true;
+		this.timers.set(() => this.runtime.windDown(() => NATIVE_FIRMWARE.restart()));
+	},
+});
+
+/** @param timers the application's callbacks must not run within a turn of the node */
+export function firmwareBeside(runtime: Runtime, timers: Timers): Firmware {
+	return Object.assign(Object.create(BESIDE), { runtime, timers });
 }

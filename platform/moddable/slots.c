@@ -79,6 +79,12 @@ bool slotsConfirm(void)
 	return ESP_OK == esp_ota_mark_app_valid_cancel_rollback();
 }
 
+/* ESP-IDF refuses unless the other slot has a whole image that was confirmed. */
+bool slotsRevert(void)
+{
+	return ESP_OK == esp_ota_mark_app_invalid_rollback();
+}
+
 static void restartNow(void *context)
 {
 	(void)context;

@@ -22,6 +22,8 @@ bool slotsWrite(uint32_t offset, const uint8_t *source, uint32_t length);
 /* Checks that the other slot has this image, whole, and lets the next boot try it. */
 bool slotsInstall(uint32_t image);
 bool slotsConfirm(void);
+/* Checks that the image which has installed the running one is still whole, and lets all later boots use it. */
+bool slotsRevert(void);
 /* Restarts the board after this time, in place of an earlier order; 0 for never. */
 void slotsRestartIn(uint32_t milliseconds);
 

@@ -73,6 +73,11 @@ void xs_update_confirm(xsMachine *the)
 	xsmcSetBoolean(xsResult, isConfirmed);
 }
 
+void xs_update_revert(xsMachine *the)
+{
+	xsmcSetBoolean(xsResult, slotsRevert());
+}
+
 void xs_update_restart(xsMachine *the)
 {
 	(void)the;

@@ -6,6 +6,7 @@ export const begin: Firmware["begin"];
 export const append: Firmware["append"];
 export const install: Firmware["install"];
 export const confirm: Firmware["confirm"];
+export const revert: NonNullable<Firmware["revert"]>;
 export const restart: Firmware["restart"];
 /** Lets an image on trial restart in a minute. A program for an ESP32 calls it first; the emulated board does it by itself. */
 export function limitTrial(): void;

@@ -4,5 +4,6 @@ export function begin(image, imageBytes) @ "xs_update_begin";
 export function append(source, offset, length) @ "xs_update_append";
 export function install() @ "xs_update_install";
 export function confirm() @ "xs_update_confirm";
+export function revert() @ "xs_update_revert";
 export function restart() @ "xs_update_restart";
 export function limitTrial() @ "xs_update_limitTrial";

@@ -13,6 +13,8 @@ export class Slots {
 	confirmed: number;
 	/** The image that the next boot tries once. */
 	#installed: number | undefined;
+	/** The confirmed image in the other slot. */
+	#previous: number | undefined;
 
 	constructor(image: number) {
 		this.running = this.confirmed = image;
@@ -31,7 +33,8 @@ export class Slots {
 		const phase = () => (isRestarting ? PHASE_RESTARTING : this.isOnTrial ? PHASE_ON_TRIAL : PHASE_CONFIRMED);
 		return {
 			state: (which) => [this.running, phase(), SLOT_BYTES, incoming.image, incoming.bytes, incoming.received][which],
-			begin(image, bytes) {
+			begin: (image, bytes) => {
+				this.#previous = undefined;
 				incoming = { image, bytes, received: 0 };
 				return true;
 			},
@@ -44,7 +47,12 @@ export class Slots {
 				return true;
 			},
 			confirm: () => {
-				this.confirmed = this.running;
+				[this.#previous, this.confirmed] = [this.confirmed, this.running];
+				return true;
+			},
+			revert: () => {
+				if (this.#previous === undefined) return false;
+				[this.#previous, this.confirmed] = [undefined, this.#previous];
 				return true;
 			},
 			restart() {

@@ -2,8 +2,9 @@
  * Orders that update the firmware of this node (OPERATION_UPDATE, docs/update.md):
  *
  *   old image:  begin, write … write, install ──restart──▶  new image on trial:  confirm
- *       ▲                                                          │
- *       └───────── reject, a crash, a power cut, a minute ─────────┘
+ *       ▲                                                          │                │
+ *       ├───────── reject, a crash, a power cut, a minute ─────────┘                │
+ *       └───────── revert, if the update fails at a later node ─────────────────────┘
  *
  * A client repeats an order until it gets an answer, even across a restart. So each order names its image, and a
  * duplicate changes nothing. The firmware port keeps all state, because a board's heap has no room for it.
@@ -29,6 +30,7 @@ import {
 	UPDATE_INSTALL,
 	UPDATE_LOOK,
 	UPDATE_REJECT,
+	UPDATE_REVERT,
 	UPDATE_WRITE,
 } from "../../wire/client-messages";
 import type { Answers } from "../calls/answers";
@@ -61,7 +63,7 @@ function takeStep(firmware: Firmware, step: number, image: number, imageBytes: n
 	if (step === UPDATE_BEGIN) return beginImage(firmware, image, imageBytes);
 	if (step === UPDATE_INSTALL) return installImage(firmware, image);
 	if (step === UPDATE_CONFIRM || step === UPDATE_REJECT) return endTrial(firmware, image, step === UPDATE_CONFIRM);
-	return BAD_REQUEST;
+	return step === UPDATE_REVERT ? revertImage(firmware, image) : BAD_REQUEST;
 }
 
 function isReceiving(firmware: Firmware, image: number): boolean {
@@ -105,6 +107,13 @@ function endTrial(firmware: Firmware, image: number, isKept: boolean): number {
 	const phase = firmware.state(FIRMWARE_PHASE);
 	if (phase !== PHASE_ON_TRIAL) return isKept && phase === PHASE_CONFIRMED ? DONE : CONFLICT;
 	if (isKept) return firmware.confirm() ? DONE : NO_SPACE;
+	firmware.restart();
+	return DONE;
+}
+
+function revertImage(firmware: Firmware, image: number): number {
+	if (firmware.state(FIRMWARE_RUNNING) !== image || firmware.state(FIRMWARE_PHASE) !== PHASE_CONFIRMED) return CONFLICT;
+	if (!firmware.revert?.()) return NO_SPACE;
 	firmware.restart();
 	return DONE;
 }

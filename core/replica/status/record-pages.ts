@@ -24,6 +24,7 @@ import {
 	RECORD_JOBS,
 	RECORD_PROBLEMS,
 	RECORD_PROGRAM,
+	RECORD_WORK,
 	RING_EVENTS,
 	RINGS,
 	ROW_COLUMNS,
@@ -148,6 +149,7 @@ export function writeRecords(
 	if (limit === RECORD_PROGRAM) return writeProgramFailure(status, responder);
 	if (limit === RECORD_PROBLEMS) return writeProblems(status, responder);
 	if (limit === RECORD_JOBS) return writeAll(responder, status.ports.jobs?.jobReport?.() ?? []);
+	if (limit >> 8 === RECORD_WORK >> 8) return writeAll(responder, status.ports.jobs?.workReport?.(limit & 0xff) ?? []);
 	const { request } = responder;
 	const ring = limit >> 8;
 	if (recorder === null || ring >= RINGS) return 0;

@@ -8,6 +8,8 @@ import { isMistake, TRIAL_SECONDS } from "../../admin/update/verdict";
 /** As platform/native/update.c waits before a restart, and for the confirmation of an image. */
 const RESTART_MS = 100;
 const TRIAL_MS_MAX = 60_000;
+/** How often the command asks for the jobs, which releases them (core/application/job/trial.ts). */
+const LOOK_MS = 400;
 
 /** @param globals of the firmware in this boot */
 export function updateNatives(
@@ -25,6 +27,7 @@ export function updateNatives(
 		restart: () => void timers.set(restart, RESTART_MS),
 		limitTrial() {
 			if (!isOnTrial) return;
+			timers.set(() => (globals["balsaSupervisor"] as Supervisor)["runtime"]?.jobReport(), LOOK_MS, LOOK_MS);
 			timers.set(() => hasMistake() && restart(), 1000 * TRIAL_SECONDS);
 			timers.set(() => globals["balsa"] ?? restart(), TRIAL_MS_MAX);
 		},

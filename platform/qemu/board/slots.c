@@ -128,3 +128,13 @@ bool slotsInstall(uint32_t image)
 }
 
 bool slotsConfirm(void) { return note(loaderRunningSlot(), CONFIRMED, YES); }
+
+bool slotsRevert(void)
+{
+	const uint32_t slot = loaderRunningSlot(), other = otherSlot();
+	if (slot == FACTORY) return false;
+	/* The first update has come from the factory image, which is always there. */
+	if (sequenceOf(slot) > 1 && !(recordOf(other)[CONFIRMED] == YES && isWhole(other, recordOf(other)[CHECKSUM]))) return false;
+	chipErase(recordAt(slot));
+	return true;
+}

@@ -125,6 +125,7 @@ int main(void)
 		if (!strcmp(word, "boot")) factoryImage = (uint32_t)number, printf("%d\n", boot());
 		else if (!strcmp(word, "cuts")) printf("%ld\n", updateWithCuts(number));
 		else if (!strcmp(word, "update")) assert(install(number, false) && boot() == number && slotsConfirm());
+		else if (!strcmp(word, "revert")) puts(slotsRevert() ? "reverted" : "refused");
 		else if (!strcmp(word, "longest")) puts(updateLongest(number) ? "whole" : "wrong");
 		else if (!strcmp(word, "rot")) chip[running - 1][FLASH_SECTOR_BYTES + number] ^= 0x80;
 		else puts(install(number, !strcmp(word, "damaged")) ? "installed" : "refused");

@@ -28,5 +28,12 @@ describeXs("the two slots of the emulated board", () => {
 			assert.equal(play("update 1", "update 2", `rot ${at}`, "boot 1", `rot ${at}`, "boot 1"), "1 0");
 	});
 
+	it("revert to the image before, unless another one has overwritten it", () => {
+		const back = ["revert 0", "boot 1"];
+		assert.equal(play("update 1", ...back, ...back), "reverted 0 refused 0");
+		assert.equal(play("update 1", "update 2", "update 3", ...back, ...back), "reverted 2 refused 2");
+		assert.equal(play("update 1", "update 2", "damaged 3", ...back), "refused refused 2");
+	});
+
 	it("give way to another factory image", () => assert.equal(play("update 1", "update 2", "boot 2", "boot 1"), "0 0"));
 });
