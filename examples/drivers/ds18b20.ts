@@ -7,12 +7,17 @@
 // biome-ignore lint/suspicious/noTsIgnore: the import has types in the SDK's build, and none elsewhere
 // @ts-ignore
 import OneWire from "onewire";
+import Time from "time";
 import Timer from "timer";
 
 /** So many misses in a row keep the last reading. */
 const MISSES_MAX = 3;
 /** A conversion takes up to 750 ms. */
 const CONVERSION_MS = 800;
+/** A call on a shorted line blocks the board for a second, and a good one for a few milliseconds. */
+const TIMEOUT_MS = 900;
+/** After such a call the line is left alone, so that the board has time for its cluster. */
+const SHORT_PAUSE_MS = 4000;
 const SKIP_ROM = 0xcc;
 const CONVERT = 0x44;
 const READ_SCRATCHPAD = 0xbe;
@@ -48,6 +53,16 @@ function parseId(text: string): ArrayBuffer {
 	throw new RangeError(`${text} is not the id of a DS18B20; give one that search() returns`);
 }
 
+function read(bus: Bus, id: ArrayBuffer | undefined): number | undefined {
+	if (id) bus.select(id);
+	else bus.write(SKIP_ROM);
+	bus.write(READ_SCRATCHPAD);
+	const scratchpad = bus.read(9);
+	// A shorted line reads nine zeros, whose checksum is right.
+	const isGood = Driver.crc(scratchpad) === 0 && new Uint8Array(scratchpad).some((byte) => byte !== 0);
+	return isGood ? new DataView(scratchpad).getInt16(0, true) / 16 : undefined;
+}
+
 class Thermometer {
 	/** Undefined until the first reading, and after several misses in a row. */
 	celsius: number | undefined;
@@ -81,7 +96,8 @@ class Thermometer {
 export default class Thermometers {
 	readonly #pin: number;
 	readonly #all: Thermometer[] = [];
-	#bus: Bus | undefined;
+	#bus: Bus;
+	#isShorted = false;
 
 	/** @param options `intervalMs` is the time between two readings, by default 5 s */
 	constructor({ intervalMs = 5000, pin }: { readonly pin: number; readonly intervalMs?: number }) {
@@ -100,51 +116,42 @@ export default class Thermometers {
 
 	/** @returns the ids of the sensors. It blocks for about 0.1 s for each */
 	search(): string[] {
-		return (this.#reset()?.search() ?? []).map((id) => Driver.hex(id));
+		return (this.#use((bus) => bus.search()) ?? []).map((id) => Driver.hex(id));
 	}
 
 	#convert(): void {
-		const bus = this.#reset();
-		if (bus === undefined) {
-			for (const thermometer of this.#all) thermometer.update(undefined);
-			return;
-		}
-		bus.write(SKIP_ROM);
-		bus.write(CONVERT);
-		Timer.set(() => this.#readAll(), CONVERSION_MS);
+		const isConverting = this.#use((bus) => {
+			bus.write(SKIP_ROM);
+			bus.write(CONVERT);
+			return true;
+		});
+		if (isConverting) Timer.set(() => this.#readAll(), CONVERSION_MS);
+		else for (const thermometer of this.#all) thermometer.update(undefined);
 	}
 
 	#readAll(): void {
-		for (const thermometer of this.#all) thermometer.update(this.#read(thermometer.id));
+		for (const thermometer of this.#all) thermometer.update(this.#use((bus) => read(bus, thermometer.id)));
 	}
 
-	#read(id: ArrayBuffer | undefined): number | undefined {
-		// A reset of a shorted line blocks for a second, so the first one that fails is the last of this round.
-		const bus = this.#bus && this.#reset();
-		if (bus === undefined) return undefined;
-		if (id) bus.select(id);
-		else bus.write(SKIP_ROM);
-		bus.write(READ_SCRATCHPAD);
-		const scratchpad = bus.read(9);
-		// A shorted line reads nine zeros, whose checksum is right.
-		if (new Uint8Array(scratchpad).every((byte) => byte === 0)) return this.#close();
-		return Driver.crc(scratchpad) === 0 ? new DataView(scratchpad).getInt16(0, true) / 16 : undefined;
+	/** Resets the bus, and uses it if a sensor answers. */
+	#use<Result>(act: (bus: Bus) => Result): Result | undefined {
+		if (this.#isShorted) return undefined;
+		const ticks = Time.ticks;
+		const result = this.#bus.reset() ? act(this.#bus) : undefined;
+		if (result === undefined && Time.delta(ticks) >= TIMEOUT_MS) this.#renew();
+		return result;
 	}
 
-	/** @returns the bus if a sensor answers */
-	#reset(): Bus | undefined {
-		try {
-			this.#bus ??= new Driver({ pin: this.#pin });
-		} catch {
-			// The heap may be short for a moment.
-			return undefined;
-		}
-		return this.#bus.reset() ? this.#bus : this.#close();
-	}
-
-	/** After a short, only a new bus works. */
-	#close(): undefined {
-		this.#bus?.close();
-		this.#bus = undefined;
+	/**
+	 * After a timeout, only a new bus works. It takes the memory of the old one at once, because a chip that finds none
+	 * throws no exception, and crashes later.
+	 */
+	#renew(): void {
+		this.#bus.close();
+		this.#bus = new Driver({ pin: this.#pin });
+		this.#isShorted = true;
+		Timer.set(() => {
+			this.#isShorted = false;
+		}, SHORT_PAUSE_MS);
 	}
 }

@@ -6,10 +6,16 @@
  */
 import Digital from "embedded:io/digital";
 import Serial from "embedded:io/serial";
+import Time from "time";
 import Timer from "timer";
 
 /** So many misses in a row keep the last reading. */
 const MISSES_MAX = 3;
+/** The least and the most time for which the bus waits for late replies, after a device has answered again. */
+const LATE_MS_MIN = 5000;
+const LATE_MS_MAX = 10_000;
+/** An exception has this bit in its function, and five bytes: address, function, code and checksum. */
+const EXCEPTION = 0x80;
 const FUNCTIONS = Object.freeze({ holding: 3, input: 4 });
 const TYPES = Object.freeze({
 	int16: (data: DataView) => data.getInt16(0),
@@ -26,7 +32,7 @@ export interface ModbusOptions {
 	readonly direction?: number;
 	/** By default 9600. The SDK has only 8 data bits, no parity and one stop bit. */
 	readonly baud?: number;
-	/** How long a device may take to answer. By default 500 ms. */
+	/** How long a device may take to answer. By default 1 s. */
 	readonly timeoutMs?: number;
 	/** The pause after all registers have been read. By default 1 s. */
 	readonly intervalMs?: number;
@@ -45,6 +51,21 @@ export interface RegisterOptions {
 	readonly lowest?: number;
 	/** A reading above this is a miss. */
 	readonly highest?: number;
+}
+
+/** A value that the bus reads in the background. */
+export interface Reading {
+	/** Undefined until the first reading, and after several misses in a row. */
+	readonly value: number | undefined;
+	/** Why the last try was a miss: "no reply", "out of range", or the device's own, as "exception 2" for a wrong register. */
+	readonly error: string | undefined;
+}
+
+/** The requests that a device has left unanswered. */
+interface Debt {
+	/** null if they were for several. */
+	register: Register | null;
+	readonly sinceTicks: number;
 }
 
 function check(name: string, value: number, least: number, most: number): void {
@@ -66,9 +87,9 @@ function crcOf(bytes: Iterable<number>): number {
 	return crc;
 }
 
-class Register {
-	/** Undefined until the first reading, and after several misses in a row. */
+class Register implements Reading {
 	value: number | undefined;
+	error: string | undefined;
 	readonly request: Uint8Array;
 	readonly #options: RegisterOptions;
 	/** The last bytes from the line, as many as a reply has: address, function, length, data and checksum. */
@@ -93,6 +114,7 @@ class Register {
 		const { request } = this;
 		const heard = this.#heard.copyWithin(0, 1);
 		heard[heard.length - 1] = byte;
+		if (this.#exception !== undefined) return true;
 		if (heard[0] !== request[0] || heard[1] !== request[1] || heard[2] !== heard.length - 5) return false;
 		// For some registers, the echo of the request and a zero byte have the form of a reply.
 		return crcOf(heard) === 0 && heard.some((each, at) => at < request.length && each !== request[at]);
@@ -101,12 +123,22 @@ class Register {
 	/** Ends a request. @param hasReply true if `hear` has just found one */
 	update(hasReply: boolean): void {
 		const { highest = Infinity, lowest = -Infinity } = this.#options;
-		const value = hasReply ? this.#decode() : Number.NaN;
-		if (Number.isFinite(value) && value >= lowest && value <= highest) {
-			this.value = value;
-			this.#misses = 0;
-		} else if (++this.#misses > MISSES_MAX) this.value = undefined;
+		const exception = this.#exception;
+		const value = this.#decode();
+		if (!hasReply) this.error = "no reply";
+		else if (exception !== undefined) this.error = `exception ${exception}`;
+		else this.error = Number.isFinite(value) && value >= lowest && value <= highest ? undefined : "out of range";
+		this.#misses = this.error ? this.#misses + 1 : 0;
+		if (!this.error) this.value = value;
+		else if (this.#misses > MISSES_MAX) this.value = undefined;
 		this.#heard.fill(0);
+	}
+
+	/** The code of the exception that the last bytes are, if they are one. */
+	get #exception(): number | undefined {
+		const last = this.#heard.subarray(-5);
+		const [device, code] = this.request;
+		return last[0] === device && last[1] === (code | EXCEPTION) && crcOf(last) === 0 ? last[2] : undefined;
 	}
 
 	#decode(): number {
@@ -121,34 +153,31 @@ class Register {
 export default class Modbus {
 	readonly #port: Serial;
 	readonly #direction: Digital | undefined;
-	/** The time that the eight bytes of a request take. */
+	/** The time that the eight bytes of a request take, with the call that writes them. */
 	readonly #requestMs: number;
 	readonly #timeoutMs: number;
 	readonly #intervalMs: number;
 	readonly #all: Register[] = [];
-	/**
-	 * By device: the register whose request it has left unanswered, or null for several. A reply does not name its
-	 * register, so one that may belong to another is dropped.
-	 */
-	readonly #owed = new Map<number, Register | null>();
+	/** By device. A reply does not name its register, so one that may belong to another is dropped. */
+	readonly #debts = new Map<number, Debt>();
 	#next = 0;
 	/** The register whose reply has not come yet. */
 	#awaited: Register | undefined;
 	#timer: Timer;
 
-	constructor({ baud = 9600, direction, intervalMs = 1000, receive, timeoutMs = 500, transmit }: ModbusOptions) {
+	constructor({ baud = 9600, direction, intervalMs = 1000, receive, timeoutMs = 1000, transmit }: ModbusOptions) {
 		check("timeoutMs", timeoutMs, 10, 60_000);
 		check("intervalMs", intervalMs, 0, 86_400_000);
-		this.#requestMs = Math.ceil(80_000 / baud);
+		this.#requestMs = Math.ceil(80_000 / baud + 0.3);
 		this.#timeoutMs = timeoutMs;
 		this.#intervalMs = intervalMs;
 		this.#direction = direction === undefined ? undefined : new Digital({ pin: direction, mode: Digital.Output });
-		this.#port = new Serial({ port: 1, baud, receive, transmit, format: "number", onReadable: () => this.#receive() });
+		this.#port = new Serial({ port: 1, baud, receive, transmit, onReadable: () => this.#receive() });
 		this.#timer = Timer.set(() => this.#ask());
 	}
 
 	/** Starts to read a value. */
-	add(options: RegisterOptions): { readonly value: number | undefined } {
+	add(options: RegisterOptions): Reading {
 		const register = new Register(options);
 		this.#all.push(register);
 		return register;
@@ -169,30 +198,37 @@ export default class Modbus {
 	}
 
 	#send(request: Uint8Array): void {
+		// A delay counts ticks of a millisecond, so it is exact only if it begins at one.
+		if (this.#direction) Timer.delay(1);
 		this.#direction?.write(1);
-		for (const byte of request) this.#port.write(byte);
+		// One write, because a pause between two bytes would end the frame.
+		this.#port.write(request);
 		// `onWritable` comes before the bytes have left, and a timer may come after the device has begun its reply.
-		// A delay can end up to a millisecond early.
-		if (this.#direction) Timer.delay(this.#requestMs + 1);
+		if (this.#direction) Timer.delay(this.#requestMs);
 		this.#direction?.write(0);
 	}
 
 	#receive(): void {
-		for (let byte = this.#port.read(); byte !== undefined; byte = this.#port.read())
-			if (this.#awaited?.hear(byte as number)) this.#onReply(this.#awaited);
+		for (const byte of new Uint8Array((this.#port.read() as ArrayBuffer | undefined) ?? []))
+			if (this.#awaited?.hear(byte)) this.#onReply(this.#awaited);
 	}
 
 	#onReply(register: Register): void {
 		const [device] = register.request;
-		const owed = this.#owed.get(device);
-		this.#owed.delete(device);
+		const debt = this.#debts.get(device);
+		this.#debts.delete(device);
 		this.#awaited = undefined;
-		if (owed === undefined || owed === register) {
-			register.update(true);
-			this.#next++;
-		}
-		// Frames are parted by the silence of 3.5 bytes. After a late reply, the right one may still follow.
-		this.#after(this.#requestMs + (owed === undefined ? 2 : this.#timeoutMs), () => this.#ask());
+		const isCertain = debt === undefined || debt.register === register;
+		register.update(isCertain);
+		if (isCertain) this.#next++;
+		const hasOthers = this.#all.some((other) => other !== register && other.request[0] === device);
+		// Frames are parted by the silence of 3.5 bytes.
+		this.#after(this.#requestMs + 2 + (debt && hasOthers ? this.#lateMs(debt) : 0), () => this.#ask());
+	}
+
+	/** @returns how long to wait for the device's other replies, which may be as late as this one */
+	#lateMs({ sinceTicks }: Debt): number {
+		return Math.max(LATE_MS_MIN, Math.min(Time.delta(sinceTicks), LATE_MS_MAX) + 2 * this.#timeoutMs);
 	}
 
 	#onTimeout(): void {
@@ -203,10 +239,11 @@ export default class Modbus {
 		this.#awaited = undefined;
 		register.update(false);
 		const [device] = register.request;
-		const owed = this.#owed.get(device);
-		this.#owed.set(device, owed === undefined || owed === register ? register : null);
+		const debt = this.#debts.get(device);
 		// A device's first miss is repeated at once.
-		if (owed !== undefined) this.#next++;
+		if (debt) this.#next++;
+		else this.#debts.set(device, { register, sinceTicks: Time.ticks });
+		if (debt && debt.register !== register) debt.register = null;
 		this.#ask();
 	}
 

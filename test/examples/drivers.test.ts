@@ -45,6 +45,18 @@ describe("the modules of examples/drivers", () => {
 			assert.deepEqual(await seen(6000), ["", "-2.5", "", "-2.5"]);
 		});
 
+		it("blocks its board for at most a quarter of the time on a shorted line, at any interval", async () => {
+			const code = `new Thermometers({ pin: 2, intervalMs: 1000 }).add(); let turns = 0; Timer.repeat(() => turns++, 10)`;
+			const { shown } = await start(code, "turns", (board) => board.attachOneWire(2, [{ celsius: 1, holdsBus: true }]));
+			assert.ok(Number(await shown(60_000)) > 0.75 * 6000);
+		});
+
+		it("keeps its bus while a sensor is only missing", async () => {
+			const code = `import OneWire from "onewire"; let closes = 0; const { close } = OneWire.prototype;
+				OneWire.prototype.close = function () { closes++; close.call(this); }; ${ONE}`;
+			assert.equal(await (await start(code, "closes", (board) => board.attachOneWire(2, []))).shown(30_000), "0");
+		});
+
 		it("does not read 0 degrees if a short begins within a reading", async () => {
 			let resets = 0;
 			const sensor = Object.defineProperty({ celsius: 7 }, "holdsBus", { get: () => ++resets % 5 === 0 });
@@ -161,7 +173,7 @@ describe("the modules of examples/drivers", () => {
 				await boards.advance(200 + lateMs);
 				board.sendSerial(1, reply([1, 4], [0, 1]));
 				isBusy = false;
-				const all = await seen(9000);
+				const all = await seen(15_000);
 				assert.equal(all.at(-1), "1,2,3");
 				for (const values of all) assert.match(values, /^1?,2?,3?$/);
 			});
@@ -174,21 +186,87 @@ describe("the modules of examples/drivers", () => {
 				return [];
 			});
 			const { board, seen } = await start(code, VALUES, wire);
-			await seen(700);
-			for (let step = 0; step < 30; step++) {
+			await seen(1200);
+			for (let step = 0; step < 90; step++) {
 				board.sendSerial(1, waiting.shift() ?? []);
 				await seen(100);
 			}
 			assert.deepEqual(await seen(0), [",", "1,", "1,2"]);
 		});
 
-		for (const baud of [1200, 9600, 115_200])
+		for (const [name, lateMsAt] of Object.entries<(request: number) => number>({
+			"700 ms": () => 700,
+			"1.5 s": () => 1500,
+			"2.6 s": () => 2600,
+			"8 s": () => 8000,
+			"anything up to 4 s": (request) => (request * 1700) % 4100,
+		}))
+			it(`never gives a register another's value, if each reply takes ${name}`, async () => {
+				const code = `${BUS} const all = [${[31, 230].map((register) => add(1, register, "int16"))}]`;
+				const due = new Map<number, number[]>();
+				let [step, requests] = [0, 0];
+				const wire = answering((request) => {
+					due.set(step + lateMsAt(requests++) / 100 + 1, reply(request, [0, request[3]]));
+					return [];
+				});
+				const { board, seen } = await start(code, VALUES, wire);
+				for (; step < 1200; step++) {
+					board.sendSerial(1, due.get(step) ?? []);
+					await seen(100);
+				}
+				for (const values of await seen(0)) assert.match(values, /^(31)?,(230)?$/);
+				if (lateMsAt(1) < 2000) assert.ok((await seen(0)).includes("31,230"));
+			});
+
+		it("tells a wrong register from a broken wire, and reads the others beside one that gets no reply", async () => {
+			const code = `${BUS} const all = [${[1, 2, 3].map((register) => add(1, register, "int16"))}]`;
+			const answer = (request: number[]) => [framed(1, 0x84, 2), [], reply(request, [0, 3])][request[3] - 1];
+			const { seen } = await start(code, "all.map(({ error, value }) => value ?? error)", answering(answer));
+			assert.equal((await seen(60_000)).pop(), "exception 2,no reply,3");
+		});
+
+		it("writes a request at once", async () => {
+			const code = `import Serial from "embedded:io/serial"; let writes = 0; const { write } = Serial.prototype;
+				Serial.prototype.write = function (data) { writes++; write.call(this, data); }; ${ONE}`;
+			assert.equal(
+				await (
+					await start(
+						code,
+						"writes",
+						answering((request) => reply(request)),
+					)
+				).shown(500),
+				"1",
+			);
+		});
+
+		for (const baud of [1200, 9600, 38_400, 115_200])
 			it(`holds the direction pin for a request at ${baud} baud`, async () => {
 				// Another driver blocks in the same turn.
 				const code = `Timer.repeat(() => Timer.delay(30), 1); ${ONE.replace("23", `23, direction: 21, baud: ${baud}`)}`;
 				const wire = answering((request) => reply(request), 21);
 				assert.equal(await (await start(code, VALUES, wire)).shown(9000), "1500");
 			});
+
+		it("frees the line within the 1.75 ms after which a fast device may answer", async () => {
+			const code = `import Output from "embedded:io/digital"; let rose = 0, heldMs = 0; const { write } = Output.prototype;
+				Output.prototype.write = function (level) {
+					if (level) rose = Time.ticks; else heldMs = Time.delta(rose);
+					write.call(this, level);
+				};
+				${ONE.replace("23", "23, direction: 21, baud: 38400")}`;
+			const heldMs = Number(
+				await (
+					await start(
+						code,
+						"heldMs",
+						answering((request) => reply(request), 21),
+					)
+				).shown(500),
+			);
+			const requestMs = 80_000 / 38_400;
+			assert.ok(heldMs > requestMs && heldMs < requestMs + 1.75, `${heldMs} ms`);
+		});
 
 		it("refuses an option that it cannot send", async () => {
 			for (const wrong of [add(0, 1), add(1, 400_001), add(1, 1, "float")])
