@@ -47,9 +47,10 @@ export interface ClusterOptions {
 	 * Only on a client board: how many milliseconds the board sleeps after its program has failed or has exceeded
 	 * `awakeMs`. By default it sleeps for a minute, and doubles that after each further failure, up to 16 minutes.
 	 *
-	 * A program has failed if it throws within five minutes after a sleep, or crashes five times in a row. After any
-	 * other crash, the board restarts at once. It has also failed if nobody catches a rejection, and no call, timer,
-	 * input or socket is left that could continue it. A chip detects this last case only with Moddable SDK 8.2.3.
+	 * A program has failed if it crashes within five minutes after a sleep, or crashes five times in a row. After any
+	 * other crash, the board restarts at once. It has also failed if nobody catches the error of an outage or of a full
+	 * store, and no call, timer, input or socket is left that could continue it. A chip detects this last case only with
+	 * Moddable SDK 8.2.3.
 	 */
 	readonly retryMs?: number;
 }

@@ -152,7 +152,7 @@ describe("the list of problems and the fault contacts", () => {
 
 	it("have a program that has ended, and one that is left out", async () => {
 		const { id, others, sick, site: s } = await site();
-		s.main = async (_, board) => board === sick && planted();
+		s.main = ({ cluster }, board) => board === sick && cluster.put("k", "v", { timeoutMs: 1 });
 		await s.restart(sick);
 		await s.shows(`PROGRAM_ENDED at ${id}`, others);
 		s.main = ({ Timer }, board) => board === sick && Timer.set(planted, 100);
@@ -252,7 +252,7 @@ describe("the list of problems and the fault contacts", () => {
 		await s.shows("", others, 10_000);
 	});
 
-	it("begin with the others' problems on a board that follows only later, although its callback throws", async () => {
+	it("begin with the others' problems on a board that follows only later", async () => {
 		const { boards, id, others, sick, site: s } = await site();
 		await s.on(others[0], ({ alarm, cluster }) => alarm(cluster, "cellar", "too warm"));
 		await s.on(sick, ({ alarm, cluster }) => alarm(cluster, "door", "open"));
@@ -260,7 +260,7 @@ describe("the list of problems and the fault contacts", () => {
 		const lengths: number[] = [];
 		await s.on(sick, ({ alarm, cluster, problems }) => {
 			alarm(cluster, "door", undefined);
-			problems(cluster, (list) => lengths.push(list.length) && planted());
+			problems(cluster, (list) => lengths.push(list.length));
 		});
 		await boards.advance(6000);
 		assert.deepEqual([lengths.includes(0), lengths.at(-1)], [false, 1]);

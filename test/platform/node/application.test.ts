@@ -151,7 +151,7 @@ describe("an application on Node.js", () => {
 				function fail() { throw new Error("dry"); }
 				cluster.lead("valve", { onStart() { ${code}; }, onStop: () => trace("shut\\n") });`);
 			assert.equal(await served.ended, 1);
-			assert.match(served.output, /at fail \(.*program\.js:\d+.*shut\nbalsa: STOPPED: dry$/s);
+			assert.match(served.output, /at .*fail.* \(.*program\.js:\d+.*shut\nbalsa: STOPPED: dry$/s);
 		});
 
 	it("prints the stack of an exception in onStart, and tells `balsa log`", async () => {

@@ -18,8 +18,8 @@ export function startProgram(cluster: Cluster, onCallback: () => void): Leadersh
 	const callback = (event: string) => () => {
 		onCallback();
 		work(cluster, event);
-		// A board whose `onStart` always throws would never keep the job.
-		if (event !== "start" || ++starts === 1) throw new Error("a mistake");
+		// A board whose `onStart` always throws would never keep the job, and a mistake in another callback is a crash.
+		if (event === "start" && ++starts === 1) throw new Error("a mistake");
 	};
 	cluster.watch("key/10", callback("change"));
 	return cluster.lead("pump", { onStart: callback("start"), onStop: callback("stop") });
