@@ -4,7 +4,7 @@ import type { Network } from "../ports";
 import type { Finding } from "../wire/problems";
 import { Calls } from "./calls";
 import type { Host } from "./host";
-import { jobReport } from "./member/job-report";
+import { jobReport, workReport } from "./member/job-report";
 import type { Link } from "./member/link";
 import { MemberSide } from "./member/side";
 import { RemoteSide } from "./remote/side";
@@ -123,6 +123,11 @@ export class Runtime {
 	/** @returns the state of this board's jobs, as the answer to the request RECORD_JOBS */
 	jobReport(): number[] {
 		return jobReport(this.activities, this.nowMs);
+	}
+
+	/** @returns the answer to the request RECORD_WORK */
+	workReport(skip: number): number[] {
+		return workReport(this.activities, this.nowMs, skip);
 	}
 
 	/** The prefix of the keys that Balsa stores for this board's own bookkeeping. */
