@@ -5,9 +5,11 @@
 import { DRIFT_PER_MILLE } from "../../configuration";
 import { checkOptions, checkRange, WEEK_MS } from "../data";
 import type { OutputDriver } from "../host";
-import type { Runtime } from "../runtime";
+import type { Activity, Runtime } from "../runtime";
+import { guessesOf } from "./guesses";
+import { Habit } from "./habit";
 
-/** The options of `Job.output`. */
+/** The options of `Job.output` and `Cluster.output`. */
 export interface OutputOptions {
 	/** With `true`, the pin is low while it is on, and high otherwise. */
 	readonly activeLow?: boolean;
@@ -24,7 +26,7 @@ export interface OutputOptions {
 	/**
 	 * If the program does not call `write` for this many milliseconds, from 1000 on, the pin goes off and the board has a fault
 	 * at the job until the next `write` (see `Job.setFault`). Standby boards are watched too, so write on every board. The
-	 * first `write` is due this long after the pin was opened.
+	 * first `write` is due this long after the pin was opened. An output of `Cluster.output` lists the same problem.
 	 */
 	readonly watchdogMs?: number;
 }
@@ -51,11 +53,19 @@ export interface OutputMaker extends OutputRecord {
 	makeOutput(outputs: Outputs, pin: number, offLevel: number, restMs: number): RestingOutput;
 }
 
-/** A pin that is on only while this board holds a job. `Job.output` returns it. */
+/** A pin that Balsa switches off if the program fails. `Job.output` and `Cluster.output` return it. */
 export interface Output {
 	/**
 	 * Says whether the device on the pin should be on. The level is remembered, and applies whenever this board holds the
-	 * job.
+	 * job. These are the exceptions:
+	 *
+	 * - A level that follows a `get` or `list` without a copy of the store is void if the copy then has the key. A later
+	 *   write, which may have used that answer through a variable, starts nothing for about 15 s after the copy has
+	 *   arrived, unless the program has read and written again. Write a constant as `1`, and before any `get`.
+	 * - If a job has `onStart`, and the program writes only while it holds the job, the output begins off each time.
+	 * - If the program keeps repeating its level, and stops after an uncaught error of an outage or a full store, the output
+	 *   behaves as if its watchdog had expired. So does a boolean that is written at the opening, just before the `await` that
+	 *   fails, unless the program has a watch or the job has `allowManyHoldersAfterMs`.
 	 * @param level 1 or `true` for on, and 0 or `false` for off, also if the pin is active low
 	 */
 	write(level: number | boolean): void;
@@ -68,11 +78,18 @@ export interface Output {
 /** An erase of the flash can hold the program up for much of a second. */
 const WATCHDOG_MS_MIN = 1000;
 
-class JobOutput implements Output {
+/** The job whose pins these are, or its stand-in for a pin of this board (own-output.ts). */
+export interface Owner {
+	readonly options: { readonly onStart?: unknown; readonly allowManyHoldersAfterMs?: number };
+	readonly token: number;
+	readonly isOpen: boolean;
+}
+
+export class JobOutput extends Habit implements Output {
 	readonly pin: number;
 	readonly offLevel: number;
 	isWanted = false;
-	/** When the watchdog expires; Infinity without a watchdog. */
+	/** When the watchdog expires. Without `watchdogMs` it is Infinity, unless an error may have ended the writes. */
 	fedUntilMs = Infinity;
 	declare watchdogMs?: number;
 	/** True if a `write` has come after the watchdog had expired, and the job has not noticed that yet. */
@@ -80,9 +97,10 @@ class JobOutput implements Output {
 	declare readonly record?: OutputRecord;
 	/** When the pin switches off by itself unless it is driven again; 0 once it has been switched off. */
 	protected onUntilMs = 0;
-	protected readonly outputs: Outputs;
+	readonly outputs: Outputs;
 
 	constructor(outputs: Outputs, pin: number, offLevel: number) {
+		super(outputs.runtime.nowMs);
 		this.outputs = outputs;
 		this.pin = pin;
 		this.offLevel = offLevel;
@@ -93,8 +111,22 @@ class JobOutput implements Output {
 		// on.
 		if (typeof level !== "number" && typeof level !== "boolean")
 			throw new TypeError(`the level of pin ${this.pin} must be 0, 1, false or true, and not of type ${typeof level}`);
-		this.isWanted = Boolean(level);
-		if (this.fedUntilMs !== Infinity) this.feed();
+		const { outputs } = this;
+		const { runtime } = outputs;
+		if (!runtime.isTurning) {
+			const isRepeat = this.isWanted === Boolean(level);
+			const isHolding = outputs.untilMs !== 0;
+			this.noteLevel(runtime, level, isRepeat);
+			// A single number is a constant, whenever it is written.
+			if (outputs.hasOnStart && (!isHolding || isRepeat || typeof level === "boolean")) this.noteRole(isHolding);
+		}
+		// A watch that still writes does not show that the loop has survived.
+		if (this.fedUntilMs !== Infinity && (this.watchdogMs || !runtime.isTurning)) this.feed();
+		this.want(guessesOf(runtime)?.allows(this, level) ?? Boolean(level));
+	}
+
+	want(isOn: boolean): void {
+		this.isWanted = isOn;
 		this.outputs.apply(this);
 	}
 
@@ -104,7 +136,25 @@ class JobOutput implements Output {
 			this.wasLate = true;
 			host.wake();
 		}
-		this.fedUntilMs = nowMs + (this.watchdogMs as number);
+		this.fedUntilMs = nowMs + (this.watchdogMs ?? Infinity);
+	}
+
+	/** True if the program writes only from a loop that ends with `onStop`. Its level and its silence end there too. */
+	get endsWithJob(): boolean {
+		return this.outputs.hasOnStart && this.isOnlyWhileHolding;
+	}
+
+	/** Sets a deadline for the next write, if the uncaught error at `errorMs` may have ended the loop that writes. */
+	expectWrite(errorMs: number): void {
+		const { runtime, untilMs } = this.outputs;
+		if (this.fedUntilMs !== Infinity || (untilMs === 0 && this.endsWithJob)) return;
+		this.fedUntilMs = runtime.nowMs + this.patienceMs(runtime, errorMs, this.isWanted);
+	}
+
+	/** Says why the watchdog has expired. */
+	get stallText(): string {
+		const cause = this.watchdogMs ? "in time" : `since an uncaught ${this.outputs.runtime.excused?.code}`;
+		return `the program does not write pin ${this.pin} ${cause}`;
 	}
 
 	get isOn(): boolean {
@@ -208,19 +258,48 @@ export class RestingOutput extends JobOutput {
 	}
 }
 
+/** @returns what an activity uses a pin for, and what to do about it */
+function useOf(user: Activity): string {
+	if ("place" in user) return "an output of another job; close that job first, or choose another pin";
+	return `${"outputs" in user ? "an output of this board" : "a fault contact"}; choose another pin`;
+}
+
 /** All outputs of one job. Only `open` and `forget` allocate. */
 export class Outputs {
 	/** Until when the outputs may be on; 0 while the board does not hold the job. */
 	untilMs = 0;
 	readonly runtime: Runtime;
+	readonly owner: Owner;
 	all: JobOutput[] = [];
 	private readonly driver: OutputDriver;
 
-	constructor(runtime: Runtime) {
+	constructor(runtime: Runtime, owner: Owner = { options: {}, token: 0, isOpen: true }) {
 		const driver = runtime.host.outputs;
 		if (!driver) throw new TypeError("output needs the pins of a board; in a process, use onStart and onStop");
 		this.runtime = runtime;
+		this.owner = owner;
 		this.driver = driver;
+	}
+
+	get hasOnStart(): boolean {
+		return this.owner.options.onStart !== undefined;
+	}
+
+	/** When the program last opened one of the outputs, or wrote one outside the callbacks of watches and jobs. */
+	get writtenMs(): number {
+		let lastMs = 0;
+		for (let at = 0; at < this.all.length; at++) lastMs = Math.max(lastMs, this.all[at].writtenMs);
+		return lastMs;
+	}
+
+	/**
+	 * Call it in each turn once an error of an outage or a full store has gone uncaught, because it may have ended a loop.
+	 * @returns true if an output has a deadline for its next write
+	 */
+	expectWrites(): boolean {
+		const errorMs = this.runtime.excused?.atMs ?? -1;
+		for (let at = 0; at < this.all.length; at++) this.all[at].expectWrite(errorMs);
+		return this.mostUrgent() !== undefined;
 	}
 
 	/**
@@ -250,6 +329,7 @@ export class Outputs {
 	 */
 	begin(untilMs: number, takesOver: boolean): void {
 		this.untilMs = untilMs;
+		for (let at = 0; at < this.all.length; at++) if (this.all[at].endsWithJob) this.all[at].isWanted = false;
 		if (takesOver) for (let at = 0; at < this.all.length; at++) this.all[at].rest();
 	}
 
@@ -280,6 +360,9 @@ export class Outputs {
 			if (other) throw new Error(`pin ${pin} is open already with another ${other}; give the same option each time`);
 			return known;
 		}
+		const others = this.runtime.activities as (Activity & { readonly outputs?: Outputs })[];
+		const user = others.find((one) => one.usesPin?.(pin));
+		if (user) throw new Error(`pin ${pin} is ${useOf(user)}`);
 		this.driver.open(pin, offLevel);
 		const Kind = restMs > 0 ? RestingOutput : JobOutput;
 		const output = record?.makeOutput(this, pin, offLevel, restMs) ?? new Kind(this, pin, offLevel, restMs);
@@ -287,13 +370,16 @@ export class Outputs {
 			output.watchdogMs = watchdogMs;
 			output.fedUntilMs = isStalled ? 0 : this.runtime.nowMs + watchdogMs;
 		}
+		// A job that is closed, but has not stopped yet, must leave the pin alone.
+		for (const { outputs } of others) outputs?.forget(pin);
 		this.all.push(output);
+		guessesOf(this.runtime)?.noteOpening();
 		return output;
 	}
 
 	/** Removes a pin from this job's outputs, because another job has opened the pin. */
 	forget(pin: number): void {
-		this.all = this.all.filter((output) => output.pin !== pin);
+		if (this.find(pin)) this.all = this.all.filter((output) => output.pin !== pin);
 	}
 
 	/**
@@ -310,7 +396,11 @@ export class Outputs {
 	/** Switches all pins off until the job starts again. */
 	cut(): void {
 		if (this.untilMs === 0) return;
-		for (let at = 0; at < this.all.length; at++) this.all[at].cut(this.driver);
+		for (let at = 0; at < this.all.length; at++) {
+			const output = this.all[at];
+			output.cut(this.driver);
+			if (!output.watchdogMs && output.endsWithJob) output.fedUntilMs = Infinity;
+		}
 		this.untilMs = 0;
 	}
 

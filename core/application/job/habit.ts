@@ -1,0 +1,85 @@
+/**
+ * How the program writes one output. A loop repeats its level, so its silence means that it has ended. A constant, or a
+ * level that is written only when it changes, holds however old it is. Writes in the callbacks of watches and jobs are
+ * not counted, because those pause in every outage.
+ */
+import type { Runtime } from "../runtime";
+
+/** Each repeated level counts up, and each change counts down. From this count on, the writer is taken for a loop. */
+const REPEATS_OF_LOOP = 2;
+const REPEATS_MAX = 8;
+/** One long pause, as in an outage, raises the expected gap only this far beyond four times its length. */
+const GAP_STEP_MS = 15_000;
+/** A long gap is forgotten within this many times its length. */
+const MEMORY = 16;
+/** An error may have ended a loop that had written within this time before it, because a call takes a while to fail. */
+const CALL_MS_MAX = 60_000;
+const PATIENCE_MS_MIN = 5000;
+
+/** It is a base class, because an object of its own would cost RAM. Most outputs need few of the fields. */
+export class Habit {
+	/** When the program last wrote the output, or opened it. */
+	writtenMs: number;
+	/** The longest recent time between two writes; undefined while all writes have come right after the opening. */
+	declare gapMs?: number;
+	declare private repeats?: number;
+	/** Some programs repeat only "on". */
+	declare private repeatsOff?: true;
+	/**
+	 * "computed" after a boolean that was written right after the opening, and "awaiting" if the same code then waits for a
+	 * call (first-await.ts).
+	 */
+	declare opening?: "computed" | "awaiting" | undefined;
+	/** Only for a job with `onStart`. The first write after the job has stopped is not counted, because a loop ends late. */
+	declare private standbyWrites?: number;
+	declare private wasHolding?: boolean;
+
+	constructor(nowMs: number) {
+		this.writtenMs = nowMs;
+	}
+
+	private get isLoop(): boolean {
+		return (this.repeats ?? 0) >= REPEATS_OF_LOOP;
+	}
+
+	/** True if the program writes only while its board holds the job, as a loop does that `onStart` begins. */
+	protected get isOnlyWhileHolding(): boolean {
+		return this.wasHolding !== undefined && (this.standbyWrites ?? 0) < (this.isLoop ? 2 : 1);
+	}
+
+	/** @returns true if the runtime has had no turn since the last write, so that the same code may still be running */
+	isJustWritten({ calls }: Runtime): boolean {
+		return calls.nowMs <= this.writtenMs;
+	}
+
+	protected noteLevel(runtime: Runtime, level: number | boolean, isRepeat: boolean): void {
+		if (this.isJustWritten(runtime)) {
+			if (this.gapMs === undefined && typeof level === "boolean") this.opening = "computed";
+			return;
+		}
+		const { nowMs } = runtime;
+		const sinceMs = nowMs - this.writtenMs;
+		const gapMs = this.gapMs ?? 0;
+		const limitMs = this.isLoop ? 4 * gapMs + GAP_STEP_MS : sinceMs;
+		this.gapMs = Math.max(Math.min(sinceMs, limitMs), gapMs - sinceMs / MEMORY);
+		this.writtenMs = nowMs;
+		const repeats = this.opening === "awaiting" ? 1 : (this.repeats ?? 0);
+		if (this.opening) this.opening = undefined;
+		this.repeats = isRepeat ? Math.min(repeats + 1, REPEATS_MAX) : Math.max(repeats - 1, 0);
+		if (isRepeat && !level && this.isLoop) this.repeatsOff = true;
+	}
+
+	protected noteRole(isHolding: boolean): void {
+		if (!isHolding && !this.wasHolding) this.standbyWrites = Math.min((this.standbyWrites ?? 0) + 1, 2);
+		this.wasHolding = isHolding;
+	}
+
+	/** @returns how long to wait for a write, if an uncaught error at `errorMs` may have ended the loop; else Infinity */
+	protected patienceMs({ calls }: Runtime, errorMs: number, isOn: boolean): number {
+		if (!(this.opening === "awaiting" || (this.isLoop && (isOn || this.repeatsOff)))) return Infinity;
+		const pauseMs = Math.ceil(2 * (this.gapMs ?? 0));
+		if (errorMs < this.writtenMs || errorMs > this.writtenMs + pauseMs + CALL_MS_MAX) return Infinity;
+		// The loop may be alive, and wait for calls whose errors it catches.
+		return Math.max(pauseMs, PATIENCE_MS_MIN) + (calls.count > 0 ? 2 * calls.timeoutMs : 0);
+	}
+}
