@@ -8,6 +8,7 @@ import { type CommandFailure, failureOf } from "../terminal/exit";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
 import { memberId } from "../terminal/parse";
+import { followJob, runningJobs } from "./drained-jobs";
 
 /** Pause between two requests for the status of a draining member. */
 const LOOK_MS = 50;
@@ -55,17 +56,22 @@ export function addLeaderCommands(balsa: Command, output: Output): void {
 		});
 	addConnectionOptions(balsa.command("drain"), TIMEOUT_MS)
 		.argument("<member>", "id of the member", memberId)
-		.option("--end", "allow the member to lead again")
+		.option("--end", "allow the member to lead and to take jobs again")
 		.description(
-			"Keep a member from being the Raft leader, for example before maintenance, until it restarts or you give --end. If it leads now, it hands over.",
+			"Move a member's jobs and the Raft leadership to other members, for example before maintenance. Until it restarts or you give --end, it takes them only if no other member can.",
 		)
 		.addHelpText("after", example("drain 2", "drain 2 --end"))
 		.action(async (member: number, options: DrainOptions) => {
 			await withClient(options, async (client) => {
+				const jobs = options.end ? [] : await runningJobs(client, member);
 				const answer = await client.drain(member, options.end !== true);
 				if (answer.reason !== DONE) throw failureOfOrder(answer.reason);
 				if (options.end) return output.out(`member ${member} may lead again\n`);
-				const status = await untilFollower(client, member, options.timeout);
+				const [status, ...lines] = await Promise.all([
+					untilFollower(client, member, options.timeout),
+					...jobs.map((job) => followJob(client, member, job, options.timeout)),
+				]);
+				for (const line of lines) output.out(line);
 				if (status?.role === ROLE_LEADER)
 					throw failureOf(
 						NO_TARGET,

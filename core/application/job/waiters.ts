@@ -1,5 +1,5 @@
 /** Reads the queue of boards that run a job or wait to run it, from a local copy of the store's keys. */
-import { EXCLUDING, isInQueueOf, isWaiter, waiterRange } from "../../client/keys";
+import { EXCLUDING, isInQueueOf, isSharing, isWaiter, spellingOf, waiterRange } from "../../client/keys";
 import type { Entry, View } from "../view";
 
 /**
@@ -10,6 +10,14 @@ export function* waitersIn(view: View, name: Uint8Array, kind: string): Iterable
 	const range = waiterRange(name, kind, view.leaseIdMax);
 	for (const entry of view.entries(range[0], range[1]))
 		if (isInQueueOf(name, entry.key) && isWaiter(entry, view)) yield entry;
+}
+
+/**
+ * @returns true for a process whose pins are only simulated. Its label ends with " (simulated)", or its amount of a
+ * share has a leading zero, which every release reads as the same amount
+ */
+export function isSimulated({ key, value }: Entry): boolean {
+	return (isSharing(key) ? /^0\d/ : / \(simulated\)$/).test(spellingOf(value));
 }
 
 /** @returns the store entry of the board that has queued longest among those that want the job exclusively */

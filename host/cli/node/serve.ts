@@ -120,7 +120,10 @@ export function addServeCommand(balsa: Command, output: Output): void {
 		)
 		.requiredOption("--data <dir>", "directory that `balsa format` prepared")
 		.option("--cluster-id <hex>", "refuse to start if the flash belongs to another cluster", existingClusterId)
-		.option("--app <file>", "run a board's program beside the member; its pins print their levels")
+		.option(
+			"--app <file>",
+			"run a board's program beside the member; its pins print their levels, and take no job from a real board",
+		)
 		.option(
 			"--integrity-only",
 			"in a cluster with a key, authenticate frames between members but do not encrypt them; give this to all members or to none",

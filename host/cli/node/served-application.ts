@@ -7,7 +7,8 @@ import { RESET_POWER_ON } from "../../../core/text/resets";
 import { Supervisor } from "../../../firmware/application/supervisor";
 import { framesOf, messageOf } from "../../../firmware/board/text";
 import { NodeHost } from "../../../platform/node/member/application";
-import type { BalsaMember, MemberOptions } from "../../../platform/node/member/member";
+import { type BalsaMember, flashPath, type MemberOptions } from "../../../platform/node/member/member";
+import { NoteFile } from "../../../platform/node/member/note-file";
 import { Refusal } from "../../../platform/node/refusal";
 import { SimulatedOutputs } from "../../../platform/simulated/outputs";
 import { provided } from "../../../platform/simulated/provided";
@@ -17,6 +18,7 @@ import { sendAlerts } from "../../exports/alerts";
 import { servePage } from "../../exports/page";
 import type { Output } from "../../terminal/output";
 import { compileProgram, type Program, programPath } from "../../testing/program";
+import { SimulatedJobs } from "./simulated-jobs";
 
 /** The resolution of the application's timers. */
 const STEP_MS = 10;
@@ -46,6 +48,8 @@ class Application {
 		(line) => this.#print(line),
 		() => this.#fail(new Error("the top level of the program has not finished; start it again")),
 	);
+	readonly #jobPins = new Set<number>();
+	#hasPlainPins = false;
 	#host: NodeHost | null = null;
 	#locate = (text: string) => text;
 
@@ -98,7 +102,11 @@ class Application {
 			ticks: () => Math.floor(performance.now() - this.#startMs),
 			dateMs: () => Date.now(),
 			zoneSeconds: (dateMs) => -60 * new Date(dateMs).getTimezoneOffset(),
-			onOutput: (pin, level, isNew) => isNew && this.#print(`pin ${pin} is ${level}`),
+			onJobOutput: (pin) => this.#jobPins.add(pin),
+			onOutput: (pin, level, isNew) => {
+				this.#hasPlainPins ||= !this.#jobPins.has(pin);
+				if (isNew) this.#print(`pin ${pin} is ${level}`);
+			},
 			onMistake: (explanation) => this.#print(`mistake: ${explanation}`),
 		});
 	}
@@ -115,6 +123,8 @@ class Application {
 			this.#supervisor.attach(this.#host.runtime, {});
 			const { runtime } = this.#host;
 			this.#host.outputs = new SimulatedOutputs(this.#wiring, () => runtime.nowMs);
+			const note = new NoteFile(flashPath(this.#options.data, this.#options.id), "jobs");
+			runtime.begin(new SimulatedJobs(runtime, note, () => this.#hasPlainPins));
 			made(this.#host);
 			return this.#host;
 		};
