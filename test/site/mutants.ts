@@ -77,7 +77,7 @@ export const OPERATED_MUTANTS = [
 		name: "a replaced board keeps its safe amount",
 		procedure: "live replacement",
 		promise: 2,
-		edit: { in: "FairCampaign.giveWay", find: "isReplaced(this.runtime.host, this.isReplaced)", replace: "false" },
+		edit: { in: "FairCampaign.giveWay", find: "isRetired(this.runtime.host, this.isReplaced)", replace: "false" },
 	},
 	{
 		name: "a replaced board reports for its successor",

@@ -10,11 +10,14 @@
  * When the majority is back, the first waiter of the queue may be a board that has died meanwhile. So the other boards
  * keep running the job until the dead board's lease must have expired. By then the first living board of the queue
  * holds the job, without having stopped.
+ *
+ * A board that has been removed from the cluster lacks a majority for good, so it never runs the job by itself.
  */
 import { DONE } from "../../reasons";
 import type { Finding } from "../../wire/problems";
 import { textOf } from "../data";
 import { plus } from "../findings";
+import { isRetired, wasRetired } from "../member/roster";
 import type { Runtime } from "../runtime";
 import { Campaign, type LeadOptions } from "./campaign";
 import { DRIFT, LEASE_SECONDS } from "./lease";
@@ -35,10 +38,12 @@ export class LoneCampaign extends Campaign {
 	private majorityMs: number;
 	/** When this board gained or regained contact with a majority of the cluster; Infinity while it has no contact. */
 	private backMs = Infinity;
+	private isRetired: boolean;
 
 	constructor(runtime: Runtime, place: Place, options: Partial<LeadOptions>) {
 		super(runtime, place, options);
 		this.afterMs = options.allowManyHoldersAfterMs ?? 0;
+		this.isRetired = wasRetired(runtime.host);
 		// Count from when the board lost its leader, so that calling `lead` again does not restart the wait of
 		// `allowManyHoldersAfterMs`.
 		this.majorityMs = Math.min(runtime.nowMs, runtime.calls.link.leaderlessSinceMs ?? Infinity);
@@ -55,10 +60,12 @@ export class LoneCampaign extends Campaign {
 		const { reliedMs } = place.lease;
 		place.look();
 		const hasToken = this.tokenAt(nowMs) > 0;
+		this.isRetired = isRetired(this.runtime.host, this.isRetired);
 		this.followMajority(nowMs, hasToken);
+		if (this.isRetired) this.isAlone = false;
 		// If `allowManyHoldersAfterMs` is no longer than the lease lasts, a holder that loses its majority keeps running
 		// the job without a gap.
-		const goesOn = this.isAlone || (hasToken && afterMs <= reliedMs);
+		const goesOn = this.isAlone || (hasToken && afterMs <= reliedMs && !this.isRetired);
 		return Math.min(this.run(nowMs, goesOn ? nowMs + reliedMs : place.firstUntilMs, this.isAlone), nowMs + TURN_MS);
 	}
 

@@ -63,15 +63,52 @@ describe("a holder that was removed, and keeps its power", () => {
 		assert.equal(held.token, 0);
 	});
 
-	it("keeps its safe amount, and runs a job that needs no majority", async () => {
-		const { change, old, plant, plug } = await replacing();
-		const { told } = plug(old);
-		let isRunning = false;
-		const callbacks = { onStart: () => (isRunning = true), onStop: () => (isRunning = false) };
-		old.cluster.lead("sump", { allowManyHoldersAfterMs: 15_000, ...callbacks });
+	for (const allowManyHoldersAfterMs of [2000, 15_000])
+		it(`gives up its safe amount, and a job that needs no majority after ${allowManyHoldersAfterMs} ms`, async () => {
+			const { change, leader, old, plant, plug } = await replacing();
+			const running = new Set<Station>();
+			const lead = (station: Station) =>
+				station.cluster.lead("sump", {
+					allowManyHoldersAfterMs,
+					onStart: () => running.add(station),
+					onStop: () => running.delete(station),
+				});
+			const { told } = plug(old);
+			lead(old);
+			await plant.advance(1000);
+			lead(leader);
+			await plant.advance(1000);
+			assert.deepEqual([running.size, running.has(old)], [1, true]);
+			const { onStep } = plant;
+			plant.onStep = () => {
+				onStep();
+				assert.ok(running.size <= 1, "two holders");
+			};
+			await change();
+			await plant.advance(20_000);
+			assert.deepEqual([told.at(-1), running.has(leader)], [0, true]);
+
+			// The program starts before the node, as on a board that finds no router.
+			old.boot();
+			const { node } = old;
+			old.node = null;
+			const later = plug(old);
+			lead(old);
+			await plant.advance(20_000);
+			old.node = node;
+			await plant.advance(20_000);
+			assert.deepEqual([later.told, running.has(leader)], [[], true]);
+		});
+
+	it("knows it from its log, if the program asks for the job only after a restart", async () => {
+		const { change, old, plant } = await replacing();
 		await change();
+		old.boot();
+		await plant.until(() => old.member !== null);
+		let starts = 0;
+		old.cluster.lead("sump", { allowManyHoldersAfterMs: 5000, onStart: () => starts++, onStop() {} });
 		await plant.advance(20_000);
-		assert.deepEqual([told.includes(0), told.at(-1), isRunning], [false, 6, true]);
+		assert.equal(starts, 0);
 	});
 });
 
@@ -103,15 +140,6 @@ describe("a board that was replaced", () => {
 		const { told } = plug(old);
 		await plant.advance(10_000);
 		assert.deepEqual(told, []);
-	});
-
-	it("keeps its safe amount without proof of a successor", async () => {
-		const { change, old, plant, plug } = await replacing();
-		const { told } = plug(old);
-		await change();
-		plant.isolate(old);
-		await plant.advance(20_000);
-		assert.deepEqual([told.includes(0), told.at(-1)], [false, 6]);
 	});
 
 	it("keeps its safe amount while the change is not committed", async () => {
