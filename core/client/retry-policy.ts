@@ -14,6 +14,7 @@ import {
 	LEVEL_NOT_SPOKEN,
 	LOG_FULL,
 	NO_LEADER,
+	NO_SPACE,
 	NO_STATE,
 	NOT_CAUGHT_UP,
 	NOT_LEADER,
@@ -317,7 +318,8 @@ function onFinal(attempts: Attempts, call: Call, response: ClientMessage, member
 function outcome(attempts: Attempts, call: Call, reason: number, memberIndex: number): number {
 	if (call.operation === OPERATION_CHANGE && reason === FORBIDDEN && call.flags !== 0) return OUTCOME_UNKNOWN;
 	if (call.operation !== OPERATION_WRITE) return reason;
-	if (isChangeable(reason)) {
+	// A leader that keeps room for jobs refuses before the log too. Its answer has `more` without a session.
+	if (isChangeable(reason) || (reason === NO_SPACE && call.more && call.session === 0)) {
 		// A leader vouches only for the attempts that it got, because it may have been deposed. Earlier releases never do.
 		if (call.more) call.flags &= ~(1 << memberIndex);
 		call.more = false;

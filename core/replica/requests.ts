@@ -10,7 +10,7 @@ import type { Firmware } from "../ports";
 import { NO_CALL } from "../raft/data/proposals";
 import { LEADER } from "../raft/data/role";
 import type { Raft } from "../raft/raft";
-import { BAD_REQUEST, BUSY, DONE, FLASH_WORN, NO_STATE, NOT_A_VOTER, NOT_LEADER } from "../reasons";
+import { BAD_REQUEST, BUSY, DONE, FLASH_WORN, NO_SPACE, NO_STATE, NOT_A_VOTER, NOT_LEADER } from "../reasons";
 import type { Reply } from "../reply";
 import type { StateMachine } from "../state-machine";
 import { Store } from "../store/store";
@@ -54,9 +54,10 @@ import { answerRelay, type Relay } from "./calls/problem-relay";
 import { Queries } from "./calls/queries";
 import { PAGE_BYTES, type Responder } from "./calls/responder";
 import { answerTime } from "./calls/time-relay";
-import { deny } from "./kv/denial";
+import { deny, isAnsweredBySession } from "./kv/denial";
 import { Reads } from "./kv/reads";
 import { Registrations } from "./kv/registrations";
+import { screenRoom } from "./kv/room";
 import type { Application, NodePorts } from "./node-ports";
 import type { Recorder } from "./recorder";
 
@@ -87,6 +88,9 @@ export class Requests {
 	/** These two belong to calls/time-relay.ts. */
 	declare timeStampMs?: number;
 	declare timeStampedMs?: number;
+	/** These two belong to kv/room.ts. */
+	declare putsMax?: number;
+	declare exchangeIndex?: number;
 	/** Belongs to calls/problem-relay.ts. */
 	declare relay?: Relay;
 	/**
@@ -119,6 +123,7 @@ export class Requests {
 		this.reads.owner = this;
 		this.store = machine instanceof Store ? machine : null;
 		this.registrations = machine instanceof Store ? new Registrations(raft, machine, this) : null;
+		if (this.store !== null && ports.jobs) this.store.keys.hasSpare = true;
 	}
 
 	/** Handles the request that the responder has decoded. Status requests were answered earlier and do not get here. */
@@ -144,13 +149,17 @@ export class Requests {
 	// A client's write.
 
 	private write(bytes: Uint8Array): void {
-		const { answers, registrations } = this;
+		const { answers, registrations, store } = this;
 		const { length, offset } = answers.request;
 		if (this.raft.role !== LEADER) return this.refuseWrite(answers.whyNotLeader());
 		if (answers.joins()) return;
 		let reason = this.machine.check(bytes, offset, length);
 		if (reason === DONE && this.isWorn && this.sparesFlash(bytes, offset, length)) reason = FLASH_WORN;
 		if (reason === DONE && answers.admission !== null) reason = answers.admission.screen(bytes);
+		if (reason === DONE && store !== null && (store.keys.hasSpare || store.keys.vacated)) {
+			reason = screenRoom(this, this.raft, store, bytes, length);
+			if (reason === NO_SPACE && isAnsweredBySession(store, answers, bytes)) reason = DONE;
+		}
 		if (reason !== DONE) this.refuseCommand(bytes, reason);
 		else if (registrations?.concerns(bytes)) registrations.receive(bytes);
 		else this.append(bytes, offset, length);
@@ -174,7 +183,7 @@ export class Requests {
 	}
 
 	private refuseCommand(bytes: Uint8Array, reason: number): void {
-		if (this.store === null || !isChangeable(reason)) return this.refuseWrite(reason);
+		if (this.store === null || !(isChangeable(reason) || reason === NO_SPACE)) return this.refuseWrite(reason);
 		this.answers.recorder?.add(METRIC_PROPOSALS_FAILED, reason, 1);
 		deny(this.raft, this.store, this.answers, bytes, reason);
 	}

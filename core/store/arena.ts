@@ -3,6 +3,7 @@
  * the first part of `Keys.bytes`. A pair that does not grow is overwritten in place. New and grown pairs are appended,
  * and the arena is compacted when they reach its end.
  */
+
 import { assert } from "../assert";
 import { stringHeaderBytes } from "../byte-string";
 import { copy, exchange, gather, hash, search } from "../bytes";
@@ -13,6 +14,7 @@ import type { Reply } from "../reply";
 import { WORK_ITEM, WORK_LOOK, Work } from "../work";
 import { pairBytes } from "./capacity";
 import type { Engine } from "./engine";
+import { vacate } from "./headroom";
 import { EVENT_CREATE, EVENT_INTEGERS, EVENT_LEASE, EVENT_MOD, EVENT_VERSION, Found, History } from "./history";
 import { Keys, keyBytes, NO_VALUE, NONE, VERSION_MAX } from "./keys";
 import { NO_LEASE } from "./leases";
@@ -261,6 +263,7 @@ export class Arena implements Engine {
 		keys.modRevisions[slot] = revision;
 		keys.versions[slot] = 1;
 		keys.leases[slot] = lease;
+		if (lease !== NO_LEASE) vacate(keys, -1, keys.leaseIds[lease], bytes, pair, length);
 		keys.count++;
 		keys.liveSlots++;
 		return slot;
@@ -298,6 +301,8 @@ export class Arena implements Engine {
 	remove(revision: number): void {
 		const { history, keys, slot } = this;
 		const length = keys.pairLengths[slot];
+		const lease = keys.leases[slot];
+		if (lease !== NO_LEASE) vacate(keys, 1, keys.leaseIds[lease], keys.bytes, keys.offsets[slot], length);
 		history.deletedAt = revision;
 		const isKept = history.makeRoom(revision, length);
 		if (isKept) {
@@ -305,7 +310,7 @@ export class Arena implements Engine {
 			history.numbers[row + EVENT_CREATE] = keys.createRevisions[slot];
 			history.numbers[row + EVENT_MOD] = keys.modRevisions[slot];
 			history.numbers[row + EVENT_VERSION] = keys.versions[slot];
-			history.numbers[row + EVENT_LEASE] = keys.leaseIds[keys.leases[slot]];
+			history.numbers[row + EVENT_LEASE] = keys.leaseIds[lease];
 		} else {
 			// Mark: a transaction deletes more than the history holds
 			history.reader?.omits(revision, keys.bytes, keys.offsets[slot]);

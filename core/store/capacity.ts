@@ -36,6 +36,16 @@ export function capacityBytes(limits: Limits): number {
 	return limits.liveBytes - reserveBytes(limits);
 }
 
+/** @returns how many of its keys a store with a program keeps for jobs that begin later (headroom.ts) */
+export function spareKeys(keys: number): number {
+	return Math.min(Math.floor(keys / 12), 64);
+}
+
+/** As `spareKeys`, for the store's `capacityBytes`. */
+export function spareBytes(capacity: number): number {
+	return Math.min(Math.floor(capacity / 12), 4096);
+}
+
 /** @returns bytes of the arena; with the keys on flash, it is only a buffer for three pairs (lsm/records.ts) */
 export function arenaBytes(limits: Limits): number {
 	return limits.treeSectors === undefined ? limits.liveBytes : 3 * pairBytes(limits.keyBytes, limits.valueBytes);

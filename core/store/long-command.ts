@@ -40,6 +40,8 @@ const ADMITTING = 2;
 const CHANGING = 3;
 const GROWING = 4;
 const ENDED = 5;
+/** More work than any transaction needs. */
+const AMPLE_WORK = 1_000_000_000;
 
 export class LongCommand {
 	/** Result of `count`: the number of keys in the command's ranges. Counting stops once it exceeds `commandKeys`. */
@@ -124,6 +126,25 @@ export class LongCommand {
 		reply.count = this.tally;
 		if (has(operation, ENDS_LEASE)) store.leases.end(this.leaseOf(operation));
 		return true;
+	}
+
+	/**
+	 * Tells how the transaction that was read last would end, by the stages that change nothing. It takes one turn, so
+	 * call it seldom, and only while no entry waits to be applied.
+	 * @returns true if it would add at most so many keys and bytes, or be refused
+	 */
+	addsAtMost(bytes: Uint8Array, keyCount: number, byteCount: number): boolean {
+		const { keys, work } = this.store;
+		work.left += AMPLE_WORK;
+		this.open(-1, TRANSACTION, bytes);
+		while (this.stage < ADMITTING) this.step(TRANSACTION, bytes, null);
+		while (this.stage === ADMITTING && this.item < this.end) {
+			this.admitPuts(bytes);
+			if (this.stage === ADMITTING && this.item < this.end) this.passRange(TRANSACTION, bytes);
+		}
+		work.left -= AMPLE_WORK;
+		this.clear();
+		return this.stage === ENDED || (this.tally - keys.count <= keyCount && this.used - keys.used <= byteCount);
 	}
 
 	/** Decodes the command, and starts its first stage unless the command is already in progress. */

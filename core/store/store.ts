@@ -70,6 +70,7 @@ import { Arena } from "./arena";
 import { Contents } from "./contents";
 import type { Engine } from "./engine";
 import { Growth } from "./growth";
+import { vacate } from "./headroom";
 import type { Found } from "./history";
 import { NO_LEASE, recordsLease } from "./leases";
 import { LongCommand } from "./long-command";
@@ -310,6 +311,8 @@ export class Store extends Contents implements StateMachine {
 		if (key === null ? !keys.admits(length) : keys.used - key.pairLength + length > keys.capacity) {
 			// Mark: a put finds no space
 			reply.reason = NO_SPACE;
+			// A waiter that is turned away gets the next room that is freed.
+			if (!keys.vacated) vacate(keys, 1, keys.leaseIds[lease], bytes, pair, length);
 		} else this.engine.put(this.advance(reply), lease, bytes, pair, length, reply);
 	}
 

@@ -37,7 +37,7 @@ const COMPARED_VALUE = 7;
 export const KIND = 0;
 export const LEASE_ID = 1;
 export const KEY = 2;
-const SECOND = 4;
+export const SECOND = 4;
 const COLUMNS = 9;
 
 /** Collects the keys that a transaction may change (growth.ts). */

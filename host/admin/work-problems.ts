@@ -43,7 +43,7 @@ function wordsOf(members: readonly number[], subject: string, detail: string, is
 		},
 		WRITE_REFUSED: {
 			name: "WRITE_REFUSED",
-			text: `${who} cannot write for ${subject}, and keeps trying: ${detail}. Make room in the store, or correct the key or its value (docs/alerts.md)`,
+			text: `${who} cannot write for ${subject}, and keeps trying: ${detail}. ${detail.startsWith("LEASE_LIMIT") ? "Each board takes a lease for each value of the option seconds, and the cluster has no more" : "Make room in the store, or correct the key or its value"} (docs/alerts.md)`,
 		},
 		SHARE_TOTAL: {
 			name: "SHARE_TOTAL",

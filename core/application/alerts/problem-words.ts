@@ -56,6 +56,8 @@ export const WORDS: Readonly<Record<ListedCode, Words>> = Object.freeze({
  * @returns the everyday phrase for a problem code
  */
 export function phraseOf(code: string, text: string): string {
+	if (code === "WRITE_REFUSED" && text.startsWith("LEASE_LIMIT"))
+		return "is refused, because the program needs too many. Give all its jobs and queues the same option seconds";
 	if (code === "SHARE_TOTAL" && text.includes(" is below"))
 		return "has too little left for its loads, and may be overloaded";
 	if (code === "SHARE_TOTAL" && text.includes(" is no n")) return "has a limit that is no number";

@@ -5,7 +5,7 @@
 import { readIntegers } from "../../bytes";
 import type { Call } from "../../client/call";
 import { type Limits, limitsFingerprint, PROFILE_A, PROFILE_F, PROFILE_L, PROFILE_M, PROFILE_S } from "../../limits";
-import { capacityBytes } from "../../store/capacity";
+import { capacityBytes, spareBytes, spareKeys } from "../../store/capacity";
 import { METRIC_LIMITS } from "../../wire/records";
 import {
 	STATUS_BOOT_EPOCH,
@@ -22,7 +22,7 @@ export interface Report {
 	readonly uptimeMs: number;
 	/** When the METRICS request was sent, by the requester's clock. The member read its `uptimeMs` after that moment. */
 	readonly sentMs: number;
-	/** How many keys the store can hold, or this firmware's own capacity if the cluster's limits are unknown. */
+	/** How many keys the store can hold beside its spare room. If the cluster's limits are unknown, the own ones count. */
 	readonly keys: number;
 	/** How many more keys the store can hold; Infinity if the requester does not know the cluster's limits. */
 	readonly freeKeys: number;
@@ -58,13 +58,15 @@ export function reportOf({ answer, answerLength, answerOffset, sentMs }: Call, o
 	// Take two bytes of the cluster's id for the string that identifies the member's current boot. Boot counters alone
 	// are not unique, because a cluster that is restored from a backup uses the same numbers again.
 	const cluster = answer[2] * 256 + answer[3];
+	const { keys } = limits ?? own;
+	const bytes = capacityBytes(limits ?? own);
 	return {
 		clock: [cluster, status[STATUS_ID], status[STATUS_INCARNATION], status[STATUS_BOOT_EPOCH]].join("."),
 		uptimeMs: status[STATUS_UPTIME_MS],
 		sentMs,
-		keys: (limits ?? own).keys,
-		freeKeys: limits ? limits.keys - status[STATUS_KEYS] : Infinity,
-		freeBytes: limits ? capacityBytes(limits) - status[STATUS_LIVE_BYTES] : Infinity,
+		keys: keys - spareKeys(keys),
+		freeKeys: limits ? keys - spareKeys(keys) - status[STATUS_KEYS] : Infinity,
+		freeBytes: limits ? bytes - spareBytes(bytes) - status[STATUS_LIVE_BYTES] : Infinity,
 		keyBytes: limits?.keyBytes ?? Infinity,
 	};
 }

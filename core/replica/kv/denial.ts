@@ -2,7 +2,7 @@
  * Refuses a write for a reason that may have arisen since its first copy, such as a change of rights. A refusal promises
  * that nothing was applied, so the write's session is asked first (docs/internals/design.md#sessions).
  */
-import { REGISTER, SEQUENCE, SESSION } from "../../command";
+import { REGISTER, SEQUENCE, SESSION, WINDOW } from "../../command";
 import { NOBODY } from "../../configuration";
 import { NO_OWNER, OPENING, OWNER_UNIT, openingHigh, openingLow, setOwner } from "../../opening";
 import { LEADER } from "../../raft/data/role";
@@ -32,6 +32,19 @@ export function deny(raft: Raft, store: Store, answers: Answers, bytes: Uint8Arr
 	if (isOwn && row[SEQUENCE] <= session.sequence) return answers.refuse(SEQUENCE_STALE);
 	const isCertain = leads && (isOwn || bytes[offset] === OPENING);
 	answers.replyNumber(RESPONSE_MORE, isCertain ? 1 : 0, reason);
+}
+
+/**
+ * Call it only while all entries are applied.
+ * @returns true if the store would not carry out the request's write, but answer as its session says: with the reply to
+ * an earlier copy, or that the session has ended, or that an earlier write is missing
+ */
+export function isAnsweredBySession(store: Store, answers: Answers, bytes: Uint8Array): boolean {
+	const first = bytes[answers.request.offset];
+	const session = sessionOf(store, answers, bytes);
+	if (session === undefined) return first !== OPENING;
+	const ahead = store.reader.row[SEQUENCE] - session.sequence;
+	return ahead <= 0 || (first < WINDOW && ahead > 1);
 }
 
 function sessionOf(store: Store, answers: Answers, bytes: Uint8Array): Session | undefined {

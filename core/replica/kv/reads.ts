@@ -4,6 +4,7 @@ import type { Raft } from "../../raft/raft";
 import { COUNT_ONLY } from "../../range-flags";
 import { COMPACTED, DONE, KEY_NOT_FOUND } from "../../reasons";
 import { pairBytes } from "../../store/capacity";
+import { freeBytes, freeKeys } from "../../store/headroom";
 import type { Store } from "../../store/store";
 import { isUserKey, WITHOUT_USERS } from "../../user-keys";
 import {
@@ -68,7 +69,7 @@ export class Reads extends Queries {
 
 	override get isFull(): boolean {
 		const { keys, limits } = this.store;
-		return !keys.admits(pairBytes(limits.keyBytes, limits.valueBytes));
+		return freeKeys(keys) < 1 || freeBytes(keys) < pairBytes(limits.keyBytes, limits.valueBytes);
 	}
 
 	override describe(fields: Float64Array): void {

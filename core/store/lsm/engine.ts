@@ -3,6 +3,7 @@
  * history stays in RAM, with the same events as in a store that uses the arena, and only the keys that the history
  * mentions have a key slot. So a read at an earlier revision merges the tree with the history.
  */
+
 import { assert } from "../../assert";
 import { compare } from "../../bytes";
 import { DATAGRAM_BYTES, type Limits } from "../../limits";
@@ -20,6 +21,7 @@ import type { Reply } from "../../reply";
 import type { StateMachine } from "../../state-machine";
 import { capacityBytes, pairBytes } from "../capacity";
 import type { Engine } from "../engine";
+import { vacate } from "../headroom";
 import { EVENT_CREATE, Found, History } from "../history";
 import { Keys, keyBytes, NONE, VERSION_MAX } from "../keys";
 import type { Bookmark, Range } from "../range";
@@ -188,6 +190,7 @@ export class TreeEngine implements Engine {
 			} else history.reader?.omits(revision, bytes, pair);
 			numbers[CREATE_REVISION] = revision;
 			numbers[VERSION] = 0;
+			vacate(keys, -1, keys.leaseIds[lease], bytes, pair, length);
 		}
 		numbers[MOD_REVISION] = revision;
 		if (numbers[VERSION] < VERSION_MAX) numbers[VERSION]++;
@@ -199,9 +202,11 @@ export class TreeEngine implements Engine {
 	}
 
 	remove(revision: number): void {
+		const { keys, records } = this;
+		vacate(keys, 1, records.numbers[LEASE], keys.bytes, records.pair, records.pairLength);
 		this.history.deletedAt = revision;
 		this.keep(revision);
-		this.records.writeTombstone();
+		records.writeTombstone();
 	}
 
 	removeRange(range: Range, lease: number, revision: number, bookmark: Bookmark): number {

@@ -15,7 +15,8 @@ import { NO_UPDATES, runOnBoard, standIns } from "./budget";
 /** With the output of a job, and with a plain pin. */
 export const PUMPS = ["examples/pump/main.js", "scripts/measure/esp32/callback-pump.js"];
 const FREE_BYTES_MIN = 24 * 1024;
-const KEYS_MIN = 128;
+/** Of 128 keys, the spare room for jobs may take a tenth. */
+const KEYS_MIN = 116;
 const IDENTITY = { clusterHigh: 0x5d1c0a7b, clusterLow: 0xe2f94c36, id: 1, incarnation: 1 };
 
 /** Finds modules by the names that the manifest gives them. */

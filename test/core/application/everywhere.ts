@@ -125,8 +125,9 @@ const CASES = {
 	},
 
 	async "leaves room for a claim in a store that it fills"({ other, own }) {
-		for (let key = 0; key < 128; key += 8)
-			await other.transaction({ put: Object.fromEntries([..."abcdefgh"].map((letter) => [letter + key, ""])) });
+		// Eight keys stay free, beside the spare room for jobs.
+		for (let key = 0; key < 117; key += 3)
+			await other.transaction({ put: Object.fromEntries([..."abc"].map((letter) => [letter + key, ""])) });
 		let pushed = 0;
 		await assert.rejects(async () => {
 			for (; ; pushed++) await new Queue(own, "q").push("");

@@ -252,6 +252,8 @@ describe("fairShare", () => {
 
 	it("gives its safe amount to a board whose key finds no room in the store", async () => {
 		const { leader, plant, plug, reach, second } = await site({ safe: SAFE });
+		// As a leader of release 0.8.0, which lets the store fill to its last key.
+		delete leader.member.store.keys.hasSpare;
 		await assert.rejects(async () => {
 			for (let at = 0; ; at++) await plant.wait(leader.cluster.put(`filler${at}`, ""));
 		}, /NO_SPACE/);

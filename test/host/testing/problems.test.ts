@@ -230,6 +230,8 @@ describe("the list of problems and the fault contacts", () => {
 		const { id, others, sick, site: s } = await site();
 		await s.on(sick, ({ cluster, Queue }) => new Queue(cluster, "beds").push("bed 3"));
 		await s.on(sick, ({ cluster }) => cluster.delete(`balsa/receipt/${id}`));
+		// As members of release 0.8.0, which let the store fill to its last key.
+		for (const { member } of s.boards.all) delete member?.store.keys.hasSpare;
 		await s.on(sick, fill);
 		await s.on(sick, ({ cluster, pulseCounter, Queue }) => {
 			cluster.lead("pump");

@@ -1,0 +1,52 @@
+/**
+ * The room that is kept free for the waiters of jobs and locks (core/client/keys.ts). It has two parts:
+ *
+ *   | keys and values | free | spare: for jobs that begin later | vacated: by waiters that may return |
+ *
+ * Each node counts by itself, and no result of a command depends on it. The leader keeps other writes out of this room
+ * before they enter the log (core/replica/kv/room.ts).
+ */
+import { stringHeaderBytes } from "../byte-string";
+import { spareBytes, spareKeys } from "./capacity";
+import { type Keys, keyBytes } from "./keys";
+
+/** A waiter's key ends with a slash, a letter, and the id of its lease in so many hexadecimal digits. */
+const ID_DIGITS = 12;
+const SLASH = 0x2f;
+const LETTER_R = 0x72;
+const LETTER_W = 0x77;
+
+/** @param lease the id of the lease to which the key is attached, or 0 */
+export function isWaiterKey(bytes: Uint8Array, key: number, keyLength: number, lease: number): boolean {
+	const end = key + keyLength;
+	const first = end - ID_DIGITS;
+	if (lease === 0 || first - 2 < key || bytes[first - 2] !== SLASH) return false;
+	let id = 0;
+	for (let at = first; at < end; at++) id = 16 * id + bytes[at] - (bytes[at] > 0x39 ? 0x57 : 0x30);
+	return id === lease && (bytes[first - 1] === LETTER_W || bytes[first - 1] === LETTER_R);
+}
+
+/**
+ * Counts the pair `bytes[pair, +length)` if it is a waiter's.
+ * @param change 1 if it has left the store, and -1 if it has entered
+ */
+export function vacate(keys: Keys, change: number, lease: number, bytes: Uint8Array, pair: number, length: number) {
+	const before = keys.vacated ?? 0;
+	const keyLength = keyBytes(bytes, pair);
+	if (before + change < 0 || !isWaiterKey(bytes, pair + stringHeaderBytes(keyLength), keyLength, lease)) return;
+	keys.vacated = before + change;
+	if (change > 0 && (before === 0 || length > (keys.waiterBytes ?? 0))) keys.waiterBytes = length;
+}
+
+/**
+ * @param usesSpare true for a write that may take the spare room
+ * @returns how many keys a write may add; negative if the headroom is not free
+ */
+export function freeKeys({ count, countMax, hasSpare, vacated = 0 }: Keys, usesSpare = false): number {
+	return countMax - count - vacated - (hasSpare && !usesSpare ? spareKeys(countMax) : 0);
+}
+
+/** As `freeKeys`, for the bytes of keys and values. */
+export function freeBytes({ capacity, hasSpare, used, vacated = 0, waiterBytes = 0 }: Keys, usesSpare = false): number {
+	return capacity - used - vacated * waiterBytes - (hasSpare && !usesSpare ? spareBytes(capacity) : 0);
+}
