@@ -16,6 +16,10 @@ export class KeySet {
 		return -1;
 	}
 
+	has(key: Uint8Array): boolean {
+		return this.find(key) >= 0;
+	}
+
 	add(key: Uint8Array): void {
 		if (this.find(key) < 0) this.append(key, this.bytes.length, 0);
 	}

@@ -9,6 +9,9 @@ import { copyOf } from "../client/recipes/names";
 /** Stands for the revision while a local copy of the store cannot be read, for example before it has caught up. */
 export const NO_STATE = -1;
 
+/** Stands for the time of a lease that has ended, or whose time is unknown. Such a lease is the first to lapse. */
+export const SHORTEST_LEASE_SECONDS = 1;
+
 export interface Revisions {
 	readonly createRevision: number;
 	readonly modRevision: number;
@@ -39,6 +42,12 @@ export interface View {
 	readonly changes: number;
 	/** An upper bound on the ids of all leases to which the view's keys are attached, or ever were. */
 	readonly leaseIdMax: number;
+	/**
+	 * Leases of up to this many seconds have lapsed: no leader has vouched for this view for that long, so they may have
+	 * ended. It is 0 while a leader vouches. The program must not see the keys of a lapsed lease. But the view still has
+	 * them, because a job that overlooked an earlier waiter would get two holders.
+	 */
+	readonly lapsedSeconds: number;
 	/** The reason code, if the cluster refuses to let this client read the view's keys. */
 	readonly refusal?: number;
 	/** @returns true if this copy of the store is at `revision` or later. Otherwise it starts to catch up */
@@ -67,6 +76,8 @@ export interface View {
 	 * @returns true if the lease exists
 	 */
 	hasLease(id: number): boolean;
+	/** @returns the full time of a lease to which a key of this view is attached, or SHORTEST_LEASE_SECONDS */
+	leaseSeconds(id: number): number;
 	/**
 	 * Makes a client download this range of keys lazily: a few at first, and more when `covers` asks for them. Call it
 	 * before `reach` starts the download.
@@ -84,6 +95,11 @@ export interface View {
 	 */
 	listen?(isOn: boolean): void;
 	close?(): void;
+}
+
+/** @returns true for a key whose lease has lapsed (`View.lapsedSeconds`) */
+export function hasLapsed(view: View, { lease }: Revisions): boolean {
+	return lease !== 0 && view.lapsedSeconds > 0 && view.leaseSeconds(lease) <= view.lapsedSeconds;
 }
 
 /** @returns an entry with copies of the key and the value, so that the buffer can be reused */

@@ -4,6 +4,7 @@
  */
 import { assert } from "../assert";
 import type { Configuration } from "../configuration";
+import { LEADER } from "./data/role";
 import { replaceConfiguration, takeConfiguration } from "./rules/membership";
 import type { RaftState } from "./state";
 
@@ -52,6 +53,14 @@ export function recoverConfiguration(node: RaftState, bytes: Uint8Array, offset:
 export function recoverHardState(node: RaftState, term: number, votedFor: number): void {
 	node.term = term;
 	node.votedFor = votedFor;
+}
+
+/**
+ * Restores what an earlier boot knew: the entries of the log up to `index` are committed. Unlike the functions above, it
+ * is called after the start. A leader needs no such help, because it commits its whole log.
+ */
+export function recoverCommit(node: RaftState, index: number): void {
+	if (node.role !== LEADER && index > node.commitIndex && index <= node.log.lastIndex) node.commitIndex = index;
 }
 
 // Used after the start, when a repair has restored entries that were unreadable at boot.

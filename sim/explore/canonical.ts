@@ -89,6 +89,7 @@ export function canonicalize(raft: Raft, knowsOrders: boolean): void {
 
 function clocks(raft: Raft): void {
 	const { configuration } = raft;
+	raft.leaderCommitIndex = 0;
 	raft.leaderHeardMs = raft.nowMs - raft.leaderHeardMs < configuration.electionMsMin ? 0 : -Infinity;
 	raft.nowMs = 0;
 	if (raft.electionTimeoutMs !== Infinity) raft.electionTimeoutMs = configuration.electionMsMax - 1;

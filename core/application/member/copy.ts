@@ -9,12 +9,23 @@ import type { Client } from "../../client/client";
 import { isHidden, mayBeHidden } from "../../client/keys";
 import { copyOf } from "../../client/recipes/names";
 import { TIMEOUT_MS } from "../../client/timing";
+import { LEADER } from "../../raft/data/role";
+import type { Raft } from "../../raft/raft";
 import { DONE, KEY_NOT_FOUND } from "../../reasons";
 import { NO_LEASE } from "../../store/leases";
 import { Store } from "../../store/store";
 import { type Calls, Request } from "../calls";
 import type { Host } from "../host";
-import { type Entry, entryAt, type Listener, NO_STATE, type Revisions, type View } from "../view";
+import {
+	type Entry,
+	entryAt,
+	hasLapsed,
+	type Listener,
+	NO_STATE,
+	type Revisions,
+	SHORTEST_LEASE_SECONDS,
+	type View,
+} from "../view";
 import { Listing } from "./listing";
 
 /**
@@ -23,6 +34,11 @@ import { Listing } from "./listing";
  */
 const TURNS_MAX = 1000;
 const UNASKED = -1;
+/**
+ * No lease lapses within so many of the longest election timeouts, because an election is no outage. A lease that meets
+ * an election lasts that long in the cluster too, since the new leader counts at least two of them.
+ */
+const ELECTIONS_MIN = 3;
 
 /**
  * @param known an earlier result of this function. It saves an `instanceof`, which takes XS 2,000 instructions
@@ -51,6 +67,15 @@ export class Copy implements View {
 	floor = UNASKED;
 	/** The store that the program reads, as set by `look`; null while it is missing, outdated or partly changed. */
 	protected store: Store | null = null;
+	/** The copy has all that a leader had committed at this time, by the node's clock. */
+	protected vouchedMs = 0;
+	lapsedSeconds = 0;
+	/**
+	 * Only on a board that has lagged: a leader's commit index that the node has not applied yet, and when the leader
+	 * stated it. A board that is always a little behind gets its vouchers this way.
+	 */
+	declare private awaitedIndex?: number;
+	declare private awaitedMs: number;
 
 	constructor(host: Host) {
 		this.host = host;
@@ -72,6 +97,8 @@ export class Copy implements View {
 	protected ask(calls: Calls, nowMs: number): void {
 		if (this.floor !== UNASKED || !calls.link.hasLeader || committedOf(this.host) === null) return;
 		this.floor = Infinity;
+		// The program sees nothing until the copy has reached the answer.
+		this.vouchedMs = this.host.node?.member?.raft.nowMs ?? 0;
 		calls.add(new FirstRead(this), nowMs + TIMEOUT_MS);
 	}
 
@@ -86,6 +113,30 @@ export class Copy implements View {
 		if (this.host.node?.member?.applier.isReplaying) return;
 		this.floor = store.revision;
 		this.store = store;
+	}
+
+	/** Takes the latest voucher of a leader, and finds the leases that have outlived it. */
+	protected reviewLeases(): void {
+		const raft = this.host.node?.member?.raft;
+		if (!raft || this.floor === UNASKED || this.floor === Infinity) return;
+		this.takeVoucher(raft);
+		const silentMs = raft.nowMs - this.vouchedMs;
+		if (silentMs < ELECTIONS_MIN * raft.configuration.electionMsMax) this.lapsedSeconds = 0;
+		else if (this.store !== null) this.lapsedSeconds = longestLeaseWithin(this.store, silentMs / 1000);
+	}
+
+	/** To hear a leader is not enough: the node must also have applied what that leader had committed then. */
+	private takeVoucher(raft: Raft): void {
+		const isLeader = raft.role === LEADER;
+		const index = isLeader ? Math.max(raft.commitIndex, raft.termStartIndex) : raft.leaderCommitIndex;
+		const heardMs = isLeader ? raft.heldSinceMs() : raft.leaderHeardMs;
+		if (raft.appliedIndex >= index) {
+			if (heardMs > this.vouchedMs) this.vouchedMs = heardMs;
+		} else if (index < Infinity && raft.appliedIndex >= (this.awaitedIndex ?? 0)) {
+			if (this.awaitedMs > this.vouchedMs) this.vouchedMs = this.awaitedMs;
+			this.awaitedIndex = index;
+			this.awaitedMs = heardMs;
+		}
 	}
 
 	/**
@@ -117,7 +168,8 @@ export class Copy implements View {
 	}
 
 	value(key: Uint8Array, asBytes: boolean): string | Uint8Array | undefined {
-		return this.find(key) && valueIn(this.store as Store, asBytes);
+		const found = this.find(key);
+		return found && !hasLapsed(this, found) ? valueIn(this.store as Store, asBytes) : undefined;
 	}
 
 	entries(from: Uint8Array, to?: Uint8Array): Iterable<Entry> {
@@ -143,10 +195,11 @@ export class Copy implements View {
 			yield [key, valueIn(this.store as Store, asBytes)];
 	}
 
-	/** @returns the next key, skipping Balsa's internal keys */
+	/** @returns the next key, skipping Balsa's internal keys and those of lapsed leases */
 	private nextShown(listing: Listing): string | undefined {
 		const store = this.finish();
 		while (store !== null && listing.next(store, false)) {
+			if (this.lapsedSeconds > 0 && hasLapsed(this, store.view.found)) continue;
 			const { bytes } = store.keys;
 			const { keyLength, keyOffset } = store.view.found;
 			if (!mayBeHidden(bytes, keyOffset, keyLength, store.appliedIndex) || !isHidden(foundIn(store), this))
@@ -183,6 +236,20 @@ export class Copy implements View {
 	hasLease(id: number): boolean {
 		return this.store !== null && this.store.leases.find(id) !== NO_LEASE;
 	}
+
+	leaseSeconds(id: number): number {
+		const leases = this.store?.leases;
+		return leases?.seconds[leases.find(id)] || SHORTEST_LEASE_SECONDS;
+	}
+}
+
+/** @returns the time of the longest lease that is no longer than `most` seconds */
+function longestLeaseWithin({ leases }: Store, most: number): number {
+	const { ids, seconds } = leases;
+	let longest = SHORTEST_LEASE_SECONDS;
+	for (let slot = ids.length - 1; slot > NO_LEASE; slot--)
+		if (ids[slot] !== 0 && seconds[slot] > longest && seconds[slot] <= most) longest = seconds[slot];
+	return longest;
 }
 
 function hasPrefix({ keys }: Store, slot: number, prefix: Uint8Array): boolean {

@@ -14,6 +14,7 @@ import { BackgroundRequest } from "../background-request";
 import { Cluster } from "../cluster";
 import { type Data, keyFrom } from "../data";
 import type { Activity, Runtime } from "../runtime";
+import { hasLapsed } from "../view";
 import { RevisionTimes } from "./revision-times";
 
 const PROBE_MS = 1000;
@@ -88,7 +89,9 @@ export function ageOf(cluster: Cluster, key: Data): number {
 	if (!runtime.side.isMember) throw new TypeError("ageOf needs a copy of the store, which only a member has");
 	const bytes = keyFrom(key, runtime.host.limits);
 	const { times } = agesOf(runtime);
-	const afterMs = times.writtenAfterMs(runtime.side.local()?.find(bytes)?.modRevision ?? 0);
+	const view = runtime.side.local();
+	const found = view?.find(bytes);
+	const afterMs = times.writtenAfterMs(view && found && !hasLapsed(view, found) ? found.modRevision : 0);
 	// Overestimate the age, because the board's clock may run slow, and it rounds to milliseconds.
 	return Math.ceil(((runtime.nowMs + 1 - afterMs) * 1000) / (1000 - DRIFT_PER_MILLE));
 }

@@ -12,6 +12,7 @@ import { guarded } from "../errors";
 import { SECONDS_MAX, SECONDS_MIN } from "../job/lease";
 import { SavedKeys } from "../member/saved-keys";
 import type { Activity, Runtime } from "../runtime";
+import { hasLapsed, NO_STATE, type View } from "../view";
 
 const SECONDS = 10;
 /**
@@ -19,9 +20,9 @@ const SECONDS = 10;
  * each period for which a confirmation is valid (the option `seconds`).
  */
 const PROBES = 4;
-/** How long `lastKnown` tries to save the settings in a snapshot after `close`. */
+/** How long `lastKnown` tries to save the settings after `close`. */
 const CLOSING_MS = 10_000;
-/** How often the board checks whether the final snapshot is saved. */
+/** How often the board checks whether the last change is saved. */
 const CLOSING_POLL_MS = 50;
 
 /** The options of `lastKnown`. */
@@ -36,7 +37,8 @@ export interface LastKnownOptions {
 export interface LastKnown {
 	/**
 	 * Returns the last committed value of a key that this board knows. Unlike `Cluster.get`, it also works before a
-	 * leader has answered. The value may be old.
+	 * leader has answered. The value may be old. But a key with `ttlSeconds` or an ephemeral key shows only while
+	 * `Cluster.get` has it too, because it may have expired during a power cut.
 	 * @returns the value, or `undefined` if the board does not know the key
 	 * @throws `RangeError` if the key does not begin with the prefix
 	 */
@@ -49,7 +51,7 @@ export interface LastKnown {
 	readonly ageMs: number;
 	/** True while this board's copy of the settings counts as up to date: `ageMs` is below the option `seconds`. */
 	readonly isCurrent: boolean;
-	/** Saves a change that is not on flash yet, and stops asking the leader, taking snapshots and calling `onChange`. */
+	/** Saves a change that is not on flash yet, and stops asking the leader, saving and calling `onChange`. */
 	close(): void;
 }
 
@@ -68,6 +70,8 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 	/** The store revision that the leader last reported. This board's copy is confirmed once it has reached it. */
 	private askedRevision = 0;
 	private wasCurrent = false;
+	/** `View.lapsedSeconds` at the last look; -1 until the board has a copy of the store. */
+	private lapsedSeconds = -1;
 	/** The value of `Runtime.closings` when this object was made. A change means that the whole `Cluster` was closed. */
 	private readonly closings: number;
 	/** The deadline for saving the last changed settings to flash after `close`; Infinity until `close` is called. */
@@ -109,14 +113,15 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 		checkOptions(options, { bytes: "boolean" });
 		if (compare(bytes, 0, Math.min(bytes.length, prefix.length), prefix, 0, prefix.length) !== 0)
 			throw new RangeError("the key must begin with the prefix that lastKnown has got");
-		runtime.side.local();
+		const view = runtime.side.local();
 		const entry = this.saved.get(bytes);
-		return entry && valueAs(entry.value, options.bytes);
+		if (!entry || (view ? hasLapsed(view, entry) : entry.lease !== 0)) return undefined;
+		return valueAs(entry.value, options.bytes);
 	}
 
 	close(): void {
 		const { runtime } = this;
-		// If only `lastKnown` closes, not the `Cluster`, and no setting has changed, skip the snapshot to spare the flash.
+		// If only `lastKnown` closes, not the `Cluster`, and no setting has changed, skip the save to spare the flash.
 		if (runtime.closings === this.closings && !this.saved.hasChanged) this.isOver = true;
 		this.endMs = Math.min(this.endMs, runtime.nowMs + CLOSING_MS);
 		runtime.host.wake();
@@ -133,14 +138,22 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 	turn(nowMs: number): number {
 		if (this.isOver) return Infinity;
 		if (this.isStopping) return this.finish(nowMs);
-		if (this.runtime.view(this.prefix).reach(this.askedRevision)) this.confirmedMs = this.askedMs;
+		const view = this.runtime.view(this.prefix);
+		if (view.reach(this.askedRevision)) this.confirmedMs = this.askedMs;
 		const hasChanged = this.saved.look(nowMs);
 		const saveMs = this.saved.save(nowMs);
-		if (hasChanged || this.isCurrent !== this.wasCurrent) this.notify();
+		if (this.seesLapse(view) || hasChanged || this.isCurrent !== this.wasCurrent) this.notify();
 		// Do not ask for the leader's revision again until this board's copy has reached the last one. Otherwise a slow
 		// copy would never catch up.
 		const probeMs = this.confirmedMs === this.askedMs ? this.attempt(nowMs) : Infinity;
 		return Math.min(saveMs, probeMs, this.wasCurrent ? this.confirmedMs + this.currentMs : Infinity);
+	}
+
+	/** @returns true if a key with a lease may have lapsed or returned since the last call */
+	private seesLapse(view: View): boolean {
+		if (view.lapsedSeconds === this.lapsedSeconds || view.revision === NO_STATE) return false;
+		this.lapsedSeconds = view.lapsedSeconds;
+		return this.saved.hasLeases;
 	}
 
 	private notify(): void {
@@ -162,16 +175,16 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 
 /**
  * Keeps settings readable when the board boots without a leader, for example while the router is down. It also reports
- * how old this board's copy is. The board saves a change to flash after 20 s, or later if changes are frequent, so a
- * power cut within that time brings back the earlier value. A planned restart saves the change first.
+ * how old this board's copy is. After a power cut, it has each change that the board had applied a minute before. A
+ * planned restart saves all changes first.
  *
- * The board saves by taking a snapshot, because after a boot it cannot know which entries of its log were committed. It
- * takes up to 16 snapshots in quick succession, and then one every 15 minutes. A put that repeats a value causes none.
+ * The board saves a change within 18 s, or within 54 s if changes keep coming. A save is one short setting, so the flash
+ * lasts ten years however often the keys change. A member on a computer, or a board whose settings are full, takes a snapshot
+ * instead. A put that repeats a value causes no save.
  *
- * Balsa does not see a restart that your program makes through the SDK. So call `cluster.close()` first, which begins
- * the snapshot, and restart from a timer 10 s later.
- * @param prefix selects the keys. Use it for settings that change a few times a day, because each change costs a
- * snapshot
+ * Balsa does not see a restart that your program makes through the SDK. So call `cluster.close()` first, which saves the
+ * changes, and restart from a timer 10 s later.
+ * @param prefix selects the keys
  * @example
  * import { lastKnown } from "balsa/recipes";
  *

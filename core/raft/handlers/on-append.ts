@@ -40,6 +40,8 @@ export function onAppendRequest(node: RaftState, message: Message): void {
 	const agrees = log.agreesAt(previousIndex, previousTerm);
 	if (!agrees && !isCredible(node, message)) return;
 	if (!hearLeader(node, sender, round)) return;
+	let commitIndex = fields[APPEND_COMMIT_INDEX];
+	node.leaderCommitIndex = commitIndex;
 	if (node.isBlank) {
 		// A blank node has no log that entries could follow. It asks for any snapshot, from the first byte on.
 		requestChunk(node, sender, round, 0, 0);
@@ -102,7 +104,6 @@ export function onAppendRequest(node: RaftState, message: Message): void {
 	}
 
 	// Commit up to what the leader sent, not up to our own end: our tail beyond it is unproven (pitfall 17).
-	let commitIndex = fields[APPEND_COMMIT_INDEX];
 	if (commitIndex > matchIndex) {
 		// Mark: the leader has committed more entries than it has sent
 		if (commitIndex - matchIndex > FAR_INDEXES) {

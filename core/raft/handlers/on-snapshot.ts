@@ -42,6 +42,7 @@ export function onSnapshotRequest(node: RaftState, message: Message): void {
 		return;
 	}
 	if (!hearLeader(node, sender, round)) return;
+	node.leaderCommitIndex = Infinity;
 
 	// This node already has what the snapshot covers. The message is late, or our response was lost: respond again. Cut
 	// nothing, because the entries after it may be committed (pitfall 58).

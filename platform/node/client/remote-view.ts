@@ -18,6 +18,7 @@ import { COMPACTED, DONE, LEASE_NOT_FOUND } from "../../../core/reasons";
 import type { Connection } from "./connection";
 import { nextKey } from "./data";
 import { readPage } from "./range";
+import { Voucher } from "./voucher";
 import { type Revision, type WatchEvent, WatchFailure, watchRange } from "./watch";
 
 /** The number of keys that a view reads at first if it skims. */
@@ -78,6 +79,8 @@ export class RemoteView implements View {
 	/** True if the owner moves the view on with `reach`, so that it can do without a slot for its watch. */
 	#isPolled = false;
 	#isClosed = false;
+	/** Only a view that is asked for the times of its leases has one, so jobs and recipes send no further requests. */
+	#voucher: Voucher | undefined;
 
 	/** @param onChange is called after each revision, so the view remembers the events of only one */
 	constructor(connection: Connection, from: Uint8Array, to: Uint8Array, onChange: () => void) {
@@ -117,6 +120,20 @@ export class RemoteView implements View {
 
 	hasLease(id: number): boolean {
 		return this.#leases.has(id);
+	}
+
+	get lapsedSeconds(): number {
+		return this.#voucher?.lapsedSeconds ?? 0;
+	}
+
+	leaseSeconds(id: number): number {
+		this.#voucher ??= new Voucher(this.#connection, {
+			revision: () => this.revision,
+			probe: () => this.#probe(),
+			leases: () => (this.#isOpen ? Array.from(this.#contents.entries.values(), ({ lease }) => lease) : []),
+			onChange: this.#onChange,
+		});
+		return this.#voucher.secondsOf(id);
 	}
 
 	skim(endOfGap: (key: Uint8Array) => Uint8Array | undefined): void {
@@ -162,9 +179,14 @@ export class RemoteView implements View {
 		if (this.revision !== NO_STATE) await this.#attempt(() => this.#watch(this.revision, signal));
 		while (this.#isOpen && !signal.aborted)
 			await this.#attempt(async () => {
-				const now = await readPage(this.#connection, this.#from, this.#to, { keysOnly: true, limit: 1 });
+				const now = await this.#probe();
 				return now.reason === DONE ? this.#watch(now.revision, signal) : now.reason;
 			});
+	}
+
+	/** Asks the leader for the store's revision. */
+	#probe(): Promise<{ readonly reason: number; readonly revision: number }> {
+		return readPage(this.#connection, this.#from, this.#to, { keysOnly: true, limit: 1 });
 	}
 
 	/** Runs a step that returns a reason. It pauses after a failure that passes, and notes any other. */

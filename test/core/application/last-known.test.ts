@@ -142,14 +142,15 @@ describe("lastKnown", () => {
 		await plant.until(() => snapshots.taken === 1);
 	});
 
-	it("takes sixteen snapshots in a row, and then one in a quarter of an hour", async () => {
+	it("takes sixteen snapshots in a row where it can keep no note, and then about one in a minute", async () => {
 		const plant = new Plant(1);
 		const [{ cluster, member }] = await plant.elect();
 		lastKnown(cluster, "s/");
-		for (let change = 0; change < 40; change++) {
+		for (let change = 0; change < 60; change++) {
 			await plant.wait(cluster.put("s/a", String(change)));
-			await plant.advance(30_000);
+			await plant.advance(18_000);
 		}
-		assert.equal(member.snapshots.taken, 17);
+		// The 18 minutes have added 20 to the 16.
+		assert.equal(member.snapshots.taken, 36);
 	});
 });
