@@ -1,37 +1,262 @@
 /**
- * Keeps the faults of a board's jobs through a restart (fitness.ts). One setting has a line for each: the number of the
- * image, a checksum of the job's name, and a text. Another image ignores the line, because its program may never clear it.
+ * The faults of all jobs of a board: one for each load and cause. They outlast restarts and updates (fault-setting.ts).
+ *
+ * The beginning of a fault is always saved at once. So are its end and a new text, unless that same change keeps coming.
+ * It is then saved once it has lasted, which bounds the wear of the flash, and at worst brings an ended fault back:
+ *
+ *   fault   ──┐█┌─┐█┌─ … ─┐█┌─┐█┌─┐█┌───────────────
+ *   saved   ──┐█┌─┐█┌─ … ─┐█████████████████████┌───
+ *             ├─ a burst ─┤         ├─ LASTING ─┤
  */
-import { crc32c } from "../../bytes";
-import { FIRMWARE_RUNNING } from "../../ports";
-import type { Host } from "../host";
+import { bytesOf } from "../../client/recipes/names";
+import { FIRMWARE_INCOMING, FIRMWARE_PHASE, PHASE_CONFIRMED } from "../../ports";
+import { textOf } from "../data";
+import type { Activity, Runtime } from "../runtime";
+import { TokenBucket } from "../token-bucket";
+import { NO_STATE } from "../view";
+import {
+	checksumOf,
+	NO_PIN,
+	readFaults,
+	runningImage,
+	type SavedFault,
+	SETTING,
+	WATCHDOG,
+	writeFaults,
+} from "./fault-setting";
+import type { Outputs } from "./output";
+import { isOnTrial } from "./trial";
 
-const SETTING = "faults";
-/** The oldest line gives way, so those of other images and of forgotten jobs cannot fill the settings. */
-const LINES_MAX = 8;
-const TEXT_LENGTH_MAX = 120;
+/** Each kind of change is saved at once this many times in a row, and then once in PAUSE_MS. */
+const BURST = 8;
+const PAUSE_MS = 4 * 3_600_000;
+const LASTING_MS = 600_000;
+/** Further kinds of change share one limit. */
+const KINDS_MAX = 32;
+/** A person puts "1,2 pump" there, to end what boards 1 and 2 have kept for the job "pump" from before their boots. */
+const RESET_KEY = "balsa/reset";
+const NOT_IN_THIS_BOOT = -1;
 
-function headOf({ firmware }: Host, name: Uint8Array): string {
-	return `${firmware?.state(FIRMWARE_RUNNING)} ${crc32c(0, name, 0, name.length)} `;
+/** What this file needs of a `Campaign`. */
+export interface Load {
+	readonly name: Uint8Array;
+	readonly slot?: number;
+	readonly isExclusive: boolean;
+	readonly outputs?: Outputs;
 }
 
-function linesOf({ memos }: Host): string[] {
-	const text = memos?.read(SETTING);
-	return text ? text.split("\n") : [];
+export interface Fault extends SavedFault {
+	/** undefined if the fault has ended, but is still in the setting. */
+	text: string | undefined;
+	/** undefined while the program has no job for the fault's load. */
+	owner: Load | undefined;
+	/** When the program has last set the fault, or NOT_IN_THIS_BOOT. */
+	setMs: number;
+	/** When `text` has last changed. */
+	changedMs: number;
 }
 
-/** @returns what `saveFault` has got last for this job */
-export function savedFault(host: Host, name: Uint8Array): string | undefined {
-	const head = headOf(host, name);
-	return linesOf(host)
-		.find((line) => line.startsWith(head))
-		?.slice(head.length);
+/** To save RAM, a board has the field only once it has had a fault. */
+type WithFaults = Runtime & { faults?: SavedFaults };
+
+/** @returns true if the fault is from before this boot, and the program has not set it again */
+export function isRestored({ setMs, text }: Fault): boolean {
+	return setMs === NOT_IN_THIS_BOOT && Boolean(text);
 }
 
-/** @param text undefined if the job has no fault any more */
-export function saveFault(host: Host, name: Uint8Array, text: string | undefined): void {
-	const head = headOf(host, name);
-	const lines = linesOf(host).filter((line) => !line.startsWith(head));
-	if (text !== undefined) lines.push(head + text.slice(0, TEXT_LENGTH_MAX).split("\n").join(" "));
-	host.memos?.write(SETTING, lines.slice(-LINES_MAX).join("\n"));
+function pinOf({ outputs }: Load): number {
+	return outputs?.all[0]?.pin ?? NO_PIN;
+}
+
+/**
+ * A load is known by its pin, also if its job has been renamed. Without pins to compare, the order in which the program
+ * has asked for its jobs decides. That holds for `lead` with another pin too, while a share then has another load.
+ */
+function ownerOf({ name, pin, slot }: Fault, loads: readonly Load[]): Load | undefined {
+	const named = loads.filter((load) => checksumOf(load.name) === name);
+	const mayHavePin = (load: Load) => pin === NO_PIN || pinOf(load) === NO_PIN || load.isExclusive;
+	return (
+		(named.length > 0 ? named : loads).find(({ outputs }) => outputs?.find(pin)) ??
+		named.find((load) => (load.slot ?? 0) === slot && mayHavePin(load))
+	);
+}
+
+/** A latch goes first, because only the first fault of a job gets a line. A program repeats the faults that pass. */
+function byAge(one: Fault, other: Fault): number {
+	return Number(!one.text) - Number(!other.text) || one.setMs - other.setMs;
+}
+
+export class SavedFaults implements Activity {
+	isOver = true;
+	readonly isPassive = true;
+	readonly outlivesProgram = true;
+	all: Fault[];
+	/** When to repeat a write that has failed; Infinity if the last one has succeeded. */
+	retryMs = Infinity;
+	private readonly runtime: Runtime;
+	private readonly limits = new Map<string, TokenBucket>();
+	private readonly resetKey = bytesOf(RESET_KEY);
+	/** The revision of RESET_KEY at the last look. What the board finds at its first look is no request to this boot. */
+	private resetRevision = NO_STATE;
+	private lookedAt = NO_STATE;
+	/** True if what has begun under the running image ends when another image boots. */
+	private isTentative: boolean;
+	private isRefused = false;
+
+	private constructor(runtime: Runtime) {
+		this.runtime = runtime;
+		this.isTentative = isOnTrial(runtime.host);
+		const unowned = { owner: undefined, setMs: NOT_IN_THIS_BOOT, changedMs: 0 };
+		this.all = readFaults(runtime.host).map((one) => ({ ...one, ...unowned, text: one.saved }));
+		this.write();
+	}
+
+	static of(runtime: WithFaults): SavedFaults {
+		runtime.faults ??= new SavedFaults(runtime);
+		return runtime.faults;
+	}
+
+	/** @returns undefined if the board has had no fault */
+	static find(runtime: WithFaults): SavedFaults | undefined {
+		return runtime.faults ?? (runtime.host.memos?.read(SETTING) ? SavedFaults.of(runtime) : undefined);
+	}
+
+	/** Call it when the program has made a job. */
+	add(load: Load, others: readonly Load[]): void {
+		const { slot = 0 } = load;
+		const named = this.all.filter(({ name }) => name === checksumOf(load.name));
+		if (!named.some((one) => one.slot === slot))
+			for (const one of named)
+				if (one.isOfAnyLoad && isRestored(one)) this.all.push({ ...one, slot, pin: NO_PIN, isOfAnyLoad: false });
+		this.assign([...others, load]);
+	}
+
+	/** Gives the faults to their loads. Call it when the program has opened an output. */
+	assign(loads: readonly Load[]): void {
+		for (const fault of this.all) {
+			if (fault.setMs === NOT_IN_THIS_BOOT || !loads.includes(fault.owner as Load)) fault.owner = ownerOf(fault, loads);
+			if (fault.owner && fault.pin === NO_PIN) fault.pin = pinOf(fault.owner);
+		}
+		if (this.retryMs === Infinity) this.write();
+	}
+
+	/** @param cause undefined for any of the program's. @returns the load's latest fault that stands */
+	standing(load: Load, cause?: string): Fault | undefined {
+		for (let at = this.all.length - 1; at >= 0; at--) {
+			const fault = this.all[at];
+			const fits = cause === undefined ? fault.cause !== WATCHDOG : fault.cause === cause;
+			if (fits && fault.owner === load && fault.text !== undefined) return fault;
+		}
+		return undefined;
+	}
+
+	/** It allocates nothing if nothing changes. @param text undefined ends the fault */
+	set(load: Load, cause: string, text: string | undefined): void {
+		const { all } = this;
+		let isKnown = false;
+		for (let at = 0; at < all.length; at++) {
+			if (all[at].owner !== load || all[at].cause !== cause) continue;
+			isKnown = true;
+			this.change(all[at], text);
+		}
+		if (isKnown || text === undefined) return;
+		const { host, nowMs } = this.runtime;
+		const reader = all[0]?.reader ?? runningImage(host);
+		const whose = { owner: load, name: checksumOf(load.name), slot: load.slot ?? 0, pin: pinOf(load) };
+		all.push({ ...whose, cause, reader, text, saved: text, inherited: undefined, setMs: nowMs, changedMs: nowMs });
+		this.write();
+	}
+
+	endAll(load: Load): void {
+		for (const fault of this.all) if (fault.owner === load) this.change(fault, undefined);
+	}
+
+	private change(fault: Fault, text: string | undefined): void {
+		const { nowMs } = this.runtime;
+		if (text !== undefined) fault.setMs = nowMs;
+		if (text === fault.text) return;
+		fault.text = text;
+		fault.changedMs = nowMs;
+		if (text !== fault.saved && this.maySave(fault, nowMs)) this.save(fault);
+	}
+
+	/** Each text has limits of its own, so that one that flaps never delays a latch or its reset. Numbers do not count. */
+	private maySave({ cause, name, saved, slot, text }: Fault, nowMs: number): boolean {
+		const { limits } = this;
+		const own = `${name} ${slot} ${cause} ${(text ?? `end of ${saved}`).slice(0, 120).replace(/[-.\d]+/g, "")}`;
+		for (const [kind, { paidMs }] of limits) if (paidMs <= nowMs) limits.delete(kind);
+		const kind = limits.has(own) || limits.size < KINDS_MAX ? own : "";
+		const limit = limits.get(kind) ?? new TokenBucket(PAUSE_MS);
+		if (nowMs < limit.freeMs(BURST)) return false;
+		limit.spend(nowMs);
+		limits.set(kind, limit);
+		return true;
+	}
+
+	private save(fault: Fault): void {
+		fault.saved = fault.text;
+		this.all = this.all.filter(({ saved }) => saved !== undefined);
+		this.write();
+	}
+
+	private write(): void {
+		const { runtime } = this;
+		if (this.isConfirmed) this.isTentative = false;
+		const isSaved = writeFaults(runtime.host, this.all.slice().sort(byAge), this.isTentative);
+		if (!isSaved && this.retryMs === Infinity)
+			runtime.host.print(
+				"the settings have no room for the faults of the jobs, so a restart would undo the last change",
+			);
+		this.retryMs = isSaved ? Infinity : runtime.nowMs + LASTING_MS;
+		this.isOver = runtime.closings > 0 || (isSaved && this.all.length === 0);
+		if (!this.isOver && !runtime.activities.includes(this)) runtime.begin(this);
+	}
+
+	private get isConfirmed(): boolean {
+		return !this.isRefused && this.runtime.host.firmware?.state(FIRMWARE_PHASE) === PHASE_CONFIRMED;
+	}
+
+	turn(nowMs: number): number {
+		const { all } = this;
+		const incoming = this.runtime.host.firmware?.state(FIRMWARE_INCOMING);
+		let mustWrite = nowMs >= this.retryMs || (this.isTentative && this.isConfirmed);
+		for (let at = 0; at < all.length; at++) {
+			const fault = all[at];
+			if (fault.text !== fault.saved && nowMs >= fault.changedMs + LASTING_MS) this.save(fault);
+			if (!incoming || fault.reader === incoming) continue;
+			fault.reader = incoming;
+			mustWrite = true;
+		}
+		if (mustWrite) this.write();
+		if (this.runtime.side.isMember) this.lookForReset();
+		return Infinity;
+	}
+
+	private lookForReset(): void {
+		const view = this.runtime.view(this.resetKey);
+		if (view.revision === NO_STATE || view.revision === this.lookedAt) return;
+		this.lookedAt = view.revision;
+		const before = this.resetRevision;
+		this.resetRevision = view.find(this.resetKey)?.modRevision ?? 0;
+		const entry = before !== NO_STATE && this.resetRevision > before && view.get(this.resetKey);
+		if (!entry) return;
+		const [boards, ...words] = textOf(entry.value).split(" ");
+		if (!boards.split(",").includes(`${this.runtime.host.id}`)) return;
+		const name = checksumOf(bytesOf(words.join(" ")));
+		for (const fault of this.all)
+			if (isRestored(fault) && (fault.owner ? checksumOf(fault.owner.name) : fault.name) === name)
+				this.change(fault, undefined);
+		this.runtime.host.wake();
+	}
+
+	close(): void {
+		for (const fault of this.all) if (fault.text !== fault.saved) this.save(fault);
+		this.isOver = true;
+	}
+
+	/** Lets the faults that began under the running image end when another image boots. */
+	refuseImage(): void {
+		this.isRefused = this.isTentative = true;
+		this.write();
+	}
 }

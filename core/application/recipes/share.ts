@@ -104,6 +104,10 @@ class SharedPlace extends Place {
 }
 
 class SharedCampaign extends Campaign<SharedPlace> implements Share {
+	override get isExclusive(): boolean {
+		return false;
+	}
+
 	lower(amount: number): void {
 		this.place.lower(amount);
 	}

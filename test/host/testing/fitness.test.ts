@@ -161,7 +161,8 @@ describe("a fault at a job", () => {
 			Timer.repeat(() => jobs.get(board)?.setFault(flaps++ % 2 ? undefined : `reading ${flaps}`), 50),
 		);
 		await boards.advance(100_000);
-		assert.deepEqual(written, ["faults", "faults", "faults"]);
+		// The first beginning, and then eight ends, beginnings and new texts.
+		assert.deepEqual(written, Array(25).fill("faults"));
 		assert.ok((board.member?.raft.commitIndex ?? 0) < before + 10);
 	});
 
@@ -195,13 +196,12 @@ describe("a fault at a job", () => {
 		await boards.until(() => holder() === board, 10_000);
 	});
 
-	it("ends when the program closes the job, and with another image", async () => {
+	it("ends when the program closes the job", async () => {
 		const { boards, jobs, setFault, site } = await start();
-		const [one, two] = boards.all;
-		for (const board of [one, two]) await setFault(board, "blind");
+		const [one] = boards.all;
+		await setFault(one, "blind");
 		await site.on(one, () => jobs.get(one)?.close());
-		two.chip.nvs.set("faults", `9${two.chip.nvs.get("faults")}`);
-		for (const board of [one, two]) board.powerOn();
+		one.powerOn();
 		await boards.advance(10_000);
 		await site.shows("", boards.all, 5000);
 	});

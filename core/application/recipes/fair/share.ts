@@ -93,7 +93,7 @@ export interface FairShareOptions {
 }
 
 /** This board's part in a budget that is divided fairly. `fairShare` returns it. */
-export interface FairShare extends Pick<Job, "output" | "setFault" | "fault"> {
+export interface FairShare extends Pick<Job, "output" | "setFault" | "faultOf" | "fault"> {
 	/** The part of the budget that this board may use now, as last passed to `onAmount`. */
 	readonly amount: number;
 	/**
