@@ -75,11 +75,11 @@ export const ERROR_LENGTH_MAX = 200;
 
 /** The boot before this one was the trial of another image. The error, if there is one, is that image's. */
 export const PROGRAM_ROLLED_BACK = 1;
-/** Nobody has caught the rejection of a promise. */
+/** Nobody has caught the error of a full store. Boards of 0.8.0 report any uncaught rejection in this way. */
 export const PROGRAM_ERROR = 2;
 /** The boot before this one ended with a crash. */
 export const PROGRAM_CRASHED = 3;
-/** The promise of the program's default export has rejected. */
+/** An outage or a full store has ended the program's top level or its default export. On 0.8.0, any error may have. */
 export const PROGRAM_ENDED = 4;
 export const PROGRAM_LEFT_OUT = 5;
 

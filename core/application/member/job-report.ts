@@ -9,7 +9,7 @@
  *   name      the length of the job's name in bytes, and then those bytes
  *   error     the length of the error's text in UTF-16 code units, and then those code units
  *
- * RECORD_WORK begins with the number of all its rows. It also has a row without a name for the board's own outputs, and
+ * RECORD_WORK begins with the number of all its rows. It also has a row without a name for each own output of the board, and
  * each fault has a row after that of its job, with its text as the error. Each row goes on with:
  *
  *   held      1 while the job is held back (job/trial.ts)
@@ -51,6 +51,7 @@ interface Work {
 	readonly startedMs?: number;
 	readonly isOpen?: boolean;
 	readonly failure?: Failure;
+	readonly stall?: Failure;
 	readonly fitness?: { readonly stall?: Failure; readonly faults?: readonly Fault[] };
 	readonly outputs?: { readonly all: readonly { readonly pin: number }[] };
 	isHeld?: boolean;
@@ -69,6 +70,10 @@ interface Fault {
 
 function isJob(activity: object): boolean {
 	return "startedMs" in activity && "key" in activity && "name" in activity;
+}
+
+function isWork(activity: object): boolean {
+	return isJob(activity) || "outputs" in activity;
 }
 
 function isOutage(thrown: unknown): boolean {
@@ -109,7 +114,7 @@ function addHead(report: number[], job: Work, kind: number, nowMs: number, failu
 
 /** Lets the jobs and outputs start that an image on trial has held back. */
 export function releaseWork(activities: readonly object[]): void {
-	for (const job of activities as readonly Work[]) if (job.isHeld) job.isHeld = false;
+	for (const job of activities as readonly Work[]) if (isWork(job) && job.isHeld) job.isHeld = false;
 }
 
 /** Whoever asks for this report waits for the jobs to run, so it releases them. */
@@ -131,8 +136,8 @@ export function jobReport(activities: readonly object[], nowMs: number): number[
 export function workReport(activities: readonly object[], nowMs: number, skip: number): number[] {
 	const report = [0];
 	for (const job of activities as readonly Work[]) {
-		if (!(isJob(job) || job.outputs?.all) || job.isOpen === false) continue;
-		const { failure, fitness, outputs } = job;
+		if (!isWork(job) || job.isOpen === false) continue;
+		const { failure, fitness, outputs, stall = fitness?.stall } = job;
 		const addRow = (kind: number, error: unknown, cause = "") => {
 			if (report[0]++ < skip || report.length >= INTEGERS_MAX) return;
 			addHead(report, job, kind, nowMs, failure);
@@ -142,7 +147,7 @@ export function workReport(activities: readonly object[], nowMs: number, skip: n
 			addText(report, cause);
 		};
 		addRow(kindOf(job), failure ? failure.error : "");
-		if (fitness?.stall) addRow(JOB_NEW_FAULT, fitness.stall.error);
+		if (stall) addRow(JOB_NEW_FAULT, stall.error);
 		for (const { cause, isNew, text } of fitness?.faults ?? [])
 			addRow(isNew ? JOB_NEW_FAULT : JOB_OLD_FAULT, text, cause);
 	}
