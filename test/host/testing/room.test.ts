@@ -126,17 +126,21 @@ describe("the room for jobs in a full store", () => {
 		});
 	});
 
-	it("answers the repetition of a write that took the last room with its success", async () => {
+	it("answers the repetition of a write with its success, although its room is taken by now", async () => {
 		const site = await start();
 		await fill(site, "a");
-		for (const board of site.boards.all) board.setLink({ loss: 0.2 });
-		const follower = followerOf(site);
-		await site.run(follower, ({ cluster }) => cluster.delete("a01/0"));
-		for (let round = 0; round < 30; round++)
-			await site.run(follower, async ({ cluster }) => {
-				await cluster.put("last", "");
-				await cluster.delete("last");
-			});
+		const deaf = site.board(followerOf(site));
+		const other = site.board((deaf.id % 3) + 1);
+		const put = site.order(deaf.id, async ({ cluster }) => {
+			await cluster.delete("a01/0");
+			deaf.setLink({ isDeaf: true });
+			await cluster.put("last", "");
+		});
+		await site.boards.until(() => other.cluster.get("last") === "");
+		await site.boards.wait(other.cluster.transaction({ delete: ["last"], put: { other: "" } }));
+		deaf.setLink();
+		await site.boards.wait(put);
+		assert.equal(other.cluster.get("last"), undefined);
 	});
 
 	it("lets a worker empty its queue", async () => {
@@ -162,7 +166,7 @@ describe("the room for jobs in a full store", () => {
 		for (const { member } of site.boards.all) delete member?.store.keys.hasSpare;
 		await fill(site, "a");
 		const slow = followerOf(site);
-		await site.run(slow, ({ cluster }) => cluster.lead("pump", { onStart() {} }));
+		await site.run(slow, ({ cluster }) => cluster.lead("pump", { onStart() {}, onStop() {} }));
 		site.board(slow).setLink({ delayMs: 200 });
 		assert.deepEqual(running(site), []);
 		await site.run((slow % 3) + 1, async ({ cluster }) => {
