@@ -29,6 +29,8 @@ export class Watcher implements Activity, Listener {
 	private revision = NO_STATE;
 	/** The keys that the watch has reported to the program, and has not since reported as deleted. */
 	private readonly known = new KeySet();
+	/** `View.lapsedSeconds` as the program has been told; -1 until the watch meets a key with a lease. */
+	private lapsedSeconds = -1;
 
 	constructor(runtime: Runtime, prefix: Uint8Array, onChange: OnChange<never>, asBytes: boolean) {
 		this.runtime = runtime;
@@ -48,9 +50,10 @@ export class Watcher implements Activity, Listener {
 		const { view } = this;
 		const { refusal, revision } = view;
 		if (refusal) this.giveUp(refusal);
-		if (revision <= this.revision || this.isOver) return Infinity;
-		if (!view.replay(this.prefix, this.revision, this)) this.reportDifference();
+		if (revision < this.revision || this.isOver) return Infinity;
+		if (revision > this.revision && !view.replay(this.prefix, this.revision, this)) this.reportDifference();
 		this.revision = revision;
+		if (this.lapsedSeconds >= 0 && this.lapsedSeconds !== view.lapsedSeconds) this.reportLapses();
 		return Infinity;
 	}
 
@@ -69,6 +72,10 @@ export class Watcher implements Activity, Listener {
 		let end = 0;
 		for (const entry of view.entries(this.prefix)) {
 			if (entry.modRevision <= this.revision || !this.shows(entry)) continue;
+			if (this.hasLapsed(entry)) {
+				this.onEvent(entry.key, undefined);
+				continue;
+			}
 			// The watch's first listing may cover the whole store. None of its keys is known yet, so append them without a
 			// search for duplicates.
 			if (this.revision === NO_STATE) end = this.known.append(entry.key, end, end >> 3);
@@ -78,6 +85,22 @@ export class Watcher implements Activity, Listener {
 		if (end > 0) this.known.reallocate(end);
 	}
 
+	/** Reports the keys whose leases have lapsed as deleted, and their values again when a leader vouches for them. */
+	private reportLapses(): void {
+		this.lapsedSeconds = this.view.lapsedSeconds;
+		for (const entry of this.view.entries(this.prefix))
+			if (entry.lease !== 0 && this.shows(entry) && this.hasLapsed(entry) === this.known.has(entry.key))
+				this.onEvent(entry.key, entry);
+	}
+
+	/** A lapse holds until the changes of its outage have been replayed, so that no expired value returns for a moment. */
+	private hasLapsed({ lease }: Entry): boolean {
+		if (lease === 0) return false;
+		const { view } = this;
+		if (this.lapsedSeconds < 0) this.lapsedSeconds = view.lapsedSeconds;
+		return view.leaseSeconds(lease) <= Math.max(this.lapsedSeconds, view.lapsedSeconds);
+	}
+
 	private shows(entry: Entry): boolean {
 		const { view } = this;
 		return !this.isOver && !(mayBeHidden(entry.key, 0, entry.key.length, view.leaseIdMax) && isHidden(entry, view));
@@ -85,6 +108,7 @@ export class Watcher implements Activity, Listener {
 
 	onEvent(key: Uint8Array, entry: Entry | undefined): void {
 		if (entry ? !this.shows(entry) : this.isOver || !this.known.delete(key)) return;
+		if (entry && this.hasLapsed(entry)) return this.onEvent(key, undefined);
 		if (entry) this.known.add(key);
 		this.report(key, entry);
 	}
