@@ -121,6 +121,11 @@ export class Board implements Connections {
 	 * @internal
 	 */
 	sources: string | undefined = undefined;
+	/**
+	 * If a test gives the board slots for its firmware, this chooses the image of each boot, and returns the natives of updates.
+	 * @internal
+	 */
+	slots: ((restart: () => void) => object) | undefined = undefined;
 	readonly #bench: Bench;
 	readonly #wiring: LooseWiring;
 	/** By name of each job that the program leads: its lease in milliseconds. */
@@ -530,7 +535,7 @@ export class Board implements Connections {
 		const { timers } = this.chip;
 		const { restart } = modules["natives"] as { restart(): void };
 		const globals = {};
-		const update = updateNatives(this.#startsTrial, timers, restart, globals);
+		const update = this.slots?.(restart) ?? updateNatives(this.#startsTrial, timers, restart, globals);
 		const flash = new Flash();
 		this.#startsTrial = false;
 		this.#boot = { modules: { ...modules, update }, globals };
