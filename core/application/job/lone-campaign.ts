@@ -16,6 +16,7 @@
 import { DONE } from "../../reasons";
 import type { Finding } from "../../wire/problems";
 import { textOf } from "../data";
+import { excuseOf } from "../errors";
 import { plus } from "../findings";
 import { isRetired, wasRetired } from "../member/roster";
 import type { Runtime } from "../runtime";
@@ -27,6 +28,8 @@ import type { Place } from "./place";
 const HANDOVER_MS = 1500;
 /** How often the board extends the deadline at which the job's output pins switch off by themselves. */
 const TURN_MS = 250;
+/** After an outage or a full store has failed `onStart`, the program has this long to show that it still writes an output. */
+const PROOF_MS = 10_000;
 
 export class LoneCampaign extends Campaign {
 	/**
@@ -39,6 +42,8 @@ export class LoneCampaign extends Campaign {
 	/** When this board gained or regained contact with a majority of the cluster; Infinity while it has no contact. */
 	private backMs = Infinity;
 	private isRetired: boolean;
+	/** A failure of `onStart` that counts only if no write follows it. */
+	declare private doubt?: { readonly error: unknown; readonly atMs: number } | undefined;
 
 	constructor(runtime: Runtime, place: Place, options: Partial<LeadOptions>) {
 		super(runtime, place, options);
@@ -59,6 +64,7 @@ export class LoneCampaign extends Campaign {
 		const { afterMs, place } = this;
 		const { reliedMs } = place.lease;
 		place.look();
+		if (this.doubt) this.settle(this.doubt.error, this.doubt.atMs, nowMs);
 		const hasToken = this.tokenAt(nowMs) > 0;
 		this.isRetired = isRetired(this.runtime.host, this.isRetired);
 		this.followMajority(nowMs, hasToken);
@@ -67,6 +73,22 @@ export class LoneCampaign extends Campaign {
 		// the job without a gap.
 		const goesOn = this.isAlone || (hasToken && afterMs <= reliedMs && !this.isRetired);
 		return Math.min(this.run(nowMs, goesOn ? nowMs + reliedMs : place.firstUntilMs, this.isAlone), nowMs + TURN_MS);
+	}
+
+	/** This job is meant to run through an outage, which fails each write to the store that `onStart` awaits. */
+	protected override fail(error: unknown): void {
+		if (this.outputs && !this.options.keepOnError && excuseOf(error)) this.doubt = { error, atMs: this.runtime.nowMs };
+		else super.fail(error);
+	}
+
+	/** Keeps the job if the program has written an output since `onStart` failed. Otherwise that may have ended its loop. */
+	private settle(error: unknown, atMs: number, nowMs: number): void {
+		if (this.startedMs > 0 && this.startedMs <= atMs) {
+			if ((this.outputs?.writtenMs ?? 0) > atMs) this.runtime.host.onUncaught?.(error);
+			else if (nowMs >= atMs + PROOF_MS) super.fail(error);
+			else return;
+		}
+		this.doubt = undefined;
 	}
 
 	/**

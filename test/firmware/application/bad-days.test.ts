@@ -92,6 +92,7 @@ describe("a full store, a lost majority and a lost router", function () {
 		"that main awaits": { code: `for (;;) { await ${PUT}; await sleep(1000); }` },
 		"that a timer awaits": { code: `Timer.repeat(async () => { await ${PUT}; }, 1000);` },
 		"that a watch awaits": { code: `cluster.watch("f1", async () => { await ${PUT}; });` },
+		"that onStart awaits": { callbacks: `async onStart() { await ${PUT}; }, onStop() {}` },
 		"that onStop awaits": {
 			callbacks: `onStart() {}, async onStop() { await ${PUT}; }`,
 			code: `cluster.lead("other", { onStart() {}, onStop: () => ${PUT} });`,

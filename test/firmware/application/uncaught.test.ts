@@ -89,6 +89,17 @@ describe("an error that nobody catches", () => {
 		assert.deepEqual(bootsOf(boards), [1]);
 	});
 
+	it("starts a job without a majority again, if the outage has ended the loop of its onStart", async () => {
+		const code = `const cluster = new Cluster();
+			async function onStart() { trace("starts\\n"); for (;;) { await sleep(100); pump.write(1); await cluster.put("k", "v"); } }
+			const pump = cluster.lead("sump", { allowManyHoldersAfterMs: 5000, onStart, onStop() {} }).output(${PUMP});`;
+		const boards = await Boards.start({ program: project(PRELUDE + code), key: false, expectedErrors });
+		const [board, ...others] = boards.all;
+		for (const other of others) other.cutPower();
+		for (const level of [1, 0, 1]) await boards.until(() => board.pin(PUMP) === level, 25_000);
+		assert.deepEqual([board.boots, board.lines.filter((line) => line === "starts").length], [1, 2]);
+	});
+
 	/** Runs one board of three in an outage, where a put fails after 10 s. */
 	async function bootsAfter(handler: string): Promise<number> {
 		const code = `cluster.put("k", "v").catch((error) => { ${handler} });`;
