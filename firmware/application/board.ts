@@ -14,28 +14,19 @@ import type { Replica } from "../../core/replica/replica";
 import { between, type Slices } from "../../core/slices";
 import { DeviceClock } from "../../platform/moddable/clock";
 import { DeviceEntropy } from "../../platform/moddable/entropy";
-import { chipName, outputDrive, outputOpen, outputsRestartAt } from "../../platform/moddable/natives";
 import { Board } from "../board/board";
 import { checkJournalVersion, followReturn, journalOwner, WIPING } from "../board/journal-owner";
 import { messageOf } from "../board/text";
 import { entropyOfBoot } from "./boot-entropy";
-import { CHIP, marked, memberSupervisor, timeSocketOf } from "./chip";
-import { consolePinNote } from "./console-pins";
+import { marked, memberSupervisor, timeSocketOf } from "./chip";
 import { firmwareBeside } from "./firmware";
+import { OUTPUTS } from "./outputs";
 import type { Supervisor } from "./supervisor";
 
 /** A repeating timer is not freed after its call, so each turn can schedule the next one. */
 const REPEAT_MS = 60_000;
 /** The key of `Host.note` among the settings. */
 const NOTE = "leases";
-const OUTPUTS = Object.freeze({ open: openOutput, drive: outputDrive, restartAt: outputsRestartAt });
-
-/** The note comes first, because the console may be gone afterwards. */
-function openOutput(pin: number, offLevel: number): void {
-	const note = consolePinNote(chipName(), pin);
-	if (note !== "") CHIP.print(`note: ${note}`);
-	outputOpen(pin, offLevel);
-}
 
 export class ApplicationBoard extends Board implements Host {
 	/** A board takes another id only with a restart. */

@@ -1,7 +1,7 @@
 /** The whole firmware of an ESP32 that is only a client. It has no journal, so it can ask the leader as soon as it has an address. */
 import config from "mc/config";
 import Timer from "timer";
-import type { TimeSocket } from "../../../core/application/host";
+import type { OutputDriver, TimeSocket } from "../../../core/application/host";
 import { RESET_PIN, RESET_POWER_ON, RESET_SOFTWARE, RESET_USB } from "../../../core/text/resets";
 import { DeviceClock } from "../../../platform/moddable/clock";
 import { DeviceEntropy } from "../../../platform/moddable/entropy";
@@ -23,6 +23,7 @@ import { formatCluster, formatMac } from "../../board/identity";
 import { Settings } from "../../board/settings";
 import { messageOf } from "../../board/text";
 import { CHIP, marked, supervisorOfBoot, timeSocketOf } from "../chip";
+import { OUTPUTS } from "../outputs";
 import { type Adoptee, ClientConsole } from "./console";
 import { CONTACTS, contactsText, ENROLMENT, type Enrolment, parseContacts, parseEnrolment } from "./enrolment";
 import { ClientHost } from "./host";
@@ -82,6 +83,10 @@ export class ClientBoard extends ClientHost implements Adoptee {
 
 	get address(): string {
 		return this.station?.joinedAddress ?? "";
+	}
+
+	get outputs(): OutputDriver {
+		return OUTPUTS;
 	}
 
 	get timeSocket(): TimeSocket {

@@ -23,7 +23,7 @@ const EMULATED: Record<string, { readonly entry: string; readonly balsa?: string
 
 /** A client's manifest includes that of a member, but its module "balsa" imports none of these. */
 const NOT_OF_CLIENT =
-	/^firmware\/(shared\/|application\/(board|boot-entropy|cluster|console-pins|firmware)|board\/(board|boot-count|format|heard|networks|panel|recovery|spare-|syslog|task|serial\/(adoption|console|improv|serial)))/;
+	/^firmware\/(shared\/|application\/(board|boot-entropy|cluster|firmware)|board\/(board|boot-count|format|heard|networks|panel|recovery|spare-|syslog|task|serial\/(adoption|console|improv|serial)))/;
 
 function filesOfChip(name: string): string[] {
 	const paths = Array.from(readManifest(join(ROOT, name)).modules.values(), (path) => relative(ROOT, path));

@@ -1,0 +1,18 @@
+/** The native driver of the outputs, for members and for client boards. */
+import type { OutputDriver } from "../../core/application/host";
+import { chipName, outputDrive, outputOpen, outputsRestartAt } from "../../platform/moddable/natives";
+import { CHIP } from "./chip";
+import { consolePinNote } from "./console-pins";
+
+export const OUTPUTS: OutputDriver = Object.freeze({
+	open: openOutput,
+	drive: outputDrive,
+	restartAt: outputsRestartAt,
+});
+
+/** The note comes first, because the console may be gone afterwards. */
+function openOutput(pin: number, offLevel: number): void {
+	const note = consolePinNote(chipName(), pin);
+	if (note !== "") CHIP.print(`note: ${note}`);
+	outputOpen(pin, offLevel);
+}
