@@ -102,9 +102,8 @@ export function isPassing(reason: number): boolean {
 
 /** Whether a correct program can meet this reason: in an outage, with a full store, or after it has ended the call itself. */
 function isExcused(reason: number): boolean {
-	return (
-		reason !== DONE && (!isLasting(reason) || [NO_SPACE, LEASE_LIMIT, LEASE_NOT_FOUND, SESSION_LIMIT].includes(reason))
-	);
+	if (!isLasting(reason)) return reason !== DONE;
+	return reason === NO_SPACE || reason === LEASE_LIMIT || reason === LEASE_NOT_FOUND || reason === SESSION_LIMIT;
 }
 
 /**
@@ -114,6 +113,8 @@ function isExcused(reason: number): boolean {
  * @returns the code of the failed call; undefined for a mistake
  */
 export function excuseOf(thrown: unknown, needsMessage = false, depth = 0): string | undefined {
+	// An outage may fail a call in each tick of a timer, so the usual case is quick.
+	if (thrown instanceof ClusterError && thrown.isPassing) return thrown.code;
 	const { cause, code, errors, message = thrown, name } = Object(thrown);
 	// The engine's own errors quote names and values of the program, and a `ClusterError` quotes keys.
 	const text = typeof message === "string" && ERROR_NAMES.indexOf(name) <= 0 ? message : "";
