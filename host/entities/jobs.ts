@@ -1,5 +1,6 @@
 /** Finds the holder of each job in the keys that `lead`, elections and locks store (core/client/keys.ts). */
 import { type Entity, recordedJob } from "../../core/application/page/entity";
+import { frontFor, leaseOf, recordOf } from "../../core/application/record/value";
 import { isSharing, isWaiter, jobNameOf, possibleLease } from "../../core/client/keys";
 import { DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../core/reasons";
 import type { BalsaClient, Pair } from "../../platform/node/client/client";
@@ -34,12 +35,23 @@ export class Leases {
 		if (this.#exists.size > KNOWN_LEASES_MAX) this.#exists.clear();
 		for (const pair of pairs) {
 			const id = possibleLease(pair.key, pair);
-			if (id === 0 || id === pair.lease || this.#exists.get(id) === false) continue;
-			const { reason } = await this.#client.timeToLive(id);
-			// FORBIDDEN means that the lease has keys outside this client's prefix.
-			if (![DONE, FORBIDDEN, LEASE_NOT_FOUND].includes(reason)) return;
-			this.#exists.set(id, reason !== LEASE_NOT_FOUND);
+			if (id !== pair.lease && !(await this.#ask(id))) return;
 		}
+	}
+
+	/** Asks for the leases with which boards have signed the records of outputs that have no job. */
+	async learnRecords(texts: Iterable<string | undefined>): Promise<void> {
+		for (const text of texts) if (!(await this.#ask(leaseOf(recordOf(text))))) return;
+	}
+
+	/** @returns false if the cluster has not answered */
+	async #ask(id: number): Promise<boolean> {
+		if (id === 0 || this.#exists.get(id) === false) return true;
+		const { reason } = await this.#client.timeToLive(id);
+		// FORBIDDEN means that the lease has keys outside this client's prefix.
+		if (![DONE, FORBIDDEN, LEASE_NOT_FOUND].includes(reason)) return false;
+		this.#exists.set(id, reason !== LEASE_NOT_FOUND);
+		return true;
 	}
 }
 
@@ -64,8 +76,15 @@ export function jobsOf(pairs: Iterable<Pair>, leases: Leases): Job[] {
 		.sort((a, b) => Buffer.compare(a.name, b.name));
 }
 
-/** @returns for the record of an output, the token of its job's holder */
-export function frontOf(entity: Entity, jobs: readonly Job[]): number | undefined {
+/** @returns for the record of an output, the token of its job's holder, or what stands for it (`frontFor`) */
+export function frontOf(
+	entity: Entity,
+	text: string | undefined,
+	jobs: readonly Job[],
+	leases: Leases,
+): number | undefined {
 	const job = recordedJob(entity);
-	return job ? jobs.find(({ name }) => Buffer.from(job).equals(name))?.token : undefined;
+	if (!job) return undefined;
+	const token = jobs.find(({ name }) => Buffer.from(job).equals(name))?.token ?? 0;
+	return frontFor(leaseOf(recordOf(text)), leases, token) || undefined;
 }

@@ -76,7 +76,7 @@ export class Publisher {
 	}
 
 	async setKeys(pairs: readonly Pair[]): Promise<void> {
-		await this.#leases.learn(pairs);
+		await this.#learn(pairs);
 		this.#hasKeys = true;
 		const gone = new Set(this.#states);
 		this.#waiters.clear();
@@ -86,7 +86,7 @@ export class Publisher {
 	}
 
 	async changeKeys(events: readonly WatchEvent[]): Promise<void> {
-		await this.#leases.learn(events.filter(({ isDeletion }) => !isDeletion));
+		await this.#learn(events.filter(({ isDeletion }) => !isDeletion));
 		for (const event of events) this.#take(event, event.isDeletion);
 		if (events.some(({ key }) => spelledLease(key) !== 0 || this.#outputs.has(this.#topics.state(key))))
 			this.#showJobs();
@@ -94,10 +94,11 @@ export class Publisher {
 
 	/**
 	 * Checks again which keys are waiters. If somebody has overwritten a waiter's key, the key outlives its lease and becomes
-	 * an ordinary key, and no watch event reports that.
+	 * an ordinary key, and no watch event reports that. Nor does one report the end of the lease in an output's record.
 	 */
 	async reviewWaiters(): Promise<void> {
 		await this.#leases.learn([...this.#waiters.values()]);
+		await this.#leases.learnRecords([...this.#outputs.values()].map(({ text }) => text));
 		for (const pair of this.#waiters.values()) this.#take(pair, false);
 		this.#showJobs();
 	}
@@ -124,6 +125,12 @@ export class Publisher {
 		]);
 	}
 
+	async #learn(pairs: readonly Pair[]): Promise<void> {
+		await this.#leases.learn(pairs);
+		const records = pairs.filter(({ key }) => this.#outputs.has(this.#topics.state(key)));
+		await this.#leases.learnRecords(records.map(({ value }) => Buffer.from(value).toString()));
+	}
+
 	/** @returns the key's topic */
 	#take(pair: Pair, isDeletion: boolean): string {
 		const topic = this.#topics.state(pair.key);
@@ -144,7 +151,10 @@ export class Publisher {
 
 	#showOutputs(jobs: readonly Job[]): void {
 		const messages = [...this.#outputs.values()].flatMap(({ entity, text }): Message[] => [
-			[this.#topics.output(Buffer.from(entity.key)), JSON.stringify(outputReading(text, frontOf(entity, jobs)))],
+			[
+				this.#topics.output(Buffer.from(entity.key)),
+				JSON.stringify(outputReading(text, frontOf(entity, text, jobs, this.#leases))),
+			],
 			...(this.#discovery?.totals(entity) ?? []),
 		]);
 		this.#retained.replace("outputs", messages);

@@ -169,7 +169,7 @@ export function problems(cluster: Cluster, onChange: (list: readonly Problem[]) 
  * switch it off.
  *
  * The pin is off after a boot until a leader has answered, and at most five seconds after a hang begins.
- * @param pin must not be an output of a job
+ * @param pin must not be an output
  * @param options with `activeLow`, the pin is low while it is on, and high otherwise
  * @returns an object whose `close()` switches the pin off for good
  * @example
@@ -190,7 +190,10 @@ export function faultContact(
 	const user = runtime.activities.find((one) => one.usesPin?.(pin));
 	if (user instanceof Contact)
 		throw new Error(`pin ${pin} is a fault contact already; call faultContact once, at the start of the program`);
-	if (user) throw new Error(`pin ${pin} is an output of a job; choose another pin for the fault contact`);
+	if (user)
+		throw new Error(
+			`pin ${pin} is an output of ${"place" in user ? "a job" : "this board"}; choose another pin for the fault contact`,
+		);
 	driver.open(pin, options.activeLow ? 1 : 0);
 	return runtime.begin(new Contact(runtime, driver, pin));
 }

@@ -5,45 +5,47 @@
  */
 
 import type { OutputDriver } from "../host";
-import type { Campaign } from "../job/campaign";
 import { type OutputRecord, type Outputs, RestingOutput } from "../job/output";
+import type { Place } from "../job/place";
 import type { OutputState } from "./value";
 import type { RecordWriter } from "./writer";
 
 export class RecordedOutput extends RestingOutput {
 	override readonly record: OutputRecord;
-	readonly job: Campaign;
+	/** The board's place in the job's queue; undefined for an output of `Cluster.output`. */
+	readonly place: Place | undefined;
 	private readonly writer: RecordWriter;
 	private countedMs = 0;
 	private isRetired = false;
 	private lastAim: OutputState = "unknown";
 
 	constructor(
-		job: Campaign,
+		outputs: Outputs,
+		place: Place | undefined,
 		pin: number,
 		offLevel: number,
 		restMs: number,
 		record: OutputRecord,
 		writer: RecordWriter,
 	) {
-		super(job.outputs as Outputs, pin, offLevel, restMs);
-		this.job = job;
+		super(outputs, pin, offLevel, restMs);
+		this.place = place;
 		this.record = record;
 		this.writer = writer;
 	}
 
 	/**
 	 * True if the pin must stay off while the output's state in the store is "off". False if the job may run on several
-	 * boards at once (`allowManyHoldersAfterMs`).
+	 * boards at once (`allowManyHoldersAfterMs`), and without a job.
 	 */
 	get obeysRecord(): boolean {
-		return this.job.options.allowManyHoldersAfterMs === undefined;
+		return this.place !== undefined && this.outputs.owner.options.allowManyHoldersAfterMs === undefined;
 	}
 
 	/** True if this board was first among the boards that queue for the job, when `RecordWatch` last read the queue. */
 	get isFirst(): boolean {
 		const { front } = this.writer.watch;
-		return front > 0 && front === this.job.place.position;
+		return front > 0 && front === this.place?.position;
 	}
 
 	/** The output state to write to the store. It becomes "on" first, and the pin switches on once that is stored. */

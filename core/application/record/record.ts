@@ -27,18 +27,22 @@
  * 6. A waiter that has not enrolled may have held the job (433d), however briefly (433e). Its starts may be unrecorded.
  *
  * A job with `allowManyHoldersAfterMs` cannot follow rule 1 (434). So it neither enrols (434b) nor shortens a rest (434c).
+ *
+ * Neither does an output without a job. Its board signs the state with a lease, so that the state is unknown once the
+ * board has died. If several boards keep one such record, it has their sums, and says "on" while any of them is on.
  */
 import { bytesOf } from "../../client/recipes/names";
 import type { Finding } from "../../wire/problems";
 import { Cluster } from "../cluster";
 import { keyFrom, textOf } from "../data";
 import type { Campaign } from "../job/campaign";
+import { LEASE_SECONDS, Lease } from "../job/lease";
 import type { OutputMaker, OutputRecord, Outputs } from "../job/output";
 import { Place } from "../job/place";
 import type { Activity, Runtime } from "../runtime";
 import { TokenBucket } from "../token-bucket";
 import { RecordedOutput } from "./output";
-import { type OutputState, presentState } from "./value";
+import { isOff, type OutputState, presentState } from "./value";
 import { RecordWatch } from "./watch";
 import { RecordWriter } from "./writer";
 
@@ -64,6 +68,8 @@ class Recorder implements Activity, OutputMaker {
 	 * "on" as its own after it has left the queue.
 	 */
 	private heldAt = 0;
+	/** Only for an output without a job. */
+	declare private lease?: Lease;
 
 	constructor(runtime: Runtime, watch: RecordWatch) {
 		this.runtime = runtime;
@@ -72,11 +78,18 @@ class Recorder implements Activity, OutputMaker {
 	}
 
 	get state(): OutputState {
-		const { output, runtime, watch } = this;
+		const { output, runtime } = this;
 		if (output?.isOn) return "on";
-		if (output?.job.token) return output.aim === "resting" ? "resting" : "off";
+		if (output && (output.outputs.owner.token || this.lease)) return output.aim === "resting" ? "resting" : "off";
 		if (this.isOver || !runtime.calls.link.hasLeader || output?.isFirst) return "unknown";
-		return presentState(watch.value, watch.front);
+		return this.storedState;
+	}
+
+	private get storedState(): OutputState {
+		const { front, lease, prefix, value } = this.watch;
+		if (lease === 0) return presentState(value, front);
+		if (value && this.runtime.view(prefix).hasLease(lease)) return value.state;
+		return isOff(value?.state) ? "off" : "unknown";
 	}
 
 	get hours(): number | undefined {
@@ -106,21 +119,23 @@ class Recorder implements Activity, OutputMaker {
 	}
 
 	makeOutput(outputs: Outputs, pin: number, offLevel: number, restMs: number): RecordedOutput {
-		const job = this.runtime.activities.find((one) => (one as Campaign).outputs === outputs) as Campaign | undefined;
+		const { place } = outputs.owner as Partial<Campaign>;
 		const key = textOf(this.watch.key);
 		const name = textOf(this.watch.name);
 		if (this.isOver && !this.runtime.isWindingDown)
 			throw new Error(`the record ${key} was closed with its Cluster; call outputRecord again`);
-		if (job?.place.constructor !== Place || textOf(job.name) !== name)
+		if (place && (place.constructor !== Place || textOf(place.name) !== name))
 			throw new TypeError(`the record ${key} fits only an output of lead("${name}")`);
-		if (this.output?.job.isOpen)
+		if (this.output?.outputs.owner.isOpen)
 			throw new Error(`pin ${this.output.pin} has the record ${key} already; give each output a record of its own`);
 		this.output?.retire();
-		this.output = new RecordedOutput(job, pin, offLevel, restMs, this, this.writer);
+		if (!place && !this.isOver) this.lease = Lease.hold(this.runtime, LEASE_SECONDS);
+		this.output = new RecordedOutput(outputs, place, pin, offLevel, restMs, this, this.writer);
 		return this.output;
 	}
 
 	close(): void {
+		if (!this.isOver) this.lease?.release();
 		this.isOver = true;
 	}
 
@@ -129,22 +144,39 @@ class Recorder implements Activity, OutputMaker {
 		// If the pin's stored state or the job's queue of candidates has changed, ask for another turn. The job's code
 		// may have run earlier in this pass, before the change was read.
 		if (watch.look(runtime.view(watch.prefix), nowMs)) runtime.host.wake();
-		if (output && runtime.isReady && !this.isOver && !this.isTaken && this.writer.settle()) this.save(output, nowMs);
+		if (!(output && runtime.isReady && !this.isOver && !this.isTaken && this.writer.settle())) return Infinity;
+		if (output.place) this.save(output, output.place, nowMs);
+		else this.saveOwn(output, this.lease as Lease, nowMs);
 		return Infinity;
 	}
 
-	private save(output: RecordedOutput, nowMs: number): void {
+	private hasCountsToSave({ isOn }: RecordedOutput): boolean {
+		return this.writer.unsavedStarts > 0 || this.writer.unsavedMs >= (isOn ? SAVE_MS : 1000);
+	}
+
+	private saveOwn(output: RecordedOutput, { id, isAlive }: Lease, nowMs: number): void {
+		const { runtime, watch, writer, writes } = this;
+		const { front, lease, prefix, value } = watch;
+		const { aim } = output;
+		const isOthers =
+			lease === 0 ? front > 0 && value?.holder === front : lease !== id && runtime.view(prefix).hasLease(lease);
+		const mayTell = isAlive && (!isOthers || (aim === "on" && value?.state !== "on"));
+		const isDue = (mayTell && (aim !== value?.state || lease !== id)) || this.hasCountsToSave(output);
+		if (isDue && nowMs >= writes.freeMs(BURST) && writer.offerOwn(mayTell ? aim : undefined, id)) writes.spend(nowMs);
+	}
+
+	private save(output: RecordedOutput, place: Place, nowMs: number): void {
 		const { writes, writer } = this;
 		const { front, value } = this.watch;
 		if (output.isFirst) this.heldAt = front;
 		const state = this.stateToSave(output);
-		const enrols = this.mayEnrol(output);
+		const enrols = this.mayEnrol(output, place);
 		const isNews = state !== undefined && state !== value?.state;
 		const isUrgent =
 			enrols || (output.isFirst && value?.holder !== front) || (state === "on" && (isNews || !writer.allowsOn));
-		const isDue = isNews || writer.unsavedStarts > 0 || writer.unsavedMs >= (output.isOn ? SAVE_MS : 1000);
+		const isDue = isNews || this.hasCountsToSave(output);
 		if (!isUrgent && !(isDue && nowMs >= writes.freeMs(BURST))) return;
-		if (writer.offer(output.job.place, state, enrols) && !isUrgent) writes.spend(nowMs);
+		if (writer.offer(place, state, enrols) && !isUrgent) writes.spend(nowMs);
 	}
 
 	/** @returns the output's state to store in its record; undefined if this board may not change the stored state */
@@ -156,9 +188,8 @@ class Recorder implements Activity, OutputMaker {
 		return front === 0 && value?.state === "on" && value.holder === this.heldAt && !output.isOn ? "off" : undefined;
 	}
 
-	private mayEnrol(output: RecordedOutput): boolean {
+	private mayEnrol(output: RecordedOutput, { position }: Place): boolean {
 		const { queue, value } = this.watch;
-		const { position } = output.job.place;
 		if (!value || position <= value.enrolled || !output.obeysRecord) return false;
 		const at = queue.indexOf(position);
 		return at === 0 || (at > 0 && queue[at - 1] <= value.enrolled);
@@ -169,7 +200,8 @@ class Recorder implements Activity, OutputMaker {
  * Keeps the state, the hours and the starts of a job's output in one key (docs/recipes.md). Give the result to `output`
  * as the option `record`. A board that gets the job then waits only for the remainder of `restMs`. A board without the
  * output can use the result to read the record.
- * @param key the name of the job, a slash, and a name of your choice. A second call with this key returns the same object
+ * @param key the name of the job, a slash, and a name of your choice. For `Cluster.output`, any name takes the place of the
+ * job's. A second call with this key returns the same object
  * @example
  * import { outputRecord } from "balsa/recipes";
  *

@@ -3,6 +3,8 @@
  *
  *   resting 0000000012 starts 0000003600 s 00000000002a 00000000002f
  *   state                     time on      holder       enrolled
+ *
+ * An output of `Cluster.output` has no job. Its `enrolled` is NO_JOB, and its `holder` is the id of its board's lease.
  */
 
 export type OutputState = "on" | "off" | "resting" | "unknown";
@@ -28,6 +30,7 @@ export interface OutputReading {
 }
 
 const COUNT_MAX = 9_999_999_999;
+export const NO_JOB = 0xffff_ffff_ffff;
 
 /** Parses an output pin's stored on/off state, start count and running time. Returns undefined for other text. */
 export function recordOf(text = ""): RecordValue | undefined {
@@ -46,6 +49,20 @@ export function recordText({ enrolled, holder, seconds, starts, state }: RecordV
 	const count = (number: number) => String(Math.min(number, COUNT_MAX)).padStart(10, "0");
 	const position = (number: number) => number.toString(16).padStart(12, "0");
 	return `${state.padEnd(7)} ${count(starts)} starts ${count(seconds)} s ${position(holder)} ${position(enrolled)}`;
+}
+
+/** @returns the lease of the board that has written the state, if the output has no job; otherwise 0 */
+export function leaseOf(value: RecordValue | undefined): number {
+	return value?.enrolled === NO_JOB ? value.holder : 0;
+}
+
+/**
+ * @param front the position of the first board in the queue to run the output's job; 0 if that queue is empty
+ * @returns `front`, or what stands for it if the output has no job: its board's lease while that lives, and then 0
+ */
+export function frontFor(lease: number, leases: { hasLease(id: number): boolean }, front: number): number {
+	if (lease === 0) return front;
+	return leases.hasLease(lease) ? lease : 0;
 }
 
 export function isOff(state: OutputState | undefined): boolean {

@@ -7,7 +7,7 @@ import { EXCLUDING, isInQueueOf, SHARING, spelledLease } from "../../client/keys
 import { textOf } from "../data";
 import { waitersIn } from "../job/waiters";
 import { type Entry, type Listener, NO_STATE, type View } from "../view";
-import { isOff, type RecordValue, recordOf } from "./value";
+import { isOff, leaseOf, type RecordValue, recordOf } from "./value";
 
 export class RecordWatch implements Listener {
 	readonly key: Uint8Array;
@@ -15,6 +15,8 @@ export class RecordWatch implements Listener {
 	readonly prefix: Uint8Array;
 	/** The output pin's on/off state and counters, parsed from the store; undefined if the key is missing or invalid. */
 	value: RecordValue | undefined = undefined;
+	/** If an output without a job has written the state, the lease of its board; otherwise 0. */
+	lease = 0;
 	/** The store revision of the last write to the key with the output pin's on/off state; 0 if the key is missing. */
 	modRevision = 0;
 	/** For each board that holds or waits for the job, the store revision at which it joined the queue; oldest first. */
@@ -102,6 +104,7 @@ export class RecordWatch implements Listener {
 	private readRecord(entry: Entry | undefined): void {
 		this.value = entry && recordOf(textOf(entry.value));
 		this.modRevision = entry?.modRevision ?? 0;
+		this.lease = leaseOf(this.value);
 		// The pin's stored state names boards by the store revision at which they joined the job's queue. These revisions
 		// must be older than the value itself, unless it was copied from another cluster. In that case ignore them, because
 		// they could match boards that join the queue later.

@@ -15,7 +15,7 @@ import { isPassing } from "../errors";
 import type { Place } from "../job/place";
 import type { Runtime } from "../runtime";
 import { Draft } from "../transaction";
-import { isOff, type OutputState, type RecordValue, recordText } from "./value";
+import { isOff, NO_JOB, type OutputState, type RecordValue, recordText } from "./value";
 import type { RecordWatch } from "./watch";
 
 /** The pause after a refused write. It is long, because each refusal is a log entry that wears the flash. */
@@ -110,22 +110,38 @@ export class RecordWriter extends BackgroundRequest {
 	offer(place: Place, state: OutputState | undefined, enrols: boolean): boolean {
 		this.attempt(this.runtime.nowMs);
 		if (!this.isUnderWay) return false;
-		const { front, key, modRevision, value: base = BLANK } = this.watch;
-		const seconds = Math.floor(this.unsavedMs / 1000);
-		this.addition ??= { base, modRevision, seconds, starts: this.unsavedStarts, mayBeApplied: false };
-		this.triedRevision = modRevision;
+		const { front, modRevision, value: base = BLANK } = this.watch;
 		if (isOff(state)) this.offRevision = modRevision;
-		const text = recordText({
-			state: state ?? base.state,
-			starts: base.starts + this.addition.starts,
-			seconds: base.seconds + this.addition.seconds,
-			holder: state ? front : base.holder,
-			enrolled: enrols ? place.position : base.enrolled,
-		});
-		const draft = new Draft(this.runtime.host.limits).expect(key, TARGET_MOD_REVISION, modRevision);
-		if (state) this.fence(draft, place);
-		this.program = new Uint8Array(draft.set(key, bytesOf(text)).program);
+		const enrolled = enrols ? place.position : base.enrolled;
+		this.prepare(state ?? base.state, state ? front : base.holder, enrolled, state && place);
 		return true;
+	}
+
+	/**
+	 * Like `offer`, for an output without a job.
+	 * @param state undefined keeps the stored state
+	 */
+	offerOwn(state: OutputState | undefined, ownLease: number): boolean {
+		this.attempt(this.runtime.nowMs);
+		if (!this.isUnderWay) return false;
+		const { lease, value: base = BLANK } = this.watch;
+		if (state) this.prepare(state, ownLease, NO_JOB);
+		else this.prepare(base.state, lease || base.holder, lease ? NO_JOB : base.enrolled);
+		return true;
+	}
+
+	/** @param place fences the write */
+	private prepare(state: OutputState, holder: number, enrolled: number, place?: Place): void {
+		const { key, modRevision, value: base = BLANK } = this.watch;
+		const unsaved = Math.floor(this.unsavedMs / 1000);
+		this.addition ??= { base, modRevision, seconds: unsaved, starts: this.unsavedStarts, mayBeApplied: false };
+		this.triedRevision = modRevision;
+		const starts = base.starts + this.addition.starts;
+		const seconds = base.seconds + this.addition.seconds;
+		const draft = new Draft(this.runtime.host.limits).expect(key, TARGET_MOD_REVISION, modRevision);
+		if (place) this.fence(draft, place);
+		const text = recordText({ state, starts, seconds, holder, enrolled });
+		this.program = new Uint8Array(draft.set(key, bytesOf(text)).program);
 	}
 
 	/** Adds a condition that makes the write fail if another board may hold the job when the write is applied. */

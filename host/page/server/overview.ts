@@ -143,6 +143,7 @@ export class Overview {
 			const { more, pairs } = first;
 			const known = await this.#withDeclared(first);
 			await leases.learn(known.values());
+			await leases.learnRecords(this.#entities.filter(recordedJob).map((entity) => valueAmong(known, entity)));
 			// The cut may have taken the holder of a job, unless an entity names that job.
 			const isWhole = ({ name }: Job) =>
 				!more ||
@@ -157,7 +158,7 @@ export class Overview {
 				entities: this.#entities.map((entity) => ({
 					...entity,
 					value: valueAmong(known, entity),
-					front: frontOf(entity, jobs),
+					front: frontOf(entity, valueAmong(known, entity), jobs, leases),
 				})),
 				events: eventLinesAmong([...known.values()]),
 				readMs: Date.now(),

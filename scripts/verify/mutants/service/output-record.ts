@@ -30,7 +30,7 @@ export const OUTPUT_RECORD_MUTANTS: readonly Mutant[] = [
 		why: "a late write brings an old off back",
 		edits: [
 			{
-				in: "RecordWriter.offer",
+				in: "RecordWriter.prepare",
 				find: "new Draft(this.runtime.host.limits).expect(key, TARGET_MOD_REVISION, modRevision)",
 				replace: "new Draft(this.runtime.host.limits)",
 			},
