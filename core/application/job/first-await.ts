@@ -10,9 +10,15 @@ import { Watcher } from "../watcher";
 import type { JobOutput, Outputs } from "./output";
 
 /** `await` and `then` read a promise's `constructor`, which is the only sign that some code depends on the call. */
-function markWhenAwaited(call: Promise<unknown>, outputs: readonly JobOutput[]): void {
+function markIfAwaitFails(call: Promise<unknown>, outputs: readonly JobOutput[]): void {
+	let isAwaited = false;
+	const mark = () => {
+		for (const output of outputs) output.opening &&= "failed";
+	};
 	const get = () => {
-		for (const output of outputs) output.opening &&= "awaiting";
+		if (isAwaited) return Promise;
+		isAwaited = true;
+		call.then(undefined, mark);
 		return Promise;
 	};
 	Object.defineProperty(call, "constructor", { get, configurable: true });
@@ -32,6 +38,6 @@ export function noteCall<Result>(runtime: Runtime, call: Promise<Result>): Promi
 		}
 	}
 	// A program with a watch may go on writing from there.
-	if (written && !activities.some((one) => one instanceof Watcher)) markWhenAwaited(call, written);
+	if (written && !activities.some((one) => one instanceof Watcher)) markIfAwaitFails(call, written);
 	return call;
 }

@@ -26,10 +26,10 @@ export class Habit {
 	/** Some programs repeat only "on". */
 	declare private repeatsOff?: true;
 	/**
-	 * "computed" after a boolean that was written right after the opening, and "awaiting" if the same code then waits for a
-	 * call (first-await.ts).
+	 * "computed" after a boolean that was written right after the opening, and "failed" if the same code has then awaited a
+	 * call in vain (first-await.ts).
 	 */
-	declare opening?: "computed" | "awaiting" | undefined;
+	declare opening?: "computed" | "failed" | undefined;
 	/** Only for a job with `onStart`. The first write after the job has stopped is not counted, because a loop ends late. */
 	declare private standbyWrites?: number;
 	declare private wasHolding?: boolean;
@@ -63,7 +63,7 @@ export class Habit {
 		const limitMs = this.isLoop ? 4 * gapMs + GAP_STEP_MS : sinceMs;
 		this.gapMs = Math.max(Math.min(sinceMs, limitMs), gapMs - sinceMs / MEMORY);
 		this.writtenMs = nowMs;
-		const repeats = this.opening === "awaiting" ? 1 : (this.repeats ?? 0);
+		const repeats = this.opening === "failed" ? 1 : (this.repeats ?? 0);
 		if (this.opening) this.opening = undefined;
 		this.repeats = isRepeat ? Math.min(repeats + 1, REPEATS_MAX) : Math.max(repeats - 1, 0);
 		if (isRepeat && !level && this.isLoop) this.repeatsOff = true;
@@ -76,7 +76,7 @@ export class Habit {
 
 	/** @returns how long to wait for a write, if an uncaught error at `errorMs` may have ended the loop; else Infinity */
 	protected patienceMs({ calls }: Runtime, errorMs: number, isOn: boolean): number {
-		if (!(this.opening === "awaiting" || (this.isLoop && (isOn || this.repeatsOff)))) return Infinity;
+		if (!(this.opening === "failed" || (this.isLoop && (isOn || this.repeatsOff)))) return Infinity;
 		const pauseMs = Math.ceil(2 * (this.gapMs ?? 0));
 		if (errorMs < this.writtenMs || errorMs > this.writtenMs + pauseMs + CALL_MS_MAX) return Infinity;
 		// The loop may be alive, and wait for calls whose errors it catches.

@@ -273,7 +273,7 @@ export class Outputs {
 	all: JobOutput[] = [];
 	private readonly driver: OutputDriver;
 
-	constructor(runtime: Runtime, owner: Owner = { options: {}, token: 0, isOpen: true }) {
+	constructor(runtime: Runtime, owner: Owner) {
 		const driver = runtime.host.outputs;
 		if (!driver) throw new TypeError("output needs the pins of a board; in a process, use onStart and onStop");
 		this.runtime = runtime;
