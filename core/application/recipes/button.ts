@@ -9,10 +9,10 @@ import { CONFLICT, DONE } from "../../reasons";
 import { CALLBACK_WATCH } from "../../text/thrown";
 import { BackgroundRequest } from "../background-request";
 import { Cluster } from "../cluster";
-import { type Data, keyFrom, textOf } from "../data";
+import { checkOptions, type Data, keyFrom, textOf } from "../data";
 import { guarded } from "../errors";
 import { type Activity, LOOK_MS, type Runtime } from "../runtime";
-import { NO_STATE } from "../view";
+import { type Entry, NO_STATE } from "../view";
 import { agesOf } from "./age";
 import { PRESS, TAKEN } from "./press";
 
@@ -57,8 +57,7 @@ class Button extends BackgroundRequest implements Activity {
 		if (nowMs > this.turnMs + FRESH_MS) this.deafMs = nowMs + BACKLOG_MS;
 		this.turnMs = nowMs;
 		if (this.isOver || this.isUnderWay) return nowMs + LOOK_MS;
-		if (this.isTaken && nowMs < this.freshMs)
-			guarded(this.runtime, CALLBACK_WATCH, "the callback of onPress", this.act);
+		if (this.isTaken && nowMs < this.freshMs) this.onTaken();
 		if (this.isTaken) this.freshMs = 0;
 		this.isTaken = false;
 		this.look(nowMs);
@@ -66,9 +65,17 @@ class Button extends BackgroundRequest implements Activity {
 		return nowMs + LOOK_MS;
 	}
 
+	protected onTaken(): void {
+		guarded(this.runtime, CALLBACK_WATCH, "the callback of onPress", this.act);
+	}
+
+	/** @param mayAct false if the change may be one from long ago */
+	protected onChange(_entry: Entry | undefined, _mayAct: boolean): void {}
+
 	private look(nowMs: number): void {
 		const view = this.runtime.view(this.key);
 		if (view.revision === NO_STATE || view.revision === this.lookedAt) return;
+		const isFirstLook = this.lookedAt === NO_STATE;
 		this.lookedAt = view.revision;
 		const revision = view.find(this.key)?.modRevision ?? 0;
 		if (revision === this.revision) return;
@@ -76,6 +83,7 @@ class Button extends BackgroundRequest implements Activity {
 		const isPress = entry && textOf(entry.value) === PRESS && nowMs >= this.deafMs;
 		this.revision = revision;
 		this.freshMs = isPress ? this.ages.reachesMs(revision, FRESH_MS) : 0;
+		this.onChange(entry, !isFirstLook && nowMs >= this.deafMs && nowMs < this.ages.reachesMs(revision, FRESH_MS));
 	}
 
 	begin(client: Client, call: number): number {
@@ -94,11 +102,28 @@ class Button extends BackgroundRequest implements Activity {
 	}
 }
 
+/** Acts on each press that it sees, also if another board has taken it already. The race only tells the page. */
+class CommonButton extends Button {
+	/** The version that the key had with the latest press. */
+	private press = 0;
+
+	protected override onTaken(): void {}
+
+	protected override onChange(entry: Entry | undefined, mayAct: boolean): void {
+		const before = this.press;
+		const value = entry && textOf(entry.value);
+		this.press = entry && value === PRESS ? entry.version : entry && value === TAKEN ? entry.version - 1 : 0;
+		if (mayAct && this.press > 0 && this.press !== before) super.onTaken();
+	}
+}
+
 /**
  * Calls a function when somebody presses a button on a board's web page or in Home Assistant (docs/entities.md). Of all
  * boards that have made this call, at most one acts on a press, and only within 10 s after the cluster has got it. So
  * an outage can lose a press, but never repeats or postpones it.
  * @param key of an entity with the type `button`
+ * @param options with `everyBoard: true`, each board acts on a press once, and within 20 s. Use it for the reset of a
+ * fault, which any board may have
  * @returns an object whose `close()` stops listening for presses
  * @throws `TypeError` on a client
  * @example
@@ -106,9 +131,16 @@ class Button extends BackgroundRequest implements Activity {
  *
  * onPress(cluster, "pump/reset", () => cluster.delete("pump/lockout"));
  */
-export function onPress(cluster: Cluster, key: Data, act: () => unknown): { close(): void } {
+export function onPress(
+	cluster: Cluster,
+	key: Data,
+	act: () => unknown,
+	options: { readonly everyBoard?: boolean } = {},
+): { close(): void } {
 	const runtime = Cluster.runtimeOf(cluster, "onPress", false);
 	if (!runtime.side.isMember) throw new TypeError("onPress works only on a member; call it in the members' program");
 	if (typeof act !== "function") throw new TypeError("onPress needs a function as its third argument");
-	return runtime.begin(new Button(runtime, keyFrom(key, runtime.host.limits), act));
+	checkOptions(options, { everyBoard: "boolean" });
+	const Kind = options.everyBoard ? CommonButton : Button;
+	return runtime.begin(new Kind(runtime, keyFrom(key, runtime.host.limits), act));
 }
