@@ -104,8 +104,8 @@ export class ClaimPlace extends Place {
 		return !isWritten && isOpen && this.paidMs < this.runtime.nowMs + WRITES_AT_ONCE * WRITE_MS;
 	}
 
-	override withdraw(nowMs: number, pauseMs: number, needsNoMajority: boolean): number {
-		if (nowMs >= this.barredUntilMs || this.isClosed) return super.withdraw(nowMs, pauseMs, needsNoMajority);
+	override withdraw(nowMs: number, needsNoMajority: boolean): number {
+		if (nowMs >= this.barredUntilMs || this.isClosed) return super.withdraw(nowMs, needsNoMajority);
 		return this.hasKey ? this.attempt(nowMs) : this.barredUntilMs;
 	}
 

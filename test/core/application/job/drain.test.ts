@@ -106,17 +106,15 @@ describe("a board that drains", () => {
 		assert.deepEqual([starts.length, state.on.length], [2, 1]);
 	});
 
-	it("lets the others go first after an outage", async () => {
-		const { boards, plant, runs, starts } = await pumps(2);
+	it("does not jump in while the holder is out of the queue for a moment", async () => {
+		const { boards, jobs, plant, runs, starts } = await pumps(2);
 		setDrain(boards[0]);
 		await runs(1, 2000);
-		for (let outage = 0; outage < 3; outage++) {
-			plant.passes = () => false;
-			await plant.advance(10_000);
-			plant.heal();
-			await runs(1, 15_000);
-		}
-		assert.deepEqual(starts, [0, 1, 1, 1, 1]);
+		jobs[1].close();
+		await plant.advance(200);
+		boards[1].cluster.lead("pump").output(4).write(1);
+		await plant.advance(5000);
+		assert.deepEqual(starts, [0, 1, 1]);
 	});
 
 	it("tries a standby that fails at each start ever more rarely", async () => {
