@@ -1,7 +1,8 @@
 /** The commands backup and restore. */
 import type { Command } from "commander";
 import { clusterIdText } from "../../../platform/node/drivers/cluster-id";
-import { bytesWriter, replacedBy, writeWhole } from "../../../platform/node/files/durable-file";
+import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-file";
+import { earlierBackup, keepUnlessSuperseded } from "../../admin/backup/destination";
 import { type Backup, backupText, contentOf, readBackupFile } from "../../admin/backup/file";
 import { Progress } from "../../admin/backup/progress";
 import { takeBackup } from "../../admin/backup/state";
@@ -15,14 +16,23 @@ const TIMEOUT_MS = 10_000;
 
 async function backUp(path: string, options: ConnectionOptions, output: Output): Promise<void> {
 	const target = await targetOf(options);
-	// Refuses a folder or a device before anything is made beside it.
-	replacedBy(path);
+	// Refuses any other file before anything is made beside it.
+	earlierBackup(path);
 	await Progress.inFile(`${path}.partial`, clusterIdText(target), async (progress) => {
 		const say = (text: string) => output.error(`${path}.partial: ${text}`);
 		const backup = await withClient(options, (client) => takeBackup(client, progress, options.timeout, say));
+		const kept = keepUnlessSuperseded(path, backup);
+		if (kept) output.error(`${path} was damaged, or no earlier backup of this cluster, so it is kept as ${kept}`);
 		writeWhole(path, bytesWriter(backupText(backup)));
 		output.out(`${path}: ${contentOf(backup)}\n`);
 	});
+}
+
+async function print(options: ConnectionOptions, output: Output): Promise<void> {
+	const progress = new Progress(clusterIdText(await targetOf(options)));
+	const backup = await withClient(options, (client) => takeBackup(client, progress, options.timeout, output.error));
+	output.out(backupText(backup));
+	output.error(contentOf(backup));
 }
 
 /** @returns the settings that the backup knows, each after a comma */
@@ -47,10 +57,13 @@ export function addBackupCommands(balsa: Command, output: Output): void {
 			"after",
 			`
 The file appears, or replaces an older one, only when it is complete. Until then, FILE.partial has what was read, and
-the same command continues from there after an interruption.
+the same command continues from there after an interruption. It replaces no other kind of file, and keeps a copy of
+a backup that is damaged or of another cluster. The file - is the standard output.
 ${example("backup cluster.balsa", "backup verify cluster.balsa")}`,
 		)
-		.action((path: string, options: ConnectionOptions) => backUp(path, options, output));
+		.action((path: string, options: ConnectionOptions) =>
+			path === "-" ? print(options, output) : backUp(path, options, output),
+		);
 	backup
 		.command("verify <file>")
 		.description("Check that a backup is complete and undamaged, and say what it holds.")

@@ -25,17 +25,17 @@ export function tooLarge(path: string, bytesMax: number, kind: string): Refusal 
 }
 
 /**
- * Reads a whole file, pipe or device.
+ * Reads a whole file, pipe or device. The path `-` is the standard input.
  * @param kind as for `tooLarge`
  * @throws Refusal TOO_LARGE; Error of the system
  */
 export function readLimited(path: string, bytesMax: number, kind: string): Buffer {
-	const file = openSync(path, "r");
+	const file = path === "-" ? 0 : openSync(path, "r");
 	try {
 		const bytes = readUpTo(file, bytesMax);
 		if (bytes === undefined) throw tooLarge(path, bytesMax, kind);
 		return bytes;
 	} finally {
-		closeSync(file);
+		if (file !== 0) closeSync(file);
 	}
 }

@@ -1,12 +1,23 @@
 /** `balsa backup` and `balsa restore`: of a cluster under load, into clusters of other sizes. */
 import assert from "node:assert/strict";
-import { chmodSync, existsSync, lstatSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import {
+	chmodSync,
+	existsSync,
+	lstatSync,
+	readdirSync,
+	readFileSync,
+	statSync,
+	symlinkSync,
+	writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { DONE } from "../../../core/reasons";
 import { RECOVERY_STEP } from "../../../core/replica/recover";
-import { fieldsOf, readBackup } from "../../../host/admin/backup/file";
+import { backupText, fieldsOf, readBackup } from "../../../host/admin/backup/file";
 import { Progress } from "../../../host/admin/backup/progress";
 import { takeBackup } from "../../../host/admin/backup/state";
+import { ROOT } from "../../../host/paths";
 import { BalsaClient } from "../../../platform/node/client/client";
 import { CLUSTER_ID, HostCluster } from "./host-cluster";
 import { runCommand } from "./in-process";
@@ -44,11 +55,49 @@ describe("balsa backup and restore", () => {
 		assert.deepEqual([hasKey, profile, statSync(path).mode & 0o777], [false, "M", 0o600]);
 		const link = join(cluster.folder, "latest.balsa");
 		symlinkSync("cluster.balsa", link);
-		writeFileSync(path, "old");
+		writeFileSync(path, "");
 		chmodSync(path, 0o640);
 		await done(cluster, "backup", link);
 		assert.deepEqual([lstatSync(link).isSymbolicLink(), statSync(path).mode & 0o777], [true, 0o640]);
 		assert.equal(readBackup(readFileSync(path), path).revision, 4);
+	});
+
+	it("replaces no file of another kind", async () => {
+		const [key, text] = [join(cluster.folder, "own.key"), `${"ab".repeat(32)}\n`];
+		writeFileSync(key, text);
+		const { code, error } = await cluster.balsa("backup", key);
+		assert.match(`${code} ${error}`, /^[12] .*EXISTS: .*own.key is no backup/);
+		assert.deepEqual([readFileSync(key, "utf8"), existsSync(`${key}.partial`)], [text, false]);
+	});
+
+	it("keeps a copy of another cluster's backup and of each damaged one, but none of its own", async () => {
+		const nightly = join(cluster.folder, "nightly");
+		const own = readFileSync(path);
+		const lost = Buffer.from(backupText({ ...readBackup(own, path), cluster: "00000000000000aa" }));
+		const reborn = Buffer.from(backupText({ ...readBackup(own, path), revision: 900 }));
+		const earlier = [lost, reborn, own.subarray(0, 300), own.subarray(20), own];
+		for (const bytes of earlier) {
+			writeFileSync(nightly, bytes);
+			await done(cluster, "backup", nightly);
+			assert.equal(readBackup(readFileSync(nightly), nightly).cluster, CLUSTER_ID);
+		}
+		const kept = ["nightly.00000000000000aa", `nightly.${CLUSTER_ID}`, "nightly.unreadable", "nightly.unreadable-2"];
+		assert.deepEqual(
+			readdirSync(cluster.folder)
+				.filter((name) => name.startsWith("nightly."))
+				.sort(),
+			kept,
+		);
+		assert.deepEqual(
+			kept.map((name) => readFileSync(join(cluster.folder, name))),
+			earlier.slice(0, 4),
+		);
+	});
+
+	it("writes only the backup to the standard output, and reads it from the standard input", async () => {
+		const input = await done(cluster, "backup", "-");
+		const words = [join(ROOT, "host/cli/balsa.mjs"), "backup", "verify", "-"];
+		assert.match(execFileSync(process.execPath, words, { input, encoding: "utf8" }), /^-: whole; .* 3 keys, 1 lease/);
 	});
 
 	for (const size of [3, 7])
@@ -206,9 +255,9 @@ describe("balsa backup and restore", () => {
 	});
 
 	it("leaves the old file when no member answers", async () => {
-		writeFileSync(path, "old");
+		const old = readFileSync(path, "utf8");
 		const nobody = ["--cluster", "1=127.0.0.1:9", "--cluster-id", CLUSTER_ID, "--timeout", "200"];
 		assert.equal((await runCommand(["backup", path, ...nobody])).code, 1);
-		assert.equal(readFileSync(path, "utf8"), "old");
+		assert.equal(readFileSync(path, "utf8"), old);
 	});
 });
