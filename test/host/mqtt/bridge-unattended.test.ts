@@ -148,6 +148,13 @@ const PUMP = ["--entities", "examples/pump/entities.json"];
 		assert.equal(await count("homeassistant/sensor/+/hours-fan_2Frecord/#"), 1);
 		await client.revoke(lease, WAIT_MS);
 		await see(topic, '{"state":"unknown","hours":1.5,"starts":12}');
+
+		// An output without a job is signed with its board's lease.
+		const own = (await client.grant(600, WAIT_MS)).lease;
+		await put("fan/record", `on 13 starts 5400 s ${own.toString(16)} ffffffffffff`);
+		await see(topic, '{"state":"on","hours":1.5,"starts":13}');
+		await client.revoke(own, WAIT_MS);
+		await see(topic, '{"state":"unknown","hours":1.5,"starts":13}');
 	});
 
 	it("removes the topics of deleted keys at a broker that applies No Local to retained messages", async () => {
