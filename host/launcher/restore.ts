@@ -4,6 +4,7 @@ import { clockWarning, firstRevision } from "../../platform/node/member/first-re
 import type { Profile } from "../../platform/node/member/profile";
 import { lastIndexOf, restoredImage, storeOf } from "../../platform/node/member/restored-image";
 import { Refusal } from "../../platform/node/refusal";
+import { withoutExpired } from "../admin/backup/expired";
 import { readBackupFile, restoreNumbers } from "../admin/backup/file";
 import type { FirstImage } from "../emulator/local-cluster";
 import { hasCluster } from "../emulator/project";
@@ -24,7 +25,8 @@ export function imagesOfBackup(
 			"CLUSTER_THERE",
 			`${folder} already holds a cluster; nothing was written. Leave out --restore to start that cluster, or move its folder aside to restore the backup`,
 		);
-	const backup = readBackupFile(path);
+	const saved = readBackupFile(path);
+	const { backup, note } = withoutExpired(saved);
 	const { level } = backup.configuration;
 	if (!speaks(BUILD, level))
 		throw new Refusal("LEVEL_NOT_SPOKEN", `${path} is of a cluster at level ${level}; take a newer Balsa`);
@@ -33,9 +35,10 @@ export function imagesOfBackup(
 			"NO_SPACE",
 			`${path} holds more than profile ${profile.name} allows; choose a larger one with --profile`,
 		);
-	const first = firstRevision(lastIndexOf(backup));
+	const first = firstRevision(lastIndexOf(saved));
 	const warning = first.warning || clockWarning(backup.taken);
 	if (warning !== "") warn(`balsa: warning: ${warning}`);
+	if (note !== "") warn(note);
 	return (identity, configuration, secrets) => {
 		restoreNumbers(configuration, backup);
 		return restoredImage(backup, identity, configuration, profile, secrets, first.revision);

@@ -1,6 +1,7 @@
 /** This version reads what released commits stored (README.md). */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
+import { mock } from "node:test";
 import { readSecrets } from "../../core/journal/secret";
 import { BASE_LEVEL } from "../../core/level";
 import { RECOVERY_STEP } from "../../core/replica/recover";
@@ -68,7 +69,12 @@ for (const golden of Golden.all())
 		for (const name of ["rotated.balsa", "raised.balsa"].filter((each) => existsSync(golden.path(each))))
 			it(`restores every key, revision and lease of the backup ${name}, at the base level or above`, async () => {
 				const words = ["restore", golden.path(name), "--peers", PEERS, "--data", scratch.folder];
-				assert.equal((await runCommand([...words, "--secret-file", key("second")])).code, 0);
+				// On a later day, the values with a lease would have expired.
+				const clock = mock.method(Date, "now", () => Date.parse(readBackup(golden.bytes(name), name).taken));
+				const { code } = await runCommand([...words, "--secret-file", key("second")]).finally(() =>
+					clock.mock.restore(),
+				);
+				assert.equal(code, 0);
 				const { latest } = golden.json<Recorded>("rotated.json.gz");
 				const [, level = 1] = /"level":(\d+)/.exec(`${golden.bytes(name)}`) ?? [];
 				assert.equal(readBackup(golden.bytes(name), name).configuration.level, Number(level));

@@ -7,8 +7,9 @@ import { DONE, KEY_NOT_FOUND } from "../../reasons";
 import { CALLBACK_WATCH } from "../../text/thrown";
 import { BackgroundRequest } from "../background-request";
 import { Cluster } from "../cluster";
-import { type AsBytes, bytesFrom, checkOptions, checkRange, type Data, keyFrom, valueAs } from "../data";
+import { type AsBytes, bytesFrom, checkOptions, checkRange, type Data, keyFrom, textOf, valueAs } from "../data";
 import { guarded } from "../errors";
+import { noteRead } from "../job/guesses";
 import { SECONDS_MAX, SECONDS_MIN } from "../job/lease";
 import { SavedKeys } from "../member/saved-keys";
 import type { Activity, Runtime } from "../runtime";
@@ -115,8 +116,9 @@ class Keeper extends BackgroundRequest implements Activity, LastKnown {
 			throw new RangeError("the key must begin with the prefix that lastKnown has got");
 		const view = runtime.side.local();
 		const entry = this.saved.get(bytes);
-		if (!entry || (view ? hasLapsed(view, entry) : entry.lease !== 0)) return undefined;
-		return valueAs(entry.value, options.bytes);
+		const value = entry && (view ? !hasLapsed(view, entry) : entry.lease === 0) ? entry.value : undefined;
+		noteRead(runtime, "get", bytes, value && textOf(value));
+		return value && valueAs(value, options.bytes);
 	}
 
 	close(): void {

@@ -72,6 +72,8 @@ export interface Backup extends StoreState, Settings {
 	readonly cluster: string;
 	/** When it was made, by the clock of that machine (ISO 8601). */
 	readonly taken: string;
+	/** By the id of a lease: how long it had left then. A lease that is missing here counts with its full time. */
+	readonly secondsLeft?: { readonly [lease: number]: number };
 }
 
 export type Fields = { readonly [name: string]: unknown };

@@ -12,8 +12,15 @@ import { readUsers, withUsers } from "./users";
 /** Takes a line for people. */
 type Say = (text: string) => void;
 
+interface Times {
+	readonly seconds: number;
+	readonly remainingMs: number;
+}
+
+type State = StoreState & Pick<Backup, "secondsLeft">;
+
 /** For a lease that began and ended while the backup was made. Its keys may be in the backup. */
-const ENDED_SECONDS = 1;
+const ENDED: Times = { seconds: 1, remainingMs: 0 };
 
 /**
  * Reads the keys page by page, each as it is now, and watches all changes meanwhile. Where a key has changed since the
@@ -76,11 +83,11 @@ async function readPairs(
 	return { revision: seen, pairs: progress.pairs() };
 }
 
-/** @returns the leases by their ids, and how many seconds each lives */
-async function readLeases(client: BalsaClient, timeoutMs: number): Promise<ReadonlyMap<number, number>> {
+/** @returns the leases by their ids */
+async function readLeases(client: BalsaClient, timeoutMs: number): Promise<ReadonlyMap<number, Times>> {
 	const { leases, reason } = await client.leases(timeoutMs);
 	if (reason !== DONE) throw failureOf(reason);
-	return new Map(leases.map(({ lease, seconds }) => [lease, seconds]));
+	return new Map(leases.map((times) => [times.lease, times]));
 }
 
 /** Forgets what was read, because the history does not tell what has changed since. */
@@ -104,7 +111,7 @@ async function resume(client: BalsaClient, progress: Progress, timeoutMs: number
  * @param timeoutMs how long to try, and how long to wait for each answer
  * @throws CommandFailure if the cluster does not answer, or changes too fast
  */
-async function readState(client: BalsaClient, progress: Progress, timeoutMs: number, say: Say): Promise<StoreState> {
+async function readState(client: BalsaClient, progress: Progress, timeoutMs: number, say: Say): Promise<State> {
 	const endMs = performance.now() + timeoutMs;
 	while (performance.now() < endMs) {
 		const before = await readLeases(client, timeoutMs);
@@ -119,12 +126,12 @@ async function readState(client: BalsaClient, progress: Progress, timeoutMs: num
 		const pairs = withUsers(found.pairs, users);
 		const after = await readLeases(client, timeoutMs);
 		// Only leases of that revision: together with later ones, they may be more than a cluster can have.
-		const seconds = new Map(Array.from(before).filter(([lease]) => after.has(lease)));
-		for (const { lease } of pairs)
-			if (lease > 0) seconds.set(lease, after.get(lease) ?? before.get(lease) ?? ENDED_SECONDS);
-		const sorted = [...seconds].sort(([one], [other]) => one - other);
-		const leases = sorted.map(([lease, time]) => ({ lease, seconds: time }));
-		return { revision: found.revision, pairs, leases };
+		const times = new Map(Array.from(after).filter(([lease]) => before.has(lease)));
+		for (const { lease } of pairs) if (lease > 0) times.set(lease, after.get(lease) ?? before.get(lease) ?? ENDED);
+		const sorted = [...times].sort(([one], [other]) => one - other);
+		const leases = sorted.map(([lease, { seconds }]) => ({ lease, seconds }));
+		const secondsLeft = Object.fromEntries(sorted.map(([lease, one]) => [lease, Math.ceil(one.remainingMs / 1000)]));
+		return { revision: found.revision, secondsLeft, pairs, leases };
 	}
 	throw refused(
 		"HISTORY_TOO_SHORT: others write so fast that changes are forgotten before they are read; nothing was written. Try again when the cluster has less to do, or try for longer (--timeout)",

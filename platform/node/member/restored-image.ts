@@ -21,8 +21,8 @@ export interface StoreState {
 	readonly revision: number;
 	/** In the order of their keys. */
 	readonly pairs: readonly Pair[];
-	/** In the order in which they were granted. */
-	readonly leases: readonly { readonly lease: number; readonly seconds: number }[];
+	/** In the order in which they were granted. A lease without `remaining` seconds begins with its full time. */
+	readonly leases: readonly { readonly lease: number; readonly seconds: number; readonly remaining?: number }[];
 }
 
 /** Major types of RFC 8949 §3.1, in the upper three bits of an item's first byte. */
@@ -71,7 +71,7 @@ export function storeOf(state: StoreState, { limits }: Profile): Store | undefin
 	integers[LEASES] = leases.length;
 	integers[KEYS] = pairs.length;
 	const items = Buffer.concat([
-		...leases.map(({ lease, seconds }) => item([lease, seconds, 0])),
+		...leases.map(({ lease, remaining = 0, seconds }) => item([lease, seconds, remaining])),
 		...pairs.map(({ createRevision, key, lease, modRevision, value, version }) =>
 			item([createRevision, modRevision, version, lease], [key, value]),
 		),

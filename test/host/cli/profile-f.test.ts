@@ -49,7 +49,7 @@ function backupOf(keys: number, leased: number): Backup {
 	const configuration = Object.fromEntries(
 		SHARED_NUMBERS.map((name) => [name, defaults[name]]),
 	) as Backup["configuration"];
-	const head = { cluster: CLUSTER_ID, taken: "2026-01-01T00:00:00.000Z", members: ["1=127.0.0.1:7000"], configuration };
+	const head = { cluster: CLUSTER_ID, taken: new Date().toISOString(), members: ["1=127.0.0.1:7000"], configuration };
 	return { ...head, revision: keys, pairs, leases: [{ lease: LEASE, seconds: 600 }] };
 }
 

@@ -71,7 +71,9 @@ describe("a new cluster from old data", () => {
 			const backup = takenAgo(Number(days));
 			assert.match(made(await withVariable(KEY, restore(backup))).error, warning);
 			let ofBoards = "";
-			imagesOfBackup(backup, scratch.path("boards"), profileNamed("A"), (text) => (ofBoards += text));
+			imagesOfBackup(backup, scratch.path("boards"), profileNamed("A"), (text) => {
+				if (text.includes("warning")) ofBoards += text;
+			});
 			assert.match(ofBoards, warning);
 		}
 	});
@@ -149,7 +151,7 @@ describe("a new cluster from old data", () => {
 	});
 
 	it("has the same settings and users in its own backup, also with the key of a reader", async () => {
-		const cluster = await HostCluster.restore(WITH_SETTINGS, 1, "--secret-file", KEY);
+		const cluster = await HostCluster.restore(takenAgo(0), 1, "--secret-file", KEY);
 		const path = scratch.path("again.balsa");
 		const backUp = async (key: string) => {
 			const { code, error } = await cluster.balsa("backup", path, "--secret-file", key);
