@@ -1,4 +1,4 @@
-/** Runs examples/sensor on boards that are only clients, beside three members with the pump, and measures each waking. */
+/** Runs a sensor on boards that are only clients, beside three members with the pump, and measures each waking. */
 import assert from "node:assert/strict";
 import { DEFAULT_PORT } from "../../firmware/board/identity";
 import type { Board } from "../../host/testing/board";
@@ -62,7 +62,7 @@ export async function runSensors(
 		...options,
 		program: new URL("../../examples/pump/main.js", import.meta.url),
 		clients: {
-			program: new URL("../../examples/sensor/main.js", import.meta.url),
+			program: new URL("./sensor.program.js", import.meta.url),
 			boards: sensors,
 			prefix: "sensors/",
 		},

@@ -1,0 +1,10 @@
+// The shortest waking: examples/sensor without the lease of its reading, which sensors that wake together compete for.
+import Cluster from "balsa";
+
+const PERIOD_MS = 60_000;
+
+export default async function main() {
+	const cluster = new Cluster({ awakeMs: 15_000, retryMs: PERIOD_MS });
+	await cluster.put(`sensors/${cluster.id}`, "0").catch((error) => trace(`${error.code}\n`));
+	cluster.sleep(PERIOD_MS);
+}
