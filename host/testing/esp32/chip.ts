@@ -22,6 +22,7 @@ import { cutsErase, SimulatedFlash, TORN_FAULTS } from "../../../sim/flash/simul
 import { Random } from "../../../sim/random";
 import { type Air, type Datagram, TICK_MS } from "./air";
 import { type FirmwareName, type Modules, startFirmware } from "./firmware";
+import { NvsPages } from "./nvs";
 import { PostServer } from "./posts";
 import { Radio } from "./radio";
 
@@ -35,6 +36,8 @@ export class Chip {
 	readonly mac: string;
 	readonly flash: SimulatedFlash;
 	readonly nvs = new Map<string, string>();
+	/** @internal */
+	readonly nvsPages = new NvsPages();
 	readonly server = new PostServer();
 	/** The level of each pin. A pin that nothing drives is pulled up. */
 	readonly pins: number[] = [];
@@ -274,6 +277,7 @@ export class Chip {
 	private store(key: string, value: string): void {
 		if (this.writesLeft-- === 0) this.cutPower();
 		if (!this.isOn) throw new PowerCut();
+		this.nvsPages.write(this.nvs, key, value);
 		this.nvs.set(key, value);
 	}
 
