@@ -48,14 +48,9 @@ const timer = Timer.repeat(() => {
 	cluster.declareUnhealthy("the sensor is low");
 }, 100);
 trace("edition ", edition, " on ", cluster.id, "\\n");
-const watch = cluster.watch("pump/mode", function onMode() {
-	watch.close();
-	misspelt();
-});
-Promise.reject(new Error("this"));
 `;
 
-/** It has a typing mistake, and crashes while pin 1 is low. */
+/** It reaches a typing mistake while pin 3 is low, and crashes while pin 1 is low. */
 const FAILING = `
 import Timer from "timer";
 import Digital from "pins/digital";
@@ -68,7 +63,7 @@ export default async function main() {
 		if (fuse.read() === 0) throw new RangeError("the fuse is at 90 °C");
 	}, 100);
 	await cluster.ready();
-	cluster.wacth("pump/", () => {});
+	if (new Digital(3, Digital.InputPullUp).read() === 0) cluster.wacth("pump/", () => {});
 }
 `;
 
@@ -305,12 +300,7 @@ describe("the pump on five emulated boards", () => {
 	it("takes the changed program on the last board too, once its job runs", async () => {
 		const [update] = commandsIn("docs/testing.md", "node pin", { "main.js": join(folder, "main.js") }).slice(-1);
 		assert.doesNotMatch(await done(...update, "--trial", 0), /although the job/);
-		for (const id of MEMBERS) {
-			await launcher.until(new RegExp(`board ${id}: edition 2 ü on ${id}\n`));
-			await launcher.until(new RegExp(`board ${id}: +at onMode \\(.*main\\.js:\\d+`));
-			await launcher.until(new RegExp(`board ${id}: nobody has caught this\n`));
-		}
-		assert.match(await done("log"), /member \d has caught ReferenceError in the callback of a watch/);
+		for (const id of MEMBERS) await launcher.until(new RegExp(`board ${id}: edition 2 ü on ${id}\n`));
 		await pumpBut();
 		assert.ok(hasApplication(imageOf(readFileSync(join(folder, "update.elf"))) ?? assert.fail("no image")));
 	});
@@ -328,18 +318,18 @@ describe("the pump on five emulated boards", () => {
 		assert.doesNotMatch(launcher.output.slice(calmFrom), /uncaught|engine: /);
 	});
 
-	it("stops an update whose program fails, unless told otherwise, and shows each failure in the status", async () => {
+	it("stops an update whose program fails, and shows a later failure in the status", async () => {
 		const update = ["update", join(folder, "failing.js"), "--only", "1"];
 		const status = async () => (await balsa(["status"])).text;
 		const untilStatus = (line: RegExp) => waitFor(line.source, PATIENCE_MS, status, (text) => line.test(text), String);
 		writeFileSync(update[1], FAILING);
-		const { code, text } = await balsa(update);
+		await done("node", "pin", 1, 3, 0);
+		const { code, text } = await balsa([...update, "--trial", "10"]);
 		assert.equal(code, 1);
-		assert.match(text, /ROLLED_BACK: .*member 1.*TypeError: .*failing\.js:13.*--accept-errors/);
-		await untilStatus(/PROGRAM_ERROR: the program of member 1 .*Error: this/);
+		assert.match(text, /ROLLED_BACK: member 1 has crashed with the new image.*TypeError: .*failing\.js:13/);
 
-		await done(...update, "--accept-errors", "--trial", 1);
-		await untilStatus(/PROGRAM_ENDED: the program of member 1 .*failing\.js:13/);
+		await done("node", "pin", 1, 3, 1);
+		await done(...update, "--trial", 1);
 		await done("node", "pin", 1, 1, 0);
 		await untilStatus(/PROGRAM_LEFT_OUT: the program of member 1 .*RangeError: the fuse is at 90 °C/);
 	});

@@ -60,16 +60,21 @@ export class UpdateSite {
 	readonly #computer: Computer;
 	readonly #folder = mkdtempSync(join(tmpdir(), "balsa-update-"));
 
-	/** The boards are blank until `adopt`. @param level of the cluster that they then form */
-	static async start(level: number, main: Main): Promise<UpdateSite> {
+	/**
+	 * The boards are blank until `adopt`.
+	 * @param level of the cluster that they then form
+	 * @param image with which they begin. Each image but OLD has today's code
+	 */
+	static async start(level: number, main: Main, image = OLD): Promise<UpdateSite> {
 		return new UpdateSite(
 			await Boards.start({ program: PROGRAM, boards: MEMBERS + 1, modules: { test() {} } }),
 			level,
 			main,
+			image,
 		);
 	}
 
-	private constructor(boards: Boards, level: number, main: Main) {
+	private constructor(boards: Boards, level: number, main: Main, image: number) {
 		this.boards = boards;
 		this.members = boards.all.slice(0, MEMBERS);
 		this.client = boards.all[MEMBERS];
@@ -78,13 +83,13 @@ export class UpdateSite {
 			BALSA_SECRET_FILE: join(this.#folder, "cluster.key"),
 			BALSA_WIFI_PASSWORD: boards.network.password,
 		});
-		for (const board of boards.all) this.#install(board, level, main);
+		for (const board of boards.all) this.#install(board, level, main, image);
 	}
 
 	/** Erases a board. From then on it boots from its slots, and no longer as `balsa/testing` would boot it. */
-	#install(board: Board, level: number, main: Main): void {
+	#install(board: Board, level: number, main: Main, image: number): void {
 		const { chip } = board;
-		const slots = new Slots(OLD);
+		const slots = new Slots(image);
 		this.#slots.set(board, slots);
 		chip.flash.bytes.fill(0xff);
 		chip.nvs.clear();

@@ -1,69 +1,66 @@
-/** What an update reads to follow the jobs. */
+/** What an update reads to follow the work of the boards. */
 import { EXCLUDING, jobNameOf, leaseIdBound, SHARING, spelledLease, waiterRange } from "../../../core/client/keys";
 import { DONE } from "../../../core/reasons";
+import { RESETS } from "../../../core/text/resets";
 import { METRIC_RESET_REASON } from "../../../core/wire/records";
 import type { BalsaClient } from "../../../platform/node/client/client";
 import { nextKey } from "../../../platform/node/client/data";
-import {
-	type JobState,
-	type ProgramFailure,
-	readJobs,
-	readProgramFailure,
-} from "../../../platform/node/client/records";
+import { readProblems } from "../../../platform/node/client/problems";
+import { readJobs, readProgramFailure, readWork, type Work } from "../../../platform/node/client/records";
+import { errorLine } from "../program-problems";
 
 /** Time limit of one question. */
 export const ASK_MS = 1000;
 
-/** A key in the queue of a job. */
-export interface Waiter {
-	readonly name: Buffer;
-	readonly lease: number;
+const CRASHES = ["PROGRAM_CRASHED", "PROGRAM_LEFT_OUT"];
+/** As in firmware/board/crashes.ts. */
+const CRASH_RESETS = /software|panic|watchdog|lock-up/;
+
+/** @returns undefined if the member does not answer */
+export async function workOf({ connection }: BalsaClient, id: number): Promise<readonly Work[] | undefined> {
+	const work = await readWork(connection, id, ASK_MS);
+	if (work !== null) return work;
+	// Firmware of 0.8.0 tells no pins, and has its faults only among its problems.
+	const [jobs, problems] = await Promise.all([readJobs(connection, id, ASK_MS), readProblems(connection, id, ASK_MS)]);
+	const faultsOf = (job: Buffer) =>
+		problems
+			.filter(({ code, name }) => code === "JOB_FAULT" && name === String(job))
+			.map(({ text }) => ({ cause: "", text, isNew: true }));
+	return jobs?.map((job) => ({ ...job, isHeld: false, pins: [], faults: faultsOf(job.name) }));
 }
 
-export interface JobSite {
-	nowMs(): number;
-	/** @returns undefined if the member does not answer */
-	jobsOf(id: number): Promise<readonly JobState[] | undefined>;
-	failureOf(id: number): Promise<ProgramFailure | null | undefined>;
-	/** @returns the member's time since its boot, and the index of that boot's cause in RESETS */
-	bootOf(id: number): Promise<{ readonly uptimeMs: number; readonly reason: number } | undefined>;
-	/**
-	 * Reads the queues from the store, which also shows old images, clients and processes.
-	 * @param name of a job; all jobs if it is left out
-	 * @returns nothing if the store cannot be read
-	 */
-	waiters(name?: Buffer): Promise<readonly Waiter[]>;
+/**
+ * Reads a job's queue from the store, which also shows client boards and processes.
+ * @returns the lease of each waiter; none if the store cannot be read
+ */
+export async function waitersOf(client: BalsaClient, name: Buffer): Promise<number[]> {
+	const { revision } = await client.range(name, nextKey(name), { keysOnly: true }, ASK_MS);
+	// Two ranges, because any number of the program's own keys may lie between them.
+	const ranges = [SHARING, EXCLUDING].map((kind) => waiterRange(name, kind, leaseIdBound(revision)));
+	const pages = await Promise.all(ranges.map((range) => client.range(...range, { keysOnly: true }, ASK_MS)));
+	const pairs = pages.flatMap(({ pairs, reason }) => (reason === DONE ? pairs : []));
+	// A key of the program may spell the id of a lease too.
+	const keys = pairs.filter(
+		({ key, lease }) => lease !== 0 && spelledLease(key) === lease && name.equals(jobNameOf(key)),
+	);
+	return keys.map(({ lease }) => lease);
 }
 
-export function waitersAmong(keys: readonly Uint8Array[]): Waiter[] {
-	return keys
-		.map((key) => ({ name: Buffer.from(jobNameOf(key)), lease: spelledLease(key) }))
-		.filter(({ lease }) => lease !== 0);
+/** @returns the member's time since its boot, and that boot's cause as one of RESETS */
+export async function bootOf(client: BalsaClient, id: number) {
+	const metrics = await client.metrics(id, ASK_MS);
+	const reason = metrics?.samples.find(([metric]) => metric === METRIC_RESET_REASON)?.[2] ?? 0;
+	return metrics && { uptimeMs: metrics.status["uptimeMs"], cause: RESETS[reason] };
 }
 
-export function jobSiteOf(client: BalsaClient): JobSite {
-	const keysOf = async (from: Uint8Array, to: Uint8Array) => {
-		const { pairs, reason } = await client.range(from, to, { keysOnly: true }, ASK_MS);
-		// A key of the program may spell the id of a lease too.
-		return reason === DONE ? pairs.filter(({ key, lease }) => spelledLease(key) === lease).map(({ key }) => key) : [];
-	};
-	return {
-		nowMs: () => performance.now(),
-		jobsOf: (id) => readJobs(client.connection, id, ASK_MS),
-		failureOf: (id) => readProgramFailure(client.connection, id, ASK_MS),
-		async bootOf(id) {
-			const metrics = await client.metrics(id, ASK_MS);
-			const reason = metrics?.samples.find(([metric]) => metric === METRIC_RESET_REASON)?.[2] ?? 0;
-			return metrics && { uptimeMs: metrics.status["uptimeMs"], reason };
-		},
-		async waiters(name) {
-			// A zero byte begins the records of client keys.
-			if (name === undefined) return waitersAmong(await keysOf(Uint8Array.of(1), new Uint8Array()));
-			const { revision } = await client.range(name, nextKey(name), { keysOnly: true }, ASK_MS);
-			// Two ranges, because any number of the program's own keys may lie between them.
-			const ranges = [SHARING, EXCLUDING].map((kind) => waiterRange(name, kind, leaseIdBound(revision)));
-			const keys = await Promise.all(ranges.map((range) => keysOf(...range)));
-			return waitersAmong(keys.flat()).filter((waiter) => waiter.name.equals(name));
-		},
-	};
+/** @returns the member's last crash in words, if it came after that time of `performance.now` */
+export async function crashOf(client: BalsaClient, id: number, sinceMs: number): Promise<string | undefined> {
+	const isNew = (ageMs: number) => ageMs < performance.now() - sinceMs;
+	const failure = await readProgramFailure(client.connection, id, ASK_MS);
+	if (!failure || !isNew(failure.ageMs)) return undefined;
+	if (CRASHES.includes(failure.name)) return `the new program has crashed on member ${id}: ${errorLine(failure)}`;
+	// A lesser failure after the boot has replaced the record of the crash, if there was one.
+	const boot = await bootOf(client, id);
+	const hasCrashed = boot && isNew(boot.uptimeMs) && CRASH_RESETS.test(boot.cause);
+	return hasCrashed ? `the new program has crashed on member ${id}, whose console says why` : undefined;
 }

@@ -1,151 +1,233 @@
 /**
- * Follows the jobs during the trial of one board (docs/update.md). A board that restarts joins each queue at its end, so
- * a job reaches the new image when the last old board that asks for it restarts:
+ * Follows the work of all boards from the start of an update until its last board is confirmed (docs/update.md). Each look
+ * collects the doubts about the new image. While there is one, the update does not go on, and one that lasts ends it:
  *
- *   before   old 3 holds │ new 1, new 2 wait
- *   after    new 1 holds │ new 2, new 3 on trial wait
+ * - An updated board has crashed.
+ * - An updated board has a fault that it did not have before, and that the old boards have not got meanwhile.
+ * - An updated board may switch the machine of an old board's job under another name.
+ * - A job's `onStart` fails on all updated boards that are fit for it.
  *
- * Board 3 is then the only way back to an image that runs the job. The watch only reads, so it moves no job.
+ * A board that restarts joins each queue at its end, so a job stays with the old boards while any of them asks for it. Its
+ * `onStart` is judged only after that, or at the last board. The image stays if one board declines the job by throwing and
+ * another runs it, if the job has `keepOnError`, or if it waits behind an old board, a client board or a process. If
+ * `onStart` fails because of an outage, the trial goes on for as long as it can, and then the image stays too.
  *
- * The image stays if one board declines the job by throwing and another runs it, if the job has `keepOnError`, or if it
- * waits behind an old board, a client board or a process. If `onStart` fails because of an outage, the trial goes on for
- * at most 45 s after the boot, and then the image stays too. A crash of an updated board speaks against the image.
- *
- * A job counts as running from its `onStart`, also while `restMs` keeps its output off. The watch does not see a job that
- * the program asks for after the trial. It follows about the first 15 jobs of each board, and fewer if their names are long.
+ * A job counts as running from its `onStart`, also while `restMs` keeps its output off.
  */
-import { RESETS } from "../../../core/text/resets";
-import { inert } from "../../../firmware/board/text";
-import type { JobState } from "../../../platform/node/client/records";
+import { BAD_REQUEST, DONE } from "../../../core/reasons";
+import { UPDATE_LOOK } from "../../../core/wire/client-messages";
+import type { BalsaClient } from "../../../platform/node/client/client";
+import { readJobs } from "../../../platform/node/client/records";
 import { errorLine } from "../program-problems";
-import type { JobSite } from "./job-site";
-import { type Contender, JobTrial, SETTLE_MS } from "./job-trial";
+import { BoardWork, faultLine, isSameFault, type Task, type TaskFault } from "./board-work";
+import { ASK_MS, crashOf, waitersOf, workOf } from "./job-site";
+import { JobTrial } from "./job-trial";
 
-const CRASHES = ["PROGRAM_CRASHED", "PROGRAM_LEFT_OUT"];
-/** As in firmware/board/crashes.ts. */
-const CRASH_RESETS = /software|panic|watchdog|lock-up/;
+/** A sensor may need so long after a boot, and the old boards may need so long to notice a dry well too. */
+const FAULT_MS = 15_000;
+/** A board tries a failed `onStart` twice more in this time. */
+const FAILURE_MS = 5000;
+/** The program may yet ask for the job that it seems to have renamed. */
+const RENAMED_MS = 10_000;
+/** A doubt that returns within this time is the same doubt, as when a watchdog is fed too seldom. */
+const RETURNS_MS = 5000;
 
-export interface JobFinding {
-	/** True while the board should stay on trial. */
-	readonly isOpen: boolean;
-	/** What speaks against the image, in words. */
-	readonly fault?: string;
+export const CORRECT = "Correct the program, or keep it anyway with --accept-errors";
+const RENAME =
+	"To rename a job or move its pin, first update all boards to a program without it, and then to the new one";
+
+export interface Refusal {
+	/** What speaks against the image. */
+	readonly text: string;
+	readonly advice: string;
 }
 
-export interface JobWatchOptions {
-	/** The board on trial. */
-	readonly member: number;
-	/** The boards that keep the new image already. */
-	readonly updated: readonly number[];
-	/** True if the command updates no board after this one. */
-	readonly isLast: boolean;
+interface Doubt extends Refusal {
+	/** Tells the doubt from others, while its text may change. */
+	readonly key: string;
+	/** The image is refused once the doubt has lasted for so long. */
+	readonly patienceMs: number;
 }
 
-/** Names are bytes, and this spelling loses none of them. */
-const keyOf = ({ name }: { readonly name: Buffer }) => name.toString("latin1");
-const titleOf = (key: string) => `the job ${inert(JSON.stringify(Buffer.from(key, "latin1").toString()))}`;
+interface Finding {
+	readonly hasDoubts: boolean;
+	/** True while a job that has reached the new image has not run for long enough. */
+	readonly awaitsJob: boolean;
+	readonly refusal: Refusal | undefined;
+}
+
+interface Moment {
+	/** True during the trial of the last board, when no later look can judge a job. */
+	readonly isLast?: boolean;
+	/** True if the board on trial cannot wait any longer. */
+	readonly isFinal?: boolean;
+}
 
 export class JobWatch {
-	readonly #site: JobSite;
-	readonly #options: JobWatchOptions;
-	/** By member: its last answer. */
-	readonly #reports = new Map<number, readonly JobState[]>();
-	/** All leases that updated boards have had. A board that crashes leaves its key in the queue for a while. */
+	readonly #client: BalsaClient;
+	readonly #image: number;
+	readonly #boards: readonly BoardWork[];
+	readonly #acceptsErrors: boolean;
+	/** All leases that members have had. A board that crashes leaves its key in the queue for a while. */
 	readonly #leases = new Set<number>();
+	/** By title. */
 	readonly #trials = new Map<string, JobTrial>();
-	/** The jobs that the updated boards asked for at the last look. */
-	#asked: string[] = [];
-	/** The jobs that had a queue before the restart. For any other job, the old image is no remedy that we know of. */
-	#known = new Set<string>();
-	#beganMs: number;
-	#firstLookMs = Infinity;
+	readonly #names = new Map<string, Buffer>();
+	/** By key. */
+	readonly #doubted = new Map<string, { readonly firstMs: number; readonly lastMs: number }>();
+	/** What the last look has let pass, in words. */
+	notes: string[] = [];
 
-	constructor(site: JobSite, options: JobWatchOptions) {
-		this.#site = site;
-		this.#options = options;
-		this.#beganMs = site.nowMs();
+	/** @param acceptsErrors true if only a renamed job speaks against the image */
+	constructor(client: BalsaClient, members: readonly number[], image: number, acceptsErrors: boolean) {
+		this.#client = client;
+		this.#image = image;
+		this.#boards = members.map((id) => new BoardWork(id));
+		this.#acceptsErrors = acceptsErrors;
 	}
 
-	/** Call it just before the board restarts with the new image. */
-	async prepare(): Promise<void> {
-		const [waiters] = await Promise.all([this.#site.waiters(), this.#askBoards()]);
-		this.#known = new Set(waiters.map(keyOf));
-		this.#reports.delete(this.#options.member);
-		this.#beganMs = this.#site.nowMs();
+	/** True if any board has had a job or an output. */
+	get hasWork(): boolean {
+		return this.#names.size > 0;
 	}
 
-	/** @param isFinal true if the board cannot stay on trial any longer */
-	async look(isFinal: boolean): Promise<JobFinding> {
-		// The board on trial returns by itself if it crashes.
-		const [answering, ...crashes] = await Promise.all([
-			this.#askBoards(),
-			...this.#options.updated.map((id) => this.#crashOf(id)),
-		]);
-		const all = [...this.#reports].flatMap(([id, jobs]) =>
-			jobs.map((job) => ({ ...job, id, isCurrent: answering.includes(id) })),
-		);
-		this.#asked = [...new Set(all.map(keyOf))].filter((key) => this.#options.isLast || this.#known.has(key));
-		const contendersOf = (key: string) => all.filter((one) => keyOf(one) === key);
-		await Promise.all(this.#asked.map((key) => this.#see(key, contendersOf(key))));
-		const hasJobs = this.#known.size + this.#trials.size > 0;
-		const fault = (hasJobs && crashes.find(Boolean)) || this.#failure(isFinal);
-		if (fault) return { isOpen: false, fault };
-		// A program may ask for its jobs only after its board has caught up.
-		this.#firstLookMs = Math.min(this.#firstLookMs, this.#site.nowMs());
-		const isEarly = hasJobs && this.#site.nowMs() < this.#firstLookMs + SETTLE_MS;
-		return { isOpen: !isFinal && (isEarly || this.#asked.some((key) => this.#trials.get(key)?.verdict === "open")) };
+	/** Notes what the boards do. Call it first before any board is drained or updated. */
+	async ask(): Promise<void> {
+		await Promise.all(this.#boards.map((board) => this.#askBoard(board)));
 	}
 
-	/** @returns a line for each job that the command leaves without having seen it run */
-	untried(): string[] {
-		if (!this.#options.isLast) return [];
-		return this.#asked.flatMap((key) => {
-			const { verdict } = this.#trials.get(key) ?? {};
-			const why = verdict === "elsewhere" ? "a board without that image holds it" : "it has not run for long enough";
-			return verdict === "runs" ? [] : `${titleOf(key)} has not been tried with the new image, because ${why}`;
-		});
-	}
-
-	/** @returns the boards that have answered */
-	async #askBoards(): Promise<number[]> {
-		const ask = async (id: number) => {
-			const jobs = await this.#site.jobsOf(id);
-			if (jobs === undefined) return [];
-			this.#reports.set(id, jobs);
-			for (const { lease } of jobs) this.#leases.add(lease);
-			return [id];
-		};
-		return (await Promise.all([...this.#options.updated, this.#options.member].map(ask))).flat();
-	}
-
-	/** A holder that crashes at once is never seen holding, so each crash counts. */
-	async #crashOf(id: number): Promise<string | undefined> {
-		const isNew = (ageMs: number) => ageMs < this.#site.nowMs() - this.#beganMs;
-		const failure = await this.#site.failureOf(id);
-		if (!failure || !isNew(failure.ageMs)) return undefined;
-		if (CRASHES.includes(failure.name)) return `the new program has crashed on member ${id}: ${errorLine(failure)}`;
-		// A lesser failure after the boot has replaced the record of the crash, if there was one.
-		const boot = await this.#site.bootOf(id);
-		const hasCrashed = boot && isNew(boot.uptimeMs) && CRASH_RESETS.test(RESETS[boot.reason]);
-		return hasCrashed ? `the new program has crashed on member ${id}, whose console says why` : undefined;
-	}
-
-	async #see(key: string, contenders: readonly Contender[]): Promise<void> {
-		const trial = this.#trials.get(key) ?? new JobTrial(this.#beganMs, this.#options.isLast);
-		this.#trials.set(key, trial);
-		const nowMs = this.#site.nowMs();
-		const isRunning = contenders.some(({ isCurrent, runningMs }) => isCurrent && runningMs > 0);
-		const waiters = isRunning ? [] : await this.#site.waiters(contenders[0].name);
-		const hasOthers = waiters.some(({ lease }) => !this.#leases.has(lease));
-		trial.see(contenders, hasOthers, nowMs);
-	}
-
-	#failure(isFinal: boolean): string | undefined {
-		for (const key of this.#asked) {
-			const { culprit, isDoubtful, verdict } = this.#trials.get(key) ?? {};
-			if (culprit?.failure && (verdict === "fails" || (isFinal && isDoubtful)))
-				return `${titleOf(key)} fails with the new image, last on member ${culprit.id}: ${errorLine(culprit.failure)}`;
+	async look({ isFinal = false, isLast = false }: Moment = {}): Promise<Finding> {
+		await this.ask();
+		this.notes = [];
+		const updated = this.#boards.filter(({ isUpdated }) => isUpdated);
+		const renamed = (await Promise.all(updated.map((board) => this.#admit(board)))).flat();
+		const errors = (await Promise.all(updated.map((board) => this.#errorsOf(board)))).flat();
+		let awaitsJob = false;
+		for (const title of new Set(updated.flatMap(({ tasks }) => tasks.map((task) => task.title)))) {
+			const verdict = await this.#judge(title, updated, isLast);
+			if (typeof verdict === "object") errors.push(verdict);
+			else awaitsJob ||= verdict && !this.#acceptsErrors;
 		}
-		return undefined;
+		if (this.#acceptsErrors) this.notes.push(...errors.splice(0).map(({ text }) => text));
+		const doubts = [...renamed, ...errors];
+		const [refusal] = doubts.filter((doubt) => this.#hasLasted(doubt) || isFinal);
+		return { hasDoubts: doubts.length > 0, awaitsJob, refusal };
 	}
+
+	/** @returns in words, the faults that end if the member goes back */
+	endingFaults(id: number): string[] {
+		return this.#boards.filter((board) => board.id === id).flatMap((board) => board.endingFaults.map(faultLine));
+	}
+
+	async #askBoard(board: BoardWork): Promise<void> {
+		const work = await workOf(this.#client, board.id);
+		// This question comes last, so that the work of an old image that has just returned is not taken for the new one's.
+		const answer = work && (await this.#client.update(board.id, { step: UPDATE_LOOK }, ASK_MS));
+		// A process has no slots, and refuses the question.
+		board.isCurrent = answer?.reason === DONE || answer?.reason === BAD_REQUEST;
+		if (!work || !board.isCurrent) return;
+		board.see(work, answer?.slots?.running === this.#image, performance.now());
+		for (const { lease, name, title } of board.tasks) {
+			this.#names.set(title, name);
+			this.#leases.add(lease);
+		}
+	}
+
+	/** Releases what the board holds back (core/application/job/trial.ts), unless it may have renamed a job. */
+	async #admit(board: BoardWork): Promise<Doubt[]> {
+		const doubts: Doubt[] = [];
+		for (const task of board.tasks)
+			for (const former of board.formerTitles(task))
+				if (await this.#isAskedElsewhere(former)) doubts.push(renaming(board, task, former));
+		if (doubts.length === 0 && board.isCurrent && board.tasks.some(({ isHeld }) => isHeld))
+			await readJobs(this.#client.connection, board.id, ASK_MS);
+		return doubts;
+	}
+
+	async #errorsOf(board: BoardWork): Promise<Doubt[]> {
+		const { id, newFaults, updatedMs = 0 } = board;
+		const doubts = newFaults
+			.filter((fault) => !this.#isOfSite(fault))
+			.map((fault) => ({
+				key: `fault ${id} ${fault.title} ${fault.cause}`,
+				patienceMs: FAULT_MS,
+				text: `${faultLine(fault)} on member ${id} is new with this image`,
+				advice: CORRECT,
+			}));
+		// A holder that crashes at once is never seen holding, so each crash counts.
+		const crash = await crashOf(this.#client, id, updatedMs);
+		return crash ? [{ key: "crash", patienceMs: 0, text: crash, advice: CORRECT }, ...doubts] : doubts;
+	}
+
+	/** True if the fault has come to the old boards too, and to all of them, so that no single bad sensor excuses it. */
+	#isOfSite(fault: TaskFault): boolean {
+		const old = this.#boards.filter((board) => board.isCurrent && !board.isUpdated && board.had(fault.title));
+		const hasArisen = this.#boards.some(({ arisen }) => arisen.some((one) => isSameFault(one, fault)));
+		return hasArisen && old.every((board) => board.hadFault(fault));
+	}
+
+	/** @returns a doubt about the job's `onStart`, or else whether the job is still to be seen running */
+	async #judge(title: string, updated: readonly BoardWork[], isLast: boolean): Promise<Doubt | boolean> {
+		const isDue = isLast || (this.#boards.some((board) => board.had(title)) && !this.#isAskedByOldBoard(title));
+		const contenders = updated
+			.filter(({ isCurrent }) => isCurrent)
+			.flatMap((board) =>
+				board.tasks
+					.filter((task) => task.title === title && board.canTry(task))
+					.map((task) => ({ ...task, id: board.id })),
+			);
+		const trial = this.#trials.get(title) ?? new JobTrial();
+		this.#trials.set(title, trial);
+		trial.see(contenders, performance.now());
+		if (!isDue || trial.hasRun || this.#names.get(title)?.length === 0) return false;
+		if (trial.culprit?.failure) {
+			const text = `${title} fails with the new image, last on member ${trial.culprit.id}: ${errorLine(trial.culprit.failure)}`;
+			return { key: title, patienceMs: FAILURE_MS, text, advice: CORRECT };
+		}
+		const untried = (why: string) => this.notes.push(`${title} has not been tried with the new image, because ${why}`);
+		const isIdle = contenders.every(({ runningMs }) => runningMs === 0);
+		const isElsewhere = isIdle && (await this.#isHeldElsewhere(title));
+		if (isElsewhere) untried("a board without that image holds it");
+		else untried(contenders.length === 0 ? "no updated board is fit for it" : "it has not run for long enough");
+		return !isElsewhere && contenders.length > 0;
+	}
+
+	#isAskedByOldBoard(title: string): boolean {
+		return this.#boards.some(({ isUpdated, tasks }) => !isUpdated && tasks.some((task) => task.title === title));
+	}
+
+	async #isAskedElsewhere(title: string): Promise<boolean> {
+		return this.#isAskedByOldBoard(title) || (await this.#hasGuest(title));
+	}
+
+	async #isHeldElsewhere(title: string): Promise<boolean> {
+		const holds = (task: Task) => task.title === title && task.runningMs > 0;
+		return (
+			this.#boards.some(({ isUpdated, tasks }) => !isUpdated && tasks.some(holds)) || (await this.#hasGuest(title))
+		);
+	}
+
+	/** True if the job's queue has a key that is no member's, as that of a client board. */
+	async #hasGuest(title: string): Promise<boolean> {
+		const name = this.#names.get(title);
+		if (!name?.length) return false;
+		const waiters = await waitersOf(this.#client, name);
+		if (waiters.every((lease) => this.#leases.has(lease))) return false;
+		// A member may have joined the queue since its last answer.
+		await this.ask();
+		return waiters.some((lease) => !this.#leases.has(lease));
+	}
+
+	#hasLasted({ key, patienceMs }: Doubt): boolean {
+		const nowMs = performance.now();
+		const earlier = this.#doubted.get(key);
+		const firstMs = earlier && nowMs < earlier.lastMs + RETURNS_MS ? earlier.firstMs : nowMs;
+		this.#doubted.set(key, { firstMs, lastMs: nowMs });
+		return nowMs >= firstMs + patienceMs;
+	}
+}
+
+function renaming({ id }: BoardWork, { isHeld, title }: Task, former: string): Doubt {
+	const text = `${title} on member ${id} seems to replace ${former}, which other boards still have, so one machine could run twice`;
+	return { key: text, patienceMs: isHeld ? RENAMED_MS : 0, text, advice: RENAME };
 }

@@ -1,6 +1,6 @@
 /**
- * Updates one member: drain, send, install, wait until it has caught up and the jobs run, confirm (docs/update.md). Each
- * step starts from what the member reports, so a second command continues where the first one stopped.
+ * Updates one member: drain, send, install, wait until it has caught up and does its work, confirm (docs/update.md). It can
+ * also take the update back.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { isVoting, ROLE_VOTER } from "../../../core/configuration";
@@ -12,6 +12,7 @@ import {
 	UPDATE_INSTALL,
 	UPDATE_LOOK,
 	UPDATE_REJECT,
+	UPDATE_REVERT,
 	UPDATE_WRITE,
 } from "../../../core/wire/client-messages";
 import type { BalsaClient } from "../../../platform/node/client/client";
@@ -21,8 +22,8 @@ import { type ProgramFailure, readProgramFailure } from "../../../platform/node/
 import { CommandFailure, EXIT_UNKNOWN, failureOf, refused } from "../../terminal/exit";
 import { errorLine } from "../program-problems";
 import { type Image, imageName } from "./image";
-import { ASK_MS } from "./job-site";
-import type { JobFinding, JobWatch } from "./job-watch";
+import { ASK_MS, bootOf } from "./job-site";
+import { CORRECT, type JobWatch, type Refusal } from "./job-watch";
 import { isMistake } from "./verdict";
 
 export interface UpdateOptions {
@@ -30,10 +31,12 @@ export interface UpdateOptions {
 	readonly timeoutMs: number;
 	/** How long a member that has caught up stays on trial, so that its application can declare the image unhealthy. */
 	readonly trialMs: number;
-	/** True to confirm an image although its program has ended with an error, or a job fails with it. */
-	readonly acceptsErrors?: boolean;
+	/** True to confirm an image although its program has ended with an error. */
+	readonly acceptsErrors: boolean;
+	/** True if the command updates no member after this one. */
+	readonly isLast: boolean;
 	/** Only for an image with a program. */
-	readonly jobs?: JobWatch;
+	readonly jobs: JobWatch | undefined;
 	/** Called with each stage, as text for people. */
 	readonly stage: (text: string) => void;
 }
@@ -44,13 +47,17 @@ const WINDOW_BYTES = 4096;
 /** How often the image may begin. A member that restarts has forgotten how much it had. */
 const BEGINNINGS_MAX = 3;
 const PROGRESS_PERCENT = 20;
-/** The pause between two questions. A look at the jobs asks every updated board, so it comes less often. */
+/** The pause between two questions. A look at the jobs asks every board, so it comes less often. */
 const LOOK_MS = 100;
 const JOBS_LOOK_MS = 400;
+/** A program may ask for its jobs only after its board has caught up. */
+const SETTLE_MS = 2000;
 /** A board ends its trial by itself a minute after its boot (platform/native/slots.h). The order to confirm must come first. */
 export const TRIAL_SECONDS_MAX = 45;
 
 export class MemberUpdate {
+	/** True once `run` has failed because of the image, and not because of the site. */
+	hasRefusedImage = false;
 	readonly #client: BalsaClient;
 	readonly #id: number;
 	readonly #image: Image;
@@ -63,37 +70,75 @@ export class MemberUpdate {
 		this.#options = options;
 	}
 
+	/** Ends the trial that an interrupted command has left, because only the old image can show what the member did before. */
+	async endTrial(): Promise<void> {
+		const slots = await this.#booted();
+		if (slots.phase === PHASE_ON_TRIAL) await this.#reject(slots.running);
+	}
+
 	/** Returns when the member runs the image and keeps it. @throws CommandFailure with a named reason */
 	async run(): Promise<Slots> {
 		let slots = await this.#booted();
-		if (slots.running === this.#image.id && slots.phase === PHASE_CONFIRMED) return slots;
 		if (slots.running !== this.#image.id) {
-			if (slots.phase === PHASE_ON_TRIAL) await this.#reject(slots.running);
 			await this.#install();
 			slots = await this.#booted();
 		}
-		if (slots.running === this.#image.id) slots = await this.#judge();
+		if (slots.running === this.#image.id && slots.phase === PHASE_ON_TRIAL) slots = await this.#judge();
 		if (slots.running === this.#image.id) return slots;
+		if ((await bootOf(this.#client, this.#id))?.cause === "power-on")
+			throw refused(
+				`ROLLED_BACK: member ${this.#id} has lost its power during its trial, and runs ${imageName(slots.running)} again. Repeat the command`,
+			);
+		this.hasRefusedImage = true;
 		const failure = await readProgramFailure(this.#client.connection, this.#id, ASK_MS);
 		if (failure?.name === "PROGRAM_ROLLED_BACK" && failure.error !== "")
 			throw refused(
 				`ROLLED_BACK: member ${this.#id} has crashed with the new image, and runs ${imageName(slots.running)} again: ${errorLine(failure)}. Correct the program, then repeat the command`,
 			);
 		throw refused(
-			`ROLLED_BACK: member ${this.#id} did not catch up with the new image or found it unhealthy, and runs ${imageName(slots.running)} again. Its console says why. If it only lost its power, repeat the command`,
+			`ROLLED_BACK: member ${this.#id} did not catch up with the new image or found it unhealthy, and runs ${imageName(slots.running)} again. Its console says why`,
 		);
 	}
 
-	async #install(): Promise<void> {
+	/** Returns the member from the image, which it has confirmed, to the one before. @returns false if it keeps the image */
+	async revert(): Promise<boolean> {
+		try {
+			return await this.#whileDrained(async () => {
+				await this.#drain();
+				await this.#awaitQuorum();
+				await this.#options.jobs?.ask();
+				this.#options.stage("returns to its old image");
+				await this.#order({ step: UPDATE_REVERT });
+				if ((await this.#booted()).running === this.#image.id) throw this.#failure(NO_SPACE);
+				return true;
+			});
+		} catch (error) {
+			if (error instanceof CommandFailure) return false;
+			throw error;
+		}
+	}
+
+	/** Runs steps that drain the member and restart it, which ends the drain. If they fail, the drain is taken back. */
+	async #whileDrained<Result>(steps: () => Promise<Result>): Promise<Result> {
 		const wasDraining = (await this.#client.status(this.#id)).status?.["draining"] === 1;
 		try {
+			return await steps();
+		} catch (error) {
+			if (!wasDraining) await this.#client.drain(this.#id, false, ASK_MS);
+			throw error;
+		}
+	}
+
+	#install(): Promise<void> {
+		return this.#whileDrained(async () => {
 			for (let beginnings = 1; !(await this.#send()); beginnings++)
 				if (beginnings === BEGINNINGS_MAX)
 					throw failureOf(
 						CONFLICT,
 						`member ${this.#id} restarts again and again, or another update is under way. See \`balsa log\`, then repeat the command`,
 					);
-			await this.#options.jobs?.prepare();
+			// This member may be the last one that is fit.
+			while (await this.#hasDoubts()) await pause(JOBS_LOOK_MS);
 			await this.#awaitQuorum();
 			this.#options.stage("verifies and restarts");
 			// Without an answer the member may have restarted. The next question tells.
@@ -101,10 +146,14 @@ export class MemberUpdate {
 				throw refused(
 					`BAD_IMAGE: member ${this.#id} found the image damaged or made for another chip, and keeps its own. Build the image again`,
 				);
-		} catch (error) {
-			if (!wasDraining) await this.#client.drain(this.#id, false, ASK_MS);
-			throw error;
-		}
+		});
+	}
+
+	/** @throws CommandFailure if the work of the updated members speaks against the image */
+	async #hasDoubts(): Promise<boolean> {
+		const finding = await this.#options.jobs?.look();
+		if (finding?.refusal) throw this.#refusal(finding.refusal);
+		return finding?.hasDoubts === true;
 	}
 
 	/** Erases stall a board, so it must not lead while it receives. */
@@ -182,47 +231,47 @@ export class MemberUpdate {
 
 	/** @returns false as soon as the member has returned to its old image */
 	async #keepsImage(latestMs: number): Promise<boolean> {
-		const { acceptsErrors, jobs, stage } = this.#options;
+		const { acceptsErrors, isLast, jobs, stage } = this.#options;
 		const trialMs = Math.min(this.#options.trialMs, latestMs - performance.now());
+		const endMs = Math.min(latestMs, performance.now() + Math.max(trialMs, jobs?.hasWork ? SETTLE_MS : 0));
 		let isProlonged = false;
 		if (trialMs > 0) stage(`is on trial for ${Math.ceil(trialMs / 1000)} s`);
-		for (const endMs = performance.now() + trialMs; ; await pause(jobs ? JOBS_LOOK_MS : LOOK_MS)) {
-			const { fault, isOpen }: JobFinding = (await jobs?.look(performance.now() >= latestMs)) ?? { isOpen: false };
+		for (; ; await pause(jobs ? JOBS_LOOK_MS : LOOK_MS)) {
+			const isFinal = performance.now() >= latestMs;
+			const finding = await jobs?.look({ isFinal, isLast });
 			const failure = await readProgramFailure(this.#client.connection, this.#id, ASK_MS);
 			// This question comes last, so that a failure of the old image is not taken for one of the new.
 			if ((await this.#booted()).running !== this.#image.id) return false;
-			if (failure?.name === "PROGRAM_ENDED" && isMistake(failure.error) && !acceptsErrors)
-				await this.#refuseProgram(failure);
-			if (fault !== undefined && !acceptsErrors) await this.#refuseJob(fault);
+			const refusal = (acceptsErrors ? undefined : this.#mistakeOf(failure)) ?? finding?.refusal;
+			if (refusal) {
+				await this.#reject(this.#image.id);
+				throw this.#refusal(refusal);
+			}
 			// A member that never answers ends its trial by itself.
 			if (failure === undefined || performance.now() < endMs) continue;
-			// With `acceptsErrors` the board must not wait until it gets a job that crashes it, which would end its trial.
-			if (!isOpen || acceptsErrors) return this.#keep(failure, fault);
+			if (isFinal || !(finding?.hasDoubts || finding?.awaitsJob)) return this.#keep(failure);
 			if (!isProlonged) stage("stays on trial, to see whether the jobs run with the new image");
 			isProlonged = true;
 		}
 	}
 
-	#keep(failure: ProgramFailure | null, fault: string | undefined): true {
-		const { jobs, stage } = this.#options;
+	/** With firmware of 0.8.0, a mistake in an async main function is no crash. */
+	#mistakeOf(failure: ProgramFailure | null | undefined): Refusal | undefined {
+		if (failure?.name !== "PROGRAM_ENDED" || !isMistake(failure.error)) return undefined;
+		const text = `the new program has ended with an error on member ${this.#id}: ${errorLine(failure)}`;
+		return { text, advice: CORRECT };
+	}
+
+	#keep(failure: ProgramFailure | null): true {
+		const { isLast, jobs, stage } = this.#options;
 		if (failure !== null) stage(`keeps the image, although its program has failed: ${errorLine(failure)}`);
-		for (const text of fault === undefined ? (jobs?.untried() ?? []) : [fault])
-			stage(`keeps the image, although ${text}`);
+		for (const text of (isLast && jobs?.notes) || []) stage(`keeps the image, although ${text}`);
 		return true;
 	}
 
-	async #refuseJob(fault: string): Promise<never> {
-		await this.#reject(this.#image.id);
-		throw refused(
-			`ROLLED_BACK: ${fault}. So member ${this.#id} returns to its old image. Correct the program, or keep it anyway with --accept-errors`,
-		);
-	}
-
-	async #refuseProgram(failure: ProgramFailure): Promise<never> {
-		await this.#reject(this.#image.id);
-		throw refused(
-			`ROLLED_BACK: the new program has ended with an error on member ${this.#id}, which returns to its old image: ${errorLine(failure)}. Correct the program, or keep it anyway with --accept-errors`,
-		);
+	#refusal({ advice, text }: Refusal): CommandFailure {
+		this.hasRefusedImage = true;
+		return refused(`ROLLED_BACK: ${text}. ${advice}`);
 	}
 
 	async #reject(image: number): Promise<void> {

@@ -1,9 +1,16 @@
 /** Reads what a node records about itself: its metrics, and its ring buffers of events and writes (core/wire/records.ts). */
-import { JOB_FAILED, JOB_WELL } from "../../../core/application/member/job-report";
+import { JOB_FAILED, JOB_NEW_FAULT, JOB_OLD_FAULT, JOB_WELL } from "../../../core/application/member/job-report";
 import { askNode } from "../../../core/client/node-calls";
 import { DONE } from "../../../core/reasons";
 import { OPERATION_METRICS, OPERATION_RECORDS } from "../../../core/wire/client-messages";
-import { EVENT_ROWS, PAGE_ROWS, RECORD_JOBS, RECORD_PROGRAM, ROW_COLUMNS } from "../../../core/wire/records";
+import {
+	EVENT_ROWS,
+	PAGE_ROWS,
+	RECORD_JOBS,
+	RECORD_PROGRAM,
+	RECORD_WORK,
+	ROW_COLUMNS,
+} from "../../../core/wire/records";
 import { checkType, memberOf, wholeOf } from "../arguments";
 import { integersOf, named, rowsOf, type Status } from "./answers";
 import type { Connection } from "./connection";
@@ -72,17 +79,44 @@ export interface JobState {
 	};
 }
 
+export interface Fault {
+	/** "" for a fault without a cause. */
+	readonly cause: string;
+	readonly text: string;
+	/** True if it began under the running image. */
+	readonly isNew: boolean;
+}
+
+/** A job of a member with its outputs and faults. Without a name, it is an output of the board itself. */
+export interface Work extends JobState {
+	/** True while an image on trial holds it back. `readJobs` releases it. */
+	readonly isHeld: boolean;
+	readonly pins: readonly number[];
+	readonly faults: readonly Fault[];
+}
+
+/** Takes a length and so many integers from a report. @returns undefined if the report ends before them */
+function takeList(rest: number[]): number[] | undefined {
+	const [length = Infinity] = rest.splice(0, 1);
+	const list = rest.splice(0, length);
+	return list.length === length ? list : undefined;
+}
+
+/** Takes the fields that the rows of both reports have. @returns undefined if the report ends within them */
+function takeRow(rest: number[]) {
+	const [lease, runningMs, kind, ageMs] = rest.splice(0, 4);
+	const [name, units] = [takeList(rest), takeList(rest)];
+	if (!name || !units) return undefined;
+	const error = String.fromCharCode(...units);
+	const failure = { isMistake: kind === JOB_FAILED, error, ageMs };
+	const job: JobState = { name: Buffer.from(name), lease, runningMs, ...(kind !== JOB_WELL && { failure }) };
+	return { job, kind, error };
+}
+
 export function jobStatesOf(report: readonly number[]): JobState[] {
 	const rest = [...report];
 	const jobs: JobState[] = [];
-	while (rest.length > 0) {
-		const [lease, runningMs, kind, ageMs, nameBytes] = rest.splice(0, 5);
-		const name = Buffer.from(rest.splice(0, nameBytes));
-		const length = rest.shift();
-		if (length === undefined) break;
-		const failure = { isMistake: kind === JOB_FAILED, error: String.fromCharCode(...rest.splice(0, length)), ageMs };
-		jobs.push({ name, lease, runningMs, ...(kind !== JOB_WELL && { failure }) });
-	}
+	for (let row = takeRow(rest); row; row = takeRow(rest)) jobs.push(row.job);
 	return jobs;
 }
 
@@ -123,6 +157,32 @@ export async function readProgramFailure(connection: Connection, member: number,
 export async function readJobs(connection: Connection, member: number, timeoutMs?: number) {
 	const integers = await ask(connection, member, OPERATION_RECORDS, RECORD_JOBS, timeoutMs);
 	return integers && jobStatesOf(integers);
+}
+
+/**
+ * Asks a member for its jobs and outputs, in as many pages as they need.
+ * @returns null if it has no program, or firmware that cannot tell; undefined if it does not answer, or if its rows have
+ * changed between two pages
+ */
+export async function readWork(connection: Connection, member: number, timeoutMs?: number) {
+	const work: (Work & { faults: Fault[] })[] = [];
+	for (let rows = 0, total: number | undefined; rows !== total && rows <= 0xff; ) {
+		const rest = await ask(connection, member, OPERATION_RECORDS, RECORD_WORK + rows, timeoutMs);
+		if (rest === undefined) return undefined;
+		if (rest.length === 0) return null;
+		total ??= rest[0];
+		if (rest.shift() !== total) return undefined;
+		const before = rows;
+		for (let row = takeRow(rest); row; row = takeRow(rest), rows++) {
+			const [isHeld, pins, cause] = [rest.shift() === 1, takeList(rest), takeList(rest)];
+			if (!pins || !cause) break;
+			const fault = { cause: String.fromCharCode(...cause), text: row.error, isNew: row.kind === JOB_NEW_FAULT };
+			if (fault.isNew || row.kind === JOB_OLD_FAULT) work.at(-1)?.faults.push(fault);
+			else work.push({ ...row.job, isHeld, pins, faults: [] });
+		}
+		if (rows === before) break;
+	}
+	return work;
 }
 
 async function readPage(connection: Connection, member: number, ring: number, skip: number, timeoutMs?: number) {

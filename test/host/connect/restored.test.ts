@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Queue } from "../../../core/application/recipes/all";
 import { backupText, readBackupFile } from "../../../host/admin/backup/file";
-import { jobSiteOf } from "../../../host/admin/update/job-site";
+import { waitersOf } from "../../../host/admin/update/job-site";
 import { connect, type RemoteCluster } from "../../../host/exports/client";
 import { Overview } from "../../../host/page/server/overview";
 import { ViewServer } from "../../../host/page/server/server";
@@ -52,7 +52,7 @@ describe("a computer in a restored cluster", () => {
 		await own.put("pump/r202612291200", "17");
 		assert.deepEqual([...(await own.list("pump/"))], [["pump/r202612291200", "17"]]);
 		assert.deepEqual((await overview.keys()).jobs, [{ name: "pump", holder: "first", waiting: 1 }]);
-		assert.equal((await jobSiteOf(client).waiters(Buffer.from("pump"))).length, 2);
+		assert.equal((await waitersOf(client, Buffer.from("pump"))).length, 2);
 		assert.equal(second.token, 0);
 		first.close();
 		await until("the second holder", () => second.token > REVISION);
