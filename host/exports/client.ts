@@ -16,6 +16,7 @@ export {
 	UPDATE_INSTALL,
 	UPDATE_LOOK,
 	UPDATE_REJECT,
+	UPDATE_REVERT,
 	UPDATE_WRITE,
 } from "../../core/wire/client-messages";
 export * from "../../platform/node/client/client";

@@ -23,8 +23,8 @@ const PATIENCE_MS = 60_000;
 const WRITE_PAUSE_MS = 200;
 
 /**
- * The pump with a sensor at pin 0, which pulls the pin down when the image does not work. While pin 30 is low its job cannot
- * start, and while pin 31 is low the job crashes its holder.
+ * The pump with a sensor at pin 0, which pulls the pin down when the image does not work. While pin 30 is low its job has a
+ * fault, and while pin 31 is low the job crashes its holder.
  */
 const NEXT_EDITION = `
 import Timer from "timer";
@@ -37,12 +37,12 @@ const sensor = new Digital(0, Digital.InputPullUp);
 const cluster = new Cluster();
 const [valve, belt] = [30, 31].map((pin) => new Digital(pin, Digital.InputPullUp));
 function onStart() {
-	if (valve.read() === 0) throw new Error("the valve is stuck");
 	if (belt.read() === 0) Timer.set(() => belt.snap(), 1000);
 	pump.write(1);
 }
-cluster.lead("pump", { onStart, onStop: () => pump.write(0) });
+const job = cluster.lead("pump", { onStart, onStop: () => pump.write(0) });
 const timer = Timer.repeat(() => {
+	job.setFault(valve.read() === 0 ? "the valve is stuck" : undefined);
 	if (sensor.read() === 1) return;
 	Timer.clear(timer);
 	cluster.declareUnhealthy("the sensor is low");
@@ -255,20 +255,19 @@ describe("the pump on five emulated boards", () => {
 		await done("node", "pin", id, 0, 1);
 	});
 
-	/** Sends the changed program, whose job fails while this pin is low. The last board must return, and take the job. */
-	async function sendFailingJob(pin: number): Promise<string> {
+	/**
+	 * Sends the changed program, whose job fails while this pin is low. The boards must go back, and the pump must run.
+	 * @param updated how many boards have the program already
+	 */
+	async function sendFailingJob(pin: number, updated: number): Promise<string> {
 		for (const id of MEMBERS) await done("node", "pin", id, pin, 0);
 		const { code, text } = await balsa([...updatesOf("update.elf").all, "--trial", "0"]);
 		assert.equal(code, 1, text);
 		const images = await done(...updatesOf("application.elf").check, "--json");
 		const old = [...images.matchAll(/"member":(\d),[^}]*"isCurrent":true/g)].map(([, id]) => Number(id));
-		assert.equal(old.length, 1, images);
-		assert.match(
-			text,
-			new RegExp(`stays on members ${MEMBERS.filter((id) => id !== old[0]).join(", ")}\\. .*the old file`),
-		);
-		await launcher.until(() => pumping() === old[0]);
+		assert.equal(old.length, MEMBERS.length - updated, text + images);
 		for (const id of MEMBERS) await done("node", "pin", id, pin, 1);
+		await pumpBut();
 		return text;
 	}
 
@@ -279,6 +278,12 @@ describe("the pump on five emulated boards", () => {
 		return { one, all, check };
 	}
 
+	it("refuses an image that is unfit everywhere, and the pump then runs", async () => {
+		const text = await sendFailingJob(30, 0);
+		assert.match(text, /ROLLED_BACK: the fault "the valve is stuck" of the job "pump" on member \d is new/);
+		assert.match(text, /no longer has the fault "the valve is stuck"/);
+	});
+
 	it("says that the job has not been tried if only a waiting board is updated", async () => {
 		const holder = await pumpBut();
 		const [first] = MEMBERS.filter((id) => id !== holder);
@@ -287,17 +292,13 @@ describe("the pump on five emulated boards", () => {
 		assert.equal(pumping(), holder);
 	});
 
-	it("stops an update whose onStart throws, and the old image takes the job", async () => {
-		assert.match(await sendFailingJob(30), /ROLLED_BACK: the job "pump" fails .*Error: the valve is stuck/);
-	});
-
-	it("stops an update that crashes only while it holds the job, and the old image takes the job", async () => {
+	it("stops an update that crashes only while it holds the job, and the boards that have confirmed it go back", async () => {
 		assert.doesNotMatch(launcher.output, /uncaught|engine: /);
-		assert.match(await sendFailingJob(31), /ROLLED_BACK: .*has crashed/);
+		assert.match(await sendFailingJob(31, 1), /ROLLED_BACK: .*has crashed.*stays on member \d\. .*the old file/);
 		calmFrom = launcher.output.length;
 	});
 
-	it("takes the changed program on the last board too, once its job runs", async () => {
+	it("takes the changed program on all boards, once its job runs", async () => {
 		const [update] = commandsIn("docs/testing.md", "node pin", { "main.js": join(folder, "main.js") }).slice(-1);
 		assert.doesNotMatch(await done(...update, "--trial", 0), /although the job/);
 		for (const id of MEMBERS) await launcher.until(new RegExp(`board ${id}: edition 2 ü on ${id}\n`));

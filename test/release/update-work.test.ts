@@ -1,5 +1,7 @@
 /** `balsa update` compares the work of today's boards with that of the previous release, which reports less of it. */
 import assert from "node:assert/strict";
+import { BASE_LEVEL } from "../../core/level";
+import { FIRMWARE_SLOT_BYTES } from "../../core/ports";
 import { pump, workSites } from "../host/update/work-site";
 import { LAST_RELEASE } from "../stored/releases";
 import { inHistory } from "./builds";
@@ -15,6 +17,30 @@ describe(`an update from ${LAST_RELEASE.version}`, () =>
 			assert.doesNotMatch((await work.site.run("status")).out, /JOB_FAULT/);
 			await work.refuses(pump(undefined, "well"));
 			await work.assertPumps(0);
+		});
+
+		it("raises the level although the leader has gone between the command's first questions", async () => {
+			let onLook = () => {};
+			const work = await start(
+				({ library }) => {
+					const firmware = library.default.supervisor()["runtime"]!.host.firmware!;
+					const { state } = firmware;
+					const value = (column: number) => {
+						if (column === FIRMWARE_SLOT_BYTES) onLook();
+						return state(column);
+					};
+					Object.defineProperty(firmware, "state", { value, configurable: true });
+				},
+				{ image: OLD, level: 3 },
+			);
+			const [asked, ...others] = work.site.members;
+			onLook = () => {
+				onLook = () => {};
+				for (const board of others) board.cutPower();
+				asked.chip.timers.set(() => others.map((board) => board.powerOn()), 15_000);
+			};
+			await work.keeps(() => {}, "--only", `${asked.id}`, "--trial", "0");
+			assert.equal((await work.site.json("member", "list")).level, BASE_LEVEL);
 		});
 
 		it("goes on while the well is dry, also if the new program finds that anew after its boot", async () => {

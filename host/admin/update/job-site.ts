@@ -30,7 +30,7 @@ export async function workOf({ connection }: BalsaClient, id: number): Promise<r
 }
 
 /**
- * Reads a job's queue from the store, which also shows client boards and processes.
+ * Reads a job's queue from the store, which also shows the processes that are no members.
  * @returns the lease of each waiter; none if the store cannot be read
  */
 export async function waitersOf(client: BalsaClient, name: Buffer): Promise<number[]> {

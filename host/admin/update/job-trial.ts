@@ -34,7 +34,7 @@ export class JobTrial {
 		this.hasRun = this.#ranMs >= RUN_MS || runningMs >= this.#failedRunMs + RUN_MS;
 		// A board keeps its failure while the next `onStart` is pending, which may be for as long as it holds the job.
 		const fails = runningMs <= this.#failedRunMs + UNSEEN_MS && contenders.every(({ failure }) => failure?.isMistake);
-		this.culprit = fails ? contenders.toSorted((one, other) => ageOf(one) - ageOf(other))[0] : undefined;
+		this.culprit = fails ? [...contenders].sort((one, other) => ageOf(one) - ageOf(other))[0] : undefined;
 		this.#before = contenders;
 		this.#lookedMs = nowMs;
 	}

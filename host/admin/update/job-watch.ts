@@ -9,7 +9,7 @@
  *
  * A board that restarts joins each queue at its end, so a job stays with the old boards while any of them asks for it. Its
  * `onStart` is judged only after that, or at the last board. The image stays if one board declines the job by throwing and
- * another runs it, if the job has `keepOnError`, or if it waits behind an old board, a client board or a process. If
+ * another runs it, if the job has `keepOnError`, or if it waits behind an old board or a process. If
  * `onStart` fails because of an outage, the trial goes on for as long as it can, and then the image stays too.
  *
  * A job counts as running from its `onStart`, also while `restMs` keeps its output off.
@@ -207,7 +207,7 @@ export class JobWatch {
 		);
 	}
 
-	/** True if the job's queue has a key that is no member's, as that of a client board. */
+	/** True if the job's queue has a key that is no member's, as that of a client process. */
 	async #hasGuest(title: string): Promise<boolean> {
 		const name = this.#names.get(title);
 		if (!name?.length) return false;

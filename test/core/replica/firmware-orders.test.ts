@@ -15,6 +15,7 @@ import {
 	UPDATE_CONFIRM,
 	UPDATE_INSTALL,
 	UPDATE_REJECT,
+	UPDATE_REVERT,
 	UPDATE_WRITE,
 } from "../../../core/wire/client-messages";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
@@ -57,6 +58,10 @@ class TextSlots implements Firmware {
 	confirm(): boolean {
 		this.phase = PHASE_CONFIRMED;
 		return true;
+	}
+
+	revert(): boolean {
+		return this.incoming[1] === 0;
 	}
 
 	restart(): void {
@@ -171,6 +176,19 @@ describe("an update of a node's firmware", () => {
 		assert.equal(order(UPDATE_CONFIRM, OTHER), CONFLICT);
 		const reasons = [UPDATE_CONFIRM, UPDATE_CONFIRM, UPDATE_REJECT].map((step) => order(step, RUNNING));
 		assert.deepEqual([...reasons, slots.phase], [DONE, DONE, CONFLICT, PHASE_CONFIRMED]);
+	});
+
+	it("reverts only the confirmed image that runs, and only once", () => {
+		slots.phase = PHASE_ON_TRIAL;
+		assert.equal(order(UPDATE_REVERT, RUNNING), CONFLICT);
+		slots.phase = PHASE_CONFIRMED;
+		const reasons = [OTHER, RUNNING, RUNNING].map((image) => order(UPDATE_REVERT, image));
+		assert.deepEqual([...reasons, slots.phase], [CONFLICT, DONE, CONFLICT, PHASE_RESTARTING]);
+	});
+
+	it("does not restart if the image before is gone", () => {
+		order(UPDATE_BEGIN, NEXT, 4);
+		assert.deepEqual([order(UPDATE_REVERT, RUNNING), slots.phase], [NO_SPACE, PHASE_CONFIRMED]);
 	});
 
 	it("does not confirm a rejected image", () => {

@@ -1,4 +1,4 @@
-/** The real `balsa update` with three simulated members and a client board, whose images are functions of a test. */
+/** The real `balsa update` with three simulated members, whose images are functions of a test. */
 import assert from "node:assert/strict";
 import type { Cluster } from "../../../core/application/cluster";
 import { BASE_LEVEL } from "../../../core/level";
@@ -14,7 +14,6 @@ export interface Parts {
 export type Program = (parts: Parts) => unknown;
 
 export const PIN = 4;
-const CLIENT = 0;
 
 /** A job with an output, whose program asks `faultOf` each second. */
 export const pump =
@@ -34,14 +33,11 @@ export class WorkSite {
 	readonly #programs = new Map<number, Program>();
 	readonly #first: number;
 
-	/**
-	 * @param image with which the boards begin, by default one of today's code
-	 * @param client the program of the client board
-	 */
-	static async start(old: Program, { image = 10, client = (() => {}) as Program } = {}): Promise<WorkSite> {
+	/** @param image with which the boards begin, by default one of today's code */
+	static async start(old: Program, { image = 10, level = BASE_LEVEL } = {}): Promise<WorkSite> {
 		const work = new WorkSite(image);
-		work.#programs.set(image, old).set(CLIENT, client);
-		const site = await UpdateSite.start(BASE_LEVEL, (...given) => work.#main(...given), image);
+		work.#programs.set(image, old);
+		const site = await UpdateSite.start(level, (...given) => work.#main(...given), image);
 		work.site = site;
 		await site.adopt();
 		await site.boards.advance(10_000);
@@ -93,8 +89,9 @@ export class WorkSite {
 	}
 
 	#main(library: Library, board: Board, image: number): void {
-		const program = this.#programs.get(board.id > 3 ? CLIENT : image);
-		program?.({ cluster: new library.default() as Cluster, library, id: board.id, timers: board.chip.timers });
+		const program = this.#programs.get(image);
+		const cluster = new library.default() as Cluster;
+		if (board.id <= 3) program?.({ cluster, library, id: board.id, timers: board.chip.timers });
 	}
 }
 

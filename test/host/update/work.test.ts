@@ -1,5 +1,6 @@
 /** How an update compares the faults and the names of the jobs. jobs.test.ts has the jobs that fail to start. */
 import assert from "node:assert/strict";
+import { EXCLUDING, waiterKey } from "../../../core/client/keys";
 import { PIN, type Program, pump, workSites } from "./work-site";
 
 const blindAfter = (limit: number) => pump((_, seconds) => (seconds >= limit ? "no temperature" : undefined));
@@ -122,10 +123,12 @@ describe("an update", () => {
 				await work.assertPumps(0);
 			});
 
-		it("if a client board has the old name", async () => {
-			const work = await start((parts) => parts.id === 1 && pump()(parts), { client: pump() });
-			await work.refuses((parts) => parts.id === 1 && well(parts));
-			await work.assertPumps();
+		it("if a process waits under the old name", async () => {
+			const work = await start((parts) => parts.id === 1 && pump()(parts));
+			const lease = (await work.site.balsa("lease", "grant", "300")).trim();
+			const key = Buffer.from(waiterKey(Buffer.from("pump"), EXCLUDING, Number(lease)));
+			await work.site.balsa("put", `${key}`, "process", "--lease", lease);
+			assert.match(await work.refuses((parts) => parts.id === 1 && well(parts)), /seems to replace/);
 		});
 
 		it("if a job is renamed as the refusal says", async () => {
