@@ -62,6 +62,8 @@ describe("an application on Node.js", () => {
 	after(async () => {
 		await cluster.stop();
 		hosts.stop();
+	});
+	afterEach(() => {
 		// `serve` expects to have its process for itself.
 		for (const event of EVENTS)
 			for (const listener of emitter.listeners(event))
@@ -153,6 +155,16 @@ describe("an application on Node.js", () => {
 			assert.equal(await served.ended, 1);
 			assert.match(served.output, /at .*fail.* \(.*program\.js:\d+.*shut\nbalsa: STOPPED: dry$/s);
 		});
+
+	it("runs onStop and ends a member of an ordinary program after a mistake in a watch", async () => {
+		const events: unknown[] = [];
+		const mistake = new Error("dry");
+		const own = new Cluster({ member: { ...memberOf(1), failed: (error) => events.push(error) } });
+		own.watch("drought", () => Promise.reject(mistake));
+		own.lead("tap", { onStart: () => cluster.put("drought", "yes"), onStop: () => events.push("shut") });
+		await until(() => events.includes(mistake));
+		assert.deepEqual(events.slice(-2), ["shut", mistake]);
+	});
 
 	it("prints the stack of an exception in onStart, and tells `balsa log`", async () => {
 		const served = serveText('new Cluster().lead("gate", { onStart: () => misspelt, onStop() {} });');
