@@ -27,7 +27,7 @@ function wordsOf(members: readonly number[], subject: string, detail: string, is
 		},
 		JOB_FAULT: {
 			name: "JOB_FAULT",
-			text: `${who} cannot do the job ${subject}: ${detail}. Repair that, and reset the fault if the program latches it (docs/alerts.md)`,
+			text: `${who} cannot do the job ${subject}: ${detail}. Repair that, and reset the fault if the program latches it. If the program no longer knows the fault, run: balsa put balsa/reset "${members.join(",")} ${subject}" (docs/alerts.md)`,
 		},
 		RESTARTS: {
 			name: "RESTARTS",
