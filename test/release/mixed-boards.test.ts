@@ -78,7 +78,7 @@ class Program {
 	/** Boards with an odd id have a worker, and the others take the items themselves. */
 	async #work(id: number): Promise<void> {
 		const queue = new this.#kit.Queue(this.#kit.cluster, "work");
-		if (id % 2 === 1) queue.work((item) => this.#handle(item), { tries: 1000 });
+		if (id % 2 === 1) queue.work((item) => this.#handle(item), { tries: 1000, countOutages: false });
 		else for (;;) await this.#handle(await queue.take());
 	}
 

@@ -85,7 +85,7 @@ for (const golden of Golden.having("owner.json"))
 			await site.run(3, ({ cluster, Queue }) =>
 				new Queue(cluster, "jobs").work(
 					(item) => Promise.reject(new Error(`on purpose ${deliveries.push(item.deliveries)}`)),
-					{ tries: 3 },
+					{ tries: 3, countOutages: false },
 				),
 			);
 			await boards.advance(30_000);

@@ -11,7 +11,8 @@ import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { type Kit, Site } from "../release/site";
 
 export const URL_OF = { problems: "https://phone.invalid/topic?auth=abc", alive: "http://watch.invalid/ping" };
-export const FUSE = { total: 32, least: 6, most: 16, seconds: 300 };
+/** Its total is set by hand. */
+export const FUSE = { total: 32, least: 6, most: 16, seconds: 300, maxAgeMs: Infinity };
 const ENTITIES = { boards: { 2: "Cellar" }, "pump/mode": { type: "switch", on: "auto", off: "stop", job: "pump" } };
 
 /** What the boards of a release have told the outside, in owner.json. */

@@ -7,7 +7,9 @@
  * The first key is never deleted, and the others hold the lines that do not fit into it. A line that the store refuses
  * stays in RAM, and is shared through the leader (gossip.ts).
  */
+
 import { bytesOf } from "../../client/recipes/names";
+import { RECOVERY_STEP } from "../../replica/recover";
 import { textOf } from "../data";
 import type { Host } from "../host";
 import { isInherited } from "../member/inherited";
@@ -70,7 +72,7 @@ export class Shards {
 			const lines = new Map<string, State>();
 			// After a restore from a backup or a forced recovery, distrust the stored list of sent posts, because the
 			// old cluster may have sent more after writing it.
-			const isStale = isInherited(host, view.revision - revision);
+			const isStale = isInherited(host, view.revision - revision, RECOVERY_STEP);
 			this.areStale &&= isStale;
 			for (const line of textOf(value).match(/^[+?*#=]\d+ \w+ .*$/gm) ?? [])
 				lines.set(line.slice(1), isStale ? UNCERTAIN : (line[0] as State));

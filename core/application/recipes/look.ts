@@ -4,6 +4,7 @@
  */
 import { CLAIM, isItem, isNote, NOTE, noteOf, spellingOf } from "../../client/keys";
 import { endOf, keyOf, SORTABLE_BYTES } from "../../client/recipes/names";
+import { isInherited } from "../member/inherited";
 import type { Entry, View } from "../view";
 import { boundsDeliveries, isFreeFor, letterOf, type Patience } from "./backoff";
 import type { Offer } from "./claim";
@@ -14,6 +15,11 @@ import type { Receipts } from "./receipts";
  * items that a broken board can take and fail one after the other.
  */
 const DELAYED_MAX = 8;
+/**
+ * An item that is so many revisions old counts as restored. A restore adds more, unless it follows the previous one
+ * within 100 s (platform/node/member/first-revision.ts), and a site that writes each second needs four months.
+ */
+const JUMP_MIN = 10_000_000;
 
 export class Look {
 	/** The revision of this board's copy of the store when this scan of the queue began. */
@@ -84,6 +90,10 @@ export class Look {
 		// With the option `countOutages`, every delivery of a queue item counts towards its retry limit. Boards without the
 		// option may leave attempts that an outage interrupted out of `failures`, so use the delivery count `takes`.
 		if (boundsDeliveries(this.patience)) note = { ...note, failures: note.takes };
+		// The work may have been done after the backup was taken.
+		const age = this.view.revision - item.createRevision;
+		if (this.patience.tries === 1 && isInherited(this.receipts.runtime.host, age, JUMP_MIN))
+			note = { ...note, failures: 1 };
 		const offer = { item, note, noteRevision: stored?.modRevision ?? 0 };
 		if (isFreeFor(note, letterOf(this.receipts.runtime.host.id), this.patience)) this.found = offer;
 		else if (this.delayedCount++ === 0 || note.failures < (this.delayed as Offer).note.failures) this.delayed = offer;

@@ -94,12 +94,15 @@ export interface QueueOptions {
 
 /** The options of `Queue.work`. */
 export interface WorkOptions {
-	/** After how many failed tries an item is set aside: 1 to 1,000, by default 4. */
+	/**
+	 * After how many failed tries an item is set aside: 1 to 1,000, by default 4. Give 1 for work that must not be
+	 * repeated, such as a dose. The worker then also sets aside the items from before a restore or a recovery, because
+	 * their work may have been done since the backup.
+	 */
 	readonly tries?: number;
 	/**
 	 * With true, a try that an outage interrupts also counts as failed, so an item is delivered at most `tries` times.
-	 * Use it with `tries: 1` for work that must not be repeated, such as a dose. If the store has no room for the count,
-	 * the worker waits.
+	 * If the store has no room for the count, the worker waits. By default true if you give `tries`.
 	 */
 	readonly countOutages?: boolean;
 	/**
@@ -136,7 +139,7 @@ class LeaseHolder implements Activity {
 	}
 }
 
-function counting(terms: Terms, { countOutages }: Pick<WorkOptions, "countOutages">): Terms {
+function counting(terms: Terms, { tries, countOutages = tries !== undefined }: WorkOptions): Terms {
 	return countOutages ? { ...terms, countsOutages: true } : terms;
 }
 

@@ -39,6 +39,11 @@ export class RevisionTimes {
 		times[this.count - 1] = time;
 	}
 
+	/** As `note`, but only if there is no sample yet. */
+	begin(revision: number, timeMs: number): void {
+		if (this.count === 0) this.note(revision, timeMs);
+	}
+
 	/** @returns a lower bound on the time at which this revision was written; -Infinity if no lower one was sampled */
 	writtenAfterMs(revision: number): number {
 		let at = this.count - 1;

@@ -185,7 +185,8 @@ export class Taker {
 	private async setAside(wait: Wait, claim: AnyClaim, { item, note }: Offer): Promise<true> {
 		const key = keyOf(this.prefix, ASIDE + sortable(item.createRevision));
 		await claim.moveTo(wait, key);
-		wait.runtime.host.print(`an item is set aside as ${textOf(key)}, after ${note.failures} tries`);
+		const why = note.takes === 0 ? "because it is from before a restore" : `after ${note.failures} tries`;
+		wait.runtime.host.print(`an item is set aside as ${textOf(key)}, ${why}`);
 		return true;
 	}
 

@@ -15,7 +15,9 @@ export async function site(common: Partial<FairShareOptions> = {}, count = 3) {
 		const isOn = withPins(plant, station);
 		const told: number[] = [];
 		const onAmount = (amount: number) => told.push(amount);
-		const mine = fairShare(station.cluster, "fuse", { total: 32, least: 6, onAmount, ...common, ...options });
+		// The tests set their totals by hand.
+		const usual = { total: 32, least: 6, maxAgeMs: Infinity, onAmount };
+		const mine = fairShare(station.cluster, "fuse", { ...usual, ...common, ...options });
 		mine.output(4).write(1);
 		const car = { mine, told, confirms: true, reads: () => mine.amount, isOn: () => isOn(4) };
 		cars.push(car);

@@ -161,7 +161,7 @@ describe("a try that loses its item", () => {
 							seen.push(item.deliveries);
 							for (let second = 0; second < 15 && (!polls || item.isHeld); second++) await plant.sleep(1000);
 						},
-						{ tries },
+						{ tries, countOutages: false },
 					);
 				for (let outage = 1; outage <= 5; outage++) {
 					await plant.until(() => seen.length === outage);
@@ -236,7 +236,7 @@ describe("a worker with countOutages", () => {
 				let seen = "";
 				const start = (station: Station) => {
 					const handle = (item: Item) => (seen += item.deliveries) && accident(plant, station, start);
-					queueOf(station).work(handle, { tries, countOutages: true });
+					queueOf(station).work(handle, { tries });
 				};
 				stations.forEach(start);
 				await plant.until(() => asideAt(leader) === 1, 200_000);
@@ -248,7 +248,7 @@ describe("a worker with countOutages", () => {
 	it("counts the deliveries of boards without the option", async () => {
 		const { leader, plant } = await filled("a", 1);
 		await plant.wait(leader.cluster.put(`${keysOf(leader, "q/")[0]}/takes`, "1 takes,0:"));
-		queueOf(leader).work(() => {}, { tries: 1, countOutages: true });
+		queueOf(leader).work(() => {}, { tries: 1 });
 		await plant.until(() => asideAt(leader) === 1);
 	});
 
@@ -268,7 +268,7 @@ describe("a worker with countOutages", () => {
 				)
 			)
 				pushed++;
-			const worker = queueOf(leader).work(() => doses++, { tries: 1, countOutages: true });
+			const worker = queueOf(leader).work(() => doses++, { tries: 1 });
 			await untilDrained(plant, leader, 5000);
 			worker.close();
 		}
@@ -281,7 +281,7 @@ describe("a worker with countOutages", () => {
 		await plant.wait(queueOf(leader).push("a"));
 		await plant.wait(leader.cluster.transaction({ put: { a: "", b: "" } }));
 		let doses = 0;
-		queueOf(leader).work(() => doses++, { tries: 1, countOutages: true });
+		queueOf(leader).work(() => doses++, { tries: 1 });
 		await plant.advance(15_000);
 		assert.equal(doses, 0);
 		await plant.wait(leader.cluster.delete("a"));

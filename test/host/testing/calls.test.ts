@@ -42,10 +42,6 @@ describe("the notes of a test with an outage", () => {
 			assert.match(await notesOf(code), new RegExp(`^note: calls of ${call} keep piling up`));
 		});
 
-	it("name countOutages for a worker with one try", async () => {
-		assert.match(await notesOf("queue.work(() => {}, { tries: 1 });"), /add countOutages: true$/);
-	});
-
 	it("name the gap that a long rest leaves in a job with many holders", async () => {
 		const sump = (restMs: number) =>
 			`cluster.lead("sump", { allowManyHoldersAfterMs: 0 }).output(4, { restMs: ${restMs} });`;
@@ -53,10 +49,9 @@ describe("the notes of a test with an outage", () => {
 		assert.equal(await notesOf(sump(5000)), "");
 	});
 
-	it("are empty for calls that end in time or begin together, and for workers that have chosen", async () => {
+	it("are empty for calls that end in time or begin together", async () => {
 		const code = `${often("queue.take({ timeoutMs: 300 })")}
-			for (let at = 0; at < 6; at++) cluster.ready();
-			for (const countOutages of [true, false]) queue.work(() => {}, { tries: 1, countOutages });`;
+			for (let at = 0; at < 6; at++) cluster.ready();`;
 		assert.equal(await notesOf(code), "");
 	});
 });

@@ -15,9 +15,9 @@ export interface Limit {
 	readonly safe: SafeAmounts;
 	/**
 	 * How long a capacity written to the store, for example by a power meter, stays valid without an update. With
-	 * Infinity it never expires, and its key may also be missing.
+	 * Infinity it never expires, and its key may also be missing. Undefined for the default (totals.ts).
 	 */
-	readonly maxAgeMs: number;
+	readonly maxAgeMs: number | undefined;
 }
 
 export interface Waiter {

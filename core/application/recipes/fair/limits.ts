@@ -38,10 +38,11 @@ function checkSafe(safe: SafeAmounts, total: number, name: string): void {
 }
 
 function limitOf(name: string, own: LimitOptions, site: SiteOptions): Limit {
-	const { total = site.total, maxAgeMs = site.maxAgeMs ?? Infinity } = own;
+	const { total = site.total, maxAgeMs = site.maxAgeMs } = own;
 	const safe = own.safe ?? site.safe ?? {};
 	checkRange(total, `total${where(name)}`, 1, site.total);
-	if (maxAgeMs !== Infinity) checkRange(maxAgeMs, `maxAgeMs${where(name)}`, AGE_MS_MIN, WEEK_MS);
+	if (maxAgeMs !== undefined && maxAgeMs !== Infinity)
+		checkRange(maxAgeMs, `maxAgeMs${where(name)}`, AGE_MS_MIN, WEEK_MS);
 	checkSafe(safe, total, name);
 	return { name, total, safe: { ...safe }, maxAgeMs };
 }

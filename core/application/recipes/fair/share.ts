@@ -8,7 +8,7 @@ import { checkOptions, checkRange, type Data, keyFrom, textOf } from "../../data
 import { checkCampaign, type Job } from "../../job/campaign";
 import { FairCampaign } from "./campaign";
 import { checkLeast, limitsOf, usedOf } from "./limits";
-import { totalKey } from "./totals";
+import { totalKey } from "./meters";
 
 /**
  * The default time in which the program must confirm that its device obeys a lower limit. IEC 61851-1 gives a charging
@@ -49,12 +49,15 @@ export interface FairShareOptions {
 	 */
 	readonly tolerance?: number;
 	/**
-	 * The maximum age of the key `NAME/total`, to which your meter writes the available budget. If the key is missing or
-	 * older, this board gets only its fallback amount from the option `safe`. Choose several times the meter's write
-	 * interval, and at least 5,000. By default `Infinity`.
+	 * The maximum age of the key `NAME/total`, to which your meter writes the available budget. If the key is older or
+	 * missing, this board gets only its amount from the option `safe`, and reports `STALE_TOTAL`. Choose several times the
+	 * meter's write interval, and at least 5,000. Give `Infinity` for a total that is set by hand.
 	 *
-	 * The option uses `ageOf` and its memory. The age of a value from before the boot is unknown, so the first share
-	 * after a boot waits for the meter's next write.
+	 * By default it is two minutes, and holds only once the key has been written, which the boards note in the key
+	 * `NAME/.seen`.
+	 *
+	 * A total that ages uses `ageOf` and its memory. The age of a value from before the boot is unknown, so the first
+	 * share after a boot waits for the meter's next write.
 	 */
 	readonly maxAgeMs?: number;
 	/**
@@ -62,8 +65,9 @@ export interface FairShareOptions {
 	 * The key `NAME/total/LIMIT` can lower it. Give the same limits on every board.
 	 *
 	 * Amounts rise together, and each stops when one of its limits is full. With 32 A on each phase, one car on three
-	 * phases, two on L1 and one on L2 get 10, 10, 10 and 22 A. `maxAgeMs` applies to a limit's own key, and `NAME/total`
-	 * lowers all limits. A load has a safe amount only if each of its limits lists the board, and the lowest one counts.
+	 * phases, two on L1 and one on L2 get 10, 10, 10 and 22 A. `NAME/total` lowers all limits. A given `maxAgeMs`
+	 * applies to a limit's own key, and the default to both keys. A load has a safe amount only if each of its limits
+	 * lists the board, and the lowest one counts.
 	 *
 	 * A board whose program has no `limits` yet is counted against every limit, and knows only `total` and `NAME/total`.
 	 * It may get only its safe amount until you update it.

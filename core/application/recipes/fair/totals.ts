@@ -2,7 +2,6 @@
  * Follows the keys that lower the capacity (the total) of a shared budget, such as the amperes of a fuse. NAME/total
  * applies to all limits of the budget, such as its phases, and NAME/total/LIMIT to one.
  */
-import { keyOf } from "../../../client/recipes/names";
 import type { Finding } from "../../../wire/problems";
 import { textOf } from "../../data";
 import { noteLasting } from "../../problems/lasting";
@@ -10,6 +9,7 @@ import type { Runtime } from "../../runtime";
 import type { View } from "../../view";
 import { type Ages, agesOf } from "../age";
 import { type Limit, sumOf } from "./division";
+import { type Meter, Meters, totalKey } from "./meters";
 
 /** The parsed value and the version of a store key that caps a shared budget at run time, such as "fuse/total". */
 interface Stated {
@@ -21,8 +21,15 @@ interface Stated {
 
 const MISSING: Stated = Object.freeze({ total: Infinity, modRevision: 0, version: 0 });
 
-export function totalKey(budget: Uint8Array, limit: string): Uint8Array {
-	return keyOf(budget, limit === "" ? "/total" : `/total/${limit}`);
+/** Without the option `maxAgeMs`, a total that has been written is stale after this time. */
+const AGE_MS_DEFAULT = 120_000;
+
+/** A key whose total can become stale for this board's load. */
+interface Aging {
+	readonly key: Uint8Array;
+	readonly maxAgeMs: number;
+	/** Only without the option `maxAgeMs`. With it, a key is stale even before its first write. */
+	readonly meter?: Meter;
 }
 
 function read(view: View, key: Uint8Array): Stated {
@@ -44,17 +51,26 @@ export class Totals {
 	 * (the option `safe`); otherwise "".
 	 */
 	private trouble = "";
-	/**
-	 * Tracks how long ago the budget's capacities were written to the store, to detect stale ones. To save RAM, the field
-	 * exists only if a capacity that this board draws from has the option `maxAgeMs`.
-	 */
-	declare private readonly ages?: Ages;
+	private readonly aging: Aging[] = [];
+	/** To save RAM, these two exist only if they are needed. */
+	declare private readonly meters?: Meters;
+	declare private ages?: Ages;
 
 	constructor(runtime: Runtime, name: Uint8Array, terms: Totals["terms"]) {
 		this.runtime = runtime;
 		this.name = name;
 		this.terms = terms;
-		if (terms.uses.some(({ maxAgeMs }) => maxAgeMs < Infinity)) this.ages = agesOf(runtime);
+		const byDefault = new Set<string>();
+		for (const { maxAgeMs, name: limit } of terms.uses) {
+			if (maxAgeMs === undefined) byDefault.add(limit).add("");
+			else if (maxAgeMs < Infinity) this.aging.push({ key: totalKey(name, limit), maxAgeMs });
+		}
+		if (this.aging.length > 0) this.ages = agesOf(runtime);
+		for (const limit of byDefault) {
+			this.meters ??= Meters.of(runtime);
+			const meter = this.meters.follow(name, limit);
+			this.aging.push({ key: meter.key, maxAgeMs: AGE_MS_DEFAULT, meter });
+		}
 	}
 
 	/** The capacity of each part of the shared budget, such as each phase's amperes, as `look` last read it. */
@@ -73,6 +89,7 @@ export class Totals {
 		const before = names.map((_, at) => this.seen[at] ?? MISSING);
 		const now = names.map((name) => read(view, totalKey(this.name, name)));
 		this.seen = now;
+		this.meters?.look();
 		this.noteTrouble();
 		const changed = now.filter(({ modRevision }, at) => modRevision !== before[at].modRevision);
 		if (changed.some((key) => key.version !== before[now.indexOf(key)].version + 1)) return undefined;
@@ -82,8 +99,7 @@ export class Totals {
 
 	/** The earliest time at which a stored capacity that applies to this board becomes older than `maxAgeMs`. */
 	get freshUntilMs(): number {
-		const { limits, uses } = this.terms;
-		return Math.min(...uses.map((limit) => this.expiryOf(limit, this.seen[limits.indexOf(limit)].modRevision)));
+		return Math.min(...this.aging.map((aging) => this.expiryOf(aging)));
 	}
 
 	/**
@@ -91,32 +107,33 @@ export class Totals {
 	 * @returns the problem if that capacity is invalid or stale
 	 */
 	problem(freshUntilMs: number): Finding | undefined {
-		const stale = this.ages && this.runtime.nowMs >= freshUntilMs ? this.staleness(this.ages.sinceMs) : undefined;
+		const stale = this.runtime.nowMs >= freshUntilMs ? this.staleness() : undefined;
 		return this.trouble === "" ? stale : { code: "SHARE_TOTAL", name: textOf(this.name), text: this.trouble };
 	}
 
 	/**
-	 * Finds a stored capacity, such as a meter's value, that is too old. It reads the store, because `seen` is updated
-	 * only while this board asks for a share.
-	 * @param sinceMs when the board began to track ages. No problem is reported until `maxAgeMs` after that
+	 * Finds a stored capacity, such as a meter's value, that is too old. No problem is reported until the board has
+	 * tracked ages for `maxAgeMs`.
 	 */
-	private staleness(sinceMs: number): Finding | undefined {
-		const { nowMs, side } = this.runtime;
-		for (const limit of this.terms.uses) {
-			const key = totalKey(this.name, limit.name);
-			const revision = side.local()?.find(key)?.modRevision ?? 0;
-			if (nowMs < this.expiryOf(limit, revision)) continue;
+	private staleness(): Finding | undefined {
+		const { nowMs } = this.runtime;
+		for (let at = 0; at < this.aging.length; at++) {
+			const { key, maxAgeMs } = this.aging[at];
+			if (nowMs < this.expiryOf(this.aging[at])) continue;
 			// No fresh capacity has arrived, but it may be too early to call it stale. Mark the fault STALE_TOTAL as pending,
 			// so that it does not count as cleared before a fresh value arrives.
 			noteLasting(this.runtime, "STALE_TOTAL", textOf(this.name), "", Infinity);
-			if (nowMs < sinceMs + limit.maxAgeMs) continue;
+			if (nowMs < (this.ages as Ages).sinceMs + maxAgeMs) continue;
 			return { code: "STALE_TOTAL", name: textOf(this.name), text: `no fresh value in ${textOf(key)}` };
 		}
 		return undefined;
 	}
 
-	private expiryOf({ maxAgeMs }: Limit, revision: number): number {
-		return this.ages && maxAgeMs < Infinity ? this.ages.reachesMs(revision, maxAgeMs) : Infinity;
+	private expiryOf({ key, maxAgeMs, meter }: Aging): number {
+		const { runtime } = this;
+		if (meter && !meter.wasWritten) return Infinity;
+		this.ages ??= agesOf(runtime);
+		return this.ages.reachesMs(runtime.side.local()?.find(key)?.modRevision ?? 0, maxAgeMs);
 	}
 
 	private totalsOf(keys: readonly Stated[]): number[] {
