@@ -85,6 +85,13 @@ function faultOfLine(line: string): SavedFault | undefined {
 	return { name, slot: 0, pin: NO_PIN, cause, reader, saved, inherited: saved, isOfAnyLoad: true };
 }
 
+/** The engine's own encoder would take flash in each image. */
+function jsonOf(value: unknown): string {
+	if (Array.isArray(value)) return `[${value.map(jsonOf)}]`;
+	const escaped = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+	return typeof value === "string" ? `"${value.replace(/["\\]|[^ -\uffff]/g, escaped)}"` : `${value}`;
+}
+
 function encode(image: number, isTentative: boolean, faults: readonly SavedFault[], lengthMax: number): string {
 	const cut = (text: string | undefined) => text?.slice(0, lengthMax).split("\n").join(" ");
 	const lines: string[] = [];
@@ -101,7 +108,7 @@ function encode(image: number, isTentative: boolean, faults: readonly SavedFault
 		if (inherited !== saved) row.push(field(inherited));
 		return row;
 	});
-	return rows.length === 0 ? "" : [JSON.stringify([image, Number(isTentative), rows]), ...lines].join("\n");
+	return rows.length === 0 ? "" : [jsonOf([image, Number(isTentative), rows]), ...lines].join("\n");
 }
 
 /**

@@ -31,7 +31,7 @@ import { isOnTrial } from "./trial";
 const BURST = 8;
 const PAUSE_MS = 4 * 3_600_000;
 const LASTING_MS = 600_000;
-/** Further kinds of change share one limit. */
+/** Further kinds of change share the limit of the last one. */
 const KINDS_MAX = 32;
 /** A person puts "1,2 pump" there, to end what boards 1 and 2 have kept for the job "pump" from before their boots. */
 const RESET_KEY = "balsa/reset";
@@ -94,7 +94,7 @@ export class SavedFaults implements Activity {
 	/** When to repeat a write that has failed; Infinity if the last one has succeeded. */
 	retryMs = Infinity;
 	private readonly runtime: Runtime;
-	private readonly limits = new Map<string, TokenBucket>();
+	private limits: { readonly kind: string; readonly bucket: TokenBucket }[] = [];
 	private readonly resetKey = bytesOf(RESET_KEY);
 	/** The revision of RESET_KEY at the last look. What the board finds at its first look is no request to this boot. */
 	private resetRevision = NO_STATE;
@@ -182,14 +182,14 @@ export class SavedFaults implements Activity {
 
 	/** Each text has limits of its own, so that one that flaps never delays a latch or its reset. Numbers do not count. */
 	private maySave({ cause, name, saved, slot, text }: Fault, nowMs: number): boolean {
+		const kind = `${name} ${slot} ${cause} ${(text ?? `end of ${saved}`).slice(0, 120).replace(/[-.\d]+/g, "")}`;
+		this.limits = this.limits.filter(({ bucket }) => bucket.paidMs > nowMs);
 		const { limits } = this;
-		const own = `${name} ${slot} ${cause} ${(text ?? `end of ${saved}`).slice(0, 120).replace(/[-.\d]+/g, "")}`;
-		for (const [kind, { paidMs }] of limits) if (paidMs <= nowMs) limits.delete(kind);
-		const kind = limits.has(own) || limits.size < KINDS_MAX ? own : "";
-		const limit = limits.get(kind) ?? new TokenBucket(PAUSE_MS);
-		if (nowMs < limit.freeMs(BURST)) return false;
-		limit.spend(nowMs);
-		limits.set(kind, limit);
+		if (limits.length < KINDS_MAX && !limits.some((one) => one.kind === kind))
+			limits.push({ kind, bucket: new TokenBucket(PAUSE_MS) });
+		const { bucket } = limits.find((one) => one.kind === kind) ?? limits[KINDS_MAX - 1];
+		if (nowMs < bucket.freeMs(BURST)) return false;
+		bucket.spend(nowMs);
 		return true;
 	}
 
