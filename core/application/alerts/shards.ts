@@ -9,7 +9,6 @@
  */
 
 import { bytesOf } from "../../client/recipes/names";
-import { RECOVERY_STEP } from "../../replica/recover";
 import { textOf } from "../data";
 import type { Host } from "../host";
 import { isInherited } from "../member/inherited";
@@ -19,6 +18,8 @@ import { END_MS, type Entry, isSent, type State, UNCERTAIN, UNSENT } from "./ent
 import type { Ledger } from "./ledger";
 import { POSTED } from "./records";
 
+/** A shard may stay unchanged for years, so only the usual step of a recovery shows that it is inherited. */
+const JUMP_MIN = 1_000_000_000;
 const SHARDS = 6;
 
 /** The revision and size of a shard, as last read. */
@@ -72,7 +73,7 @@ export class Shards {
 			const lines = new Map<string, State>();
 			// After a restore from a backup or a forced recovery, distrust the stored list of sent posts, because the
 			// old cluster may have sent more after writing it.
-			const isStale = isInherited(host, view.revision - revision, RECOVERY_STEP);
+			const isStale = isInherited(host, view.revision - revision, JUMP_MIN);
 			this.areStale &&= isStale;
 			for (const line of textOf(value).match(/^[+?*#=]\d+ \w+ .*$/gm) ?? [])
 				lines.set(line.slice(1), isStale ? UNCERTAIN : (line[0] as State));

@@ -139,7 +139,7 @@ class LeaseHolder implements Activity {
 	}
 }
 
-function counting(terms: Terms, { tries, countOutages = tries !== undefined }: WorkOptions): Terms {
+function counting(terms: Terms, { tries, countOutages = tries !== undefined }: Omit<WorkOptions, "timeoutMs">): Terms {
 	return countOutages ? { ...terms, countsOutages: true } : terms;
 }
 
