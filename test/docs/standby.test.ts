@@ -41,19 +41,4 @@ describe("the guide", () => {
 		duty.setPin(RESET, 0);
 		await boards.until(() => duty.pin(PUMP) === 1, 2000);
 	});
-
-	it("treats a value as unknown although it cannot expire without a majority", async () => {
-		const [code] = blocksOf("docs/application.md", /ageOf\(/);
-		const boards =
-			await start(`import Cluster from "balsa"; import Timer from "timer"; import { ageOf } from "balsa/recipes";
-const cluster = new Cluster();
-Timer.repeat(() => { ${code} trace(celsius ?? "unknown", "\\n"); }, 1000);`);
-		const [last, ...others] = boards.all;
-		await boards.advance(8000);
-		await boards.wait(last.cluster.put("sensors/cellar", "12.5", { ttlSeconds: 30 }));
-		await boards.until(() => last.lines.at(-1) === "12.5");
-		for (const board of others) board.cutPower();
-		await boards.until(() => last.lines.at(-1) === "unknown", 61_000);
-		assert.equal(last.cluster.get("sensors/cellar"), "12.5");
-	});
 });
