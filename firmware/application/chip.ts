@@ -45,7 +45,7 @@ export function supervisorOfBoot<Kind extends Supervisor>(make: (store: TextStor
 		// Before the store opens, which fails if another firmware has left its own there.
 		globals.abort = onAbort;
 		startIpStack();
-		Timer.set(lookForRejections, REJECTIONS_MS, REJECTIONS_MS);
+		Timer.set(onRejectionsDue, REJECTIONS_MS, REJECTIONS_MS);
 		globals.balsaSupervisor = make(new DeviceTextStore(), resetReason());
 	}
 	return globals.balsaSupervisor as Kind;
@@ -64,6 +64,11 @@ export function timeSocketOf(board: { readonly address: string }): TimeSocket {
 		},
 		receive: timeReceive,
 	};
+}
+
+/** XS makes a native function a primitive, which the SDK's timer cannot call. */
+function onRejectionsDue(): void {
+	lookForRejections();
 }
 
 function onAbort(reason: string, thrown: unknown): boolean {
