@@ -7,7 +7,7 @@ import { Boards } from "../../../host/testing/boards";
 const MINUTE = 60_000;
 const TASK_WATCHDOG = 6;
 const program = new URL("./failing.program.js", import.meta.url);
-const expectedErrors = /bad program|wacth|KEY_TOO_LARGE|has ended/;
+const expectedErrors = /bad program|wacth|KEY_TOO_LARGE|has ended|NO_SPACE/;
 
 // biome-ignore lint/suspicious/noExplicitAny: these programs make mistakes that types would forbid
 type Parts = Record<"Analog" | "add" | "Cluster" | "Digital" | "Queue" | "Serial" | "SNTP" | "Timer", any>;
@@ -118,6 +118,14 @@ describe("a member whose program fails", () => {
 		const { board, boards, state } = await start(({ Cluster }) => new Cluster().put("k", "v", { timeoutMs: 1 }));
 		await boards.advance(90_000);
 		assert.deepEqual([state.runs, failureOf(board)?.kind], [1, wire.PROGRAM_ENDED]);
+	});
+
+	it("keeps reporting a crash when the error of a full store follows it", async () => {
+		const { board, boards, state } = await start(({ Cluster, Timer }) => [new Cluster(), Timer.set(fail, 8000)]);
+		await boards.advance(7000);
+		state.main = ({ Cluster }) => void [new Cluster(), Promise.reject(new Error("NO_SPACE"))];
+		await boards.advance(5000);
+		assert.deepEqual([count(board, /nobody has caught NO_SPACE/), failureOf(board)?.kind], [1, wire.PROGRAM_CRASHED]);
 	});
 
 	it("prints where its main has rejected", async () => {
