@@ -3,7 +3,7 @@ import Digital from "embedded:io/digital";
 import Cluster from "balsa";
 import { sendAlerts } from "balsa/alerts";
 import { servePage } from "balsa/page";
-import { alarm, delay, keepEvents, outputRecord, timeOfDay } from "balsa/recipes";
+import { alarm, delay, keepEvents, lastKnown, outputRecord, timeOfDay } from "balsa/recipes";
 import entities from "entities";
 import Timer from "timer";
 
@@ -28,6 +28,8 @@ export default function main() {
 	if (!BOARDS_WITH_PUMP.includes(cluster.id)) return;
 	const float = new Digital({ pin: 1, mode: Digital.InputPullUp });
 	const record = outputRecord(cluster, "sump/record");
+	// Unlike `cluster.get`, it knows the owner's switch also after a boot without a majority.
+	const settings = lastKnown(cluster, "sump/mode");
 	const me = String(cluster.id);
 	const myPump = entities.boards[me];
 	const myFloat = `${myPump}'s float`;
@@ -65,7 +67,7 @@ export default function main() {
 		}
 
 		// The pumps take turns by `close`. A fault at the job would also stop the last pump.
-		const isWanted = isWet && cluster.get("sump/mode") !== "off";
+		const isWanted = isWet && settings.get("sump/mode") !== "off";
 		const mayAsk = hasWaited(isWanted) || cluster.get("sump/last") !== me;
 		if (job && (!isWanted || hasFailed)) {
 			job.close();

@@ -97,6 +97,19 @@ it("stops the pumps when the owner switches them off on the page", async () => {
 	assert.deepEqual(boards.high(PUMP), []);
 });
 
+it("leaves the pumps off after a power cut without a router, if the owner has switched them off", async () => {
+	const boards = await Boards.start({
+		program,
+		keys: { "sump/mode": "off" },
+		rule: (all) => all.high(PUMP).length === 0,
+	});
+	for (const board of boards.all) board.setPin(FLOAT, 0);
+	await boards.advance(60_000);
+	boards.setWifi(false);
+	for (const board of boards.all) board.powerOn();
+	await boards.advance(60_000);
+});
+
 it("posts an alarm if no pump lowers the water, and its end only when the water has fallen", async () => {
 	const boards = await Boards.start({ program });
 	const posts = () => boards.all.flatMap((board) => board.posts);
