@@ -1,6 +1,6 @@
 /**
- * Finds a loop whose very first call may fail, as after a boot in an outage or with a full store. It has written its output
- * only once by then, as a constant is written, so habit.ts cannot know it by its repeats:
+ * Finds a loop that habit.ts cannot know by its repeats, because it alternates its level, or fails in its first rounds. After
+ * a boot in an outage or with a full store, it has written its output only once, as a constant is written:
  *
  *   for (;;) { heater.write(isCold()); await cluster.put(…); … }      the error ends the writer
  *   pump.write(true); cluster.put(…);                                 the error ends nothing
@@ -12,13 +12,14 @@ import type { JobOutput, Outputs } from "./output";
 /** `await` and `then` read a promise's `constructor`, which is the only sign that some code depends on the call. */
 function markIfAwaitFails(call: Promise<unknown>, outputs: readonly JobOutput[]): void {
 	let isAwaited = false;
-	const mark = () => {
-		for (const output of outputs) output.opening &&= "failed";
+	const mark = (round: "awaited" | "failed") => {
+		for (const output of outputs) output.round &&= round;
 	};
 	const get = () => {
 		if (isAwaited) return Promise;
 		isAwaited = true;
-		call.then(undefined, mark);
+		mark("awaited");
+		call.then(undefined, () => mark("failed"));
 		return Promise;
 	};
 	Object.defineProperty(call, "constructor", { get, configurable: true });
@@ -34,10 +35,11 @@ export function noteCall<Result>(runtime: Runtime, call: Promise<Result>): Promi
 		if (!outputs || outputs.owner.options.allowManyHoldersAfterMs !== undefined) continue;
 		for (let index = 0; index < outputs.all.length; index++) {
 			const output = outputs.all[index];
-			if (output.opening && output.isJustWritten(runtime)) written = [...(written ?? []), output];
+			if (!output.round || !output.isJustWritten(runtime)) continue;
+			// A level that was never repeated may be written by a watch from now on.
+			if (output.repeats || !activities.some((one) => one instanceof Watcher)) written = [...(written ?? []), output];
 		}
 	}
-	// A program with a watch may go on writing from there.
-	if (written && !activities.some((one) => one instanceof Watcher)) markIfAwaitFails(call, written);
+	if (written) markIfAwaitFails(call, written);
 	return call;
 }

@@ -14,6 +14,8 @@ const GAP_STEP_MS = 15_000;
 const MEMORY = 16;
 /** An error may have ended a loop that had written within this time before it, because a call takes a while to fail. */
 const CALL_MS_MAX = 60_000;
+/** After a longer pause, a changed level is taken for the answer to an event, and not for the next round of a loop. */
+const ROUND_MS_MAX = 75_000;
 const PATIENCE_MS_MIN = 5000;
 
 /** It is a base class, because an object of its own would cost RAM. Most outputs need few of the fields. */
@@ -22,14 +24,16 @@ export class Habit {
 	writtenMs: number;
 	/** The longest recent time between two writes; undefined while all writes have come right after the opening. */
 	declare gapMs?: number;
-	declare private repeats?: number;
+	declare repeats?: number;
 	/** Some programs repeat only "on". */
 	declare private repeatsOff?: true;
 	/**
-	 * "computed" after a boolean that was written right after the opening, and "failed" if the same code has then awaited a
-	 * call in vain (first-await.ts).
+	 * Set if the last write may be a round of a loop that awaits a call in each round, with what has become of that call
+	 * (first-await.ts). Such a chain begins with a boolean right after the opening, or with a repeated "on".
 	 */
-	declare opening?: "computed" | "failed" | undefined;
+	declare round?: "written" | "awaited" | "failed" | undefined;
+	/** The last level. Unlike `isWanted`, it stays if the write is void. */
+	declare private wasOn?: boolean;
 	/** Only for a job with `onStart`. The first write after the job has stopped is not counted, because a loop ends late. */
 	declare private standbyWrites?: number;
 	declare private wasHolding?: boolean;
@@ -52,21 +56,26 @@ export class Habit {
 		return calls.nowMs <= this.writtenMs;
 	}
 
-	protected noteLevel(runtime: Runtime, level: number | boolean, isRepeat: boolean): void {
-		if (this.isJustWritten(runtime)) {
-			if (this.gapMs === undefined && typeof level === "boolean") this.opening = "computed";
-			return;
-		}
-		const { nowMs } = runtime;
+	/** @returns true if the level is the same as last time */
+	protected noteLevel(runtime: Runtime, level: number | boolean): boolean {
+		const isRepeat = this.wasOn === Boolean(level);
+		this.wasOn = Boolean(level);
+		if (!this.isJustWritten(runtime)) this.noteRound(runtime.nowMs, isRepeat);
+		else if (this.gapMs === undefined && typeof level === "boolean") this.round ??= "written";
+		return isRepeat;
+	}
+
+	private noteRound(nowMs: number, isRepeat: boolean): void {
+		const { gapMs = 0, repeats = 0, round, wasOn } = this;
 		const sinceMs = nowMs - this.writtenMs;
-		const gapMs = this.gapMs ?? 0;
 		const limitMs = this.isLoop ? 4 * gapMs + GAP_STEP_MS : sinceMs;
 		this.gapMs = Math.max(Math.min(sinceMs, limitMs), gapMs - sinceMs / MEMORY);
 		this.writtenMs = nowMs;
-		const repeats = this.opening === "failed" ? 1 : (this.repeats ?? 0);
-		if (this.opening) this.opening = undefined;
 		this.repeats = isRepeat ? Math.min(repeats + 1, REPEATS_MAX) : Math.max(repeats - 1, 0);
-		if (isRepeat && !level && this.isLoop) this.repeatsOff = true;
+		if (isRepeat && !wasOn && this.isLoop) this.repeatsOff = true;
+		const goesOn = round !== undefined && round !== "written" && sinceMs <= ROUND_MS_MAX;
+		if (goesOn || (isRepeat && wasOn)) this.round = "written";
+		else if (round) this.round = undefined;
 	}
 
 	protected noteRole(isHolding: boolean): void {
@@ -75,8 +84,8 @@ export class Habit {
 	}
 
 	/** @returns how long to wait for a write, if an uncaught error at `errorMs` may have ended the loop; else Infinity */
-	protected patienceMs({ calls }: Runtime, errorMs: number, isOn: boolean): number {
-		if (!(this.opening === "failed" || (this.isLoop && (isOn || this.repeatsOff)))) return Infinity;
+	protected patienceMs({ calls }: Runtime, errorMs: number): number {
+		if (!(this.round === "failed" || (this.isLoop && (this.wasOn || this.repeatsOff)))) return Infinity;
 		const pauseMs = Math.ceil(2 * (this.gapMs ?? 0));
 		if (errorMs < this.writtenMs || errorMs > this.writtenMs + pauseMs + CALL_MS_MAX) return Infinity;
 		// The loop may be alive, and wait for calls whose errors it catches.

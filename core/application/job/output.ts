@@ -64,7 +64,7 @@ export interface Output {
 	 *   arrived, unless the program has read and written again. Write a constant as `1`, and before any `get`.
 	 * - If a job has `onStart`, and the program writes only while it holds the job, the output begins off each time.
 	 * - If the program keeps repeating its level, and stops after an uncaught error of an outage or a full store, the output
-	 *   behaves as if its watchdog had expired. So does a boolean that is written at the opening, just before the `await` that
+	 *   behaves as if its watchdog had expired. So does a young loop that writes a boolean and then awaits the call that
 	 *   fails, unless the program has a watch or the job has `allowManyHoldersAfterMs`.
 	 * @param level 1 or `true` for on, and 0 or `false` for off, also if the pin is active low
 	 */
@@ -114,9 +114,8 @@ export class JobOutput extends Habit implements Output {
 		const { outputs } = this;
 		const { runtime } = outputs;
 		if (!runtime.isTurning) {
-			const isRepeat = this.isWanted === Boolean(level);
+			const isRepeat = this.noteLevel(runtime, level);
 			const isHolding = outputs.untilMs !== 0;
-			this.noteLevel(runtime, level, isRepeat);
 			// A single number is a constant, whenever it is written.
 			if (outputs.hasOnStart && (!isHolding || isRepeat || typeof level === "boolean")) this.noteRole(isHolding);
 		}
@@ -148,7 +147,7 @@ export class JobOutput extends Habit implements Output {
 	expectWrite(errorMs: number): void {
 		const { runtime, untilMs } = this.outputs;
 		if (this.fedUntilMs !== Infinity || (untilMs === 0 && this.endsWithJob)) return;
-		this.fedUntilMs = runtime.nowMs + this.patienceMs(runtime, errorMs, this.isWanted);
+		this.fedUntilMs = runtime.nowMs + this.patienceMs(runtime, errorMs);
 	}
 
 	/** Says why the watchdog has expired. */

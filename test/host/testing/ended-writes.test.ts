@@ -43,6 +43,28 @@ describe("a loop that an uncaught error of an outage ends", () => {
 		assert.match(problems(), /JOB_FAULT heat/);
 	});
 
+	for (const levels of [
+		[true, true],
+		[false, true],
+		[1, 1],
+		[false, false, true],
+		[true, false, true, false, true],
+	])
+		it(`does so after only the levels ${levels}`, async () => {
+			const { boards, holds, isOn, problems } = await startSite(async ({ cluster, sleep }) => {
+				const heater = cluster.lead("heat").output(PIN);
+				for (const level of levels) {
+					heater.write(level);
+					await cluster.put("celsius", "20");
+					await sleep(10_000);
+				}
+			});
+			await boards.advance(10_000 * (levels.length - 1));
+			await outage(boards, 40_000);
+			assert.ok(await holds(() => !isOn(), 20_000));
+			assert.match(problems(), /JOB_FAULT heat/);
+		});
+
 	it("leaves the job to a standby for good", async () => {
 		const { boards, problems } = await startSite(heating);
 		await boards.advance(15_000);
@@ -131,6 +153,22 @@ describe("a program whose writes to the store fail uncaught", () => {
 			await boards.until(areOn);
 			await boards.until(() => problems() === "");
 		});
+
+	it("keeps an output whose changes are reported by a call that is awaited", async () => {
+		const { boards, holds, isOn } = await startSite(({ cluster, Timer }) => {
+			const pump = cluster.output(PIN);
+			const onChange = async (isWet: boolean) => {
+				pump.write(isWet);
+				await cluster.put("wet", `${isWet}`);
+			};
+			pump.write(0);
+			for (const [at, isWet] of [false, true, false, true].entries())
+				Timer.set(() => void onChange(isWet), 1000 + 5000 * at);
+		});
+		boards.setWifi(false);
+		await boards.advance(17_000);
+		assert.ok(await holds(isOn, 90_000));
+	});
 
 	it("keeps an output that a watch writes again and again until the outage", async () => {
 		const { boards, holds, isOn } = await startSite((kit) => {
