@@ -10,12 +10,12 @@ const KINDS = ["cut off from the others", "the power fails", "the power of the w
 
 /**
  * A loop starts a compressor some time after its board has got the job.
- * @param idleMs for this long after `onStart` the loop writes nothing, so the level of the board's last run shows
+ * @param idleMs for this long after `onStart` the loop writes nothing, so the level that `onStart` has restored shows
  */
 function compressor(delayMs: number, onStop: string, idleMs = 0): string {
-	return `let since = 0;
-		const job = new Cluster().lead("a", { onStart() { since = Time.ticks; }, onStop() { ${onStop} } });
-		const output = job.output(4);
+	return `let since = 0, last = 0;
+		const job = new Cluster().lead("a", { onStart() { since = Time.ticks; pin.write(last); }, onStop() { ${onStop} } });
+		const pin = job.output(4), output = { write: (level) => pin.write(last = level) };
 		Timer.repeat(() => job.token && Time.delta(since) >= ${idleMs} && output.write(Time.delta(since) >= ${delayMs}), 5000);`;
 }
 
