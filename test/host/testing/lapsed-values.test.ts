@@ -10,7 +10,7 @@ const LEASE_MS = 62_000;
 
 const leads = ({ member }: Board) => member !== null && member.raft.leader === member.raft.self;
 
-async function site(options: { profile?: "A" | "F"; boards?: number } = {}) {
+async function site(options: { profile?: "A" | "F" } = {}) {
 	const boards = await Boards.start({ program, key: false, ...options });
 	await boards.until(() => boards.all.every((board) => board.member && board.cluster.isReady));
 	const leader = boards.all.find(leads) as Board;
@@ -92,19 +92,16 @@ describe("a key with a lease", () => {
 		assert.deepEqual([calls, follower.cluster.get("count")], [["s/online=1"], "23"]);
 	});
 
-	it("stays through elections, although its lease is shorter than they are", async () => {
-		const { boards, other } = await site({ boards: 5 });
-		const calls = watched(other);
-		for (let round = 0; round < 5; round++) {
-			await boards.wait(other.cluster.put("s/a", String(round), { ttlSeconds: 1 }));
-			const leader = boards.all.find(leads) as Board;
-			if (leader !== other) leader.powerOn();
-			const isStored = () => other.member?.store.view.get(Buffer.from("s/a"), 0, 3, 0);
-			await boards.until(() => other.cluster.get("s/a") === undefined);
-			assert.equal(isStored(), false);
-		}
-		await boards.advance(100);
-		assert.equal(calls.length, 10);
+	it("stays through a slow election, although its lease is shorter", async () => {
+		const { boards, follower, leader, other } = await site();
+		const calls = watched(follower);
+		await boards.wait(follower.cluster.put("s/a", "1", { ttlSeconds: 1 }));
+		leader.cutPower();
+		other.pause(4500);
+		await boards.advance(4400);
+		await boards.until(() => leads(follower) || leads(other));
+		assert.deepEqual(calls, ["s/a=1"]);
+		await boards.until(() => calls.length === 2);
 	});
 
 	it("is dropped by a member that has been removed", async () => {

@@ -224,7 +224,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board saves a state that may be wrong for `lastKnown`",
 		oracle: "S4",
 		why: "its next boot would begin with that state",
-		edits: [{ in: "SavedKeys.save", find: "comparison.isInDoubt()", replace: "false" }],
+		edits: [{ in: "SavedKeys.takeSnapshot", find: "comparison.isInDoubt()", replace: "false" }],
 	},
 	{
 		id: "335",
