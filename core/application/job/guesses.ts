@@ -13,7 +13,7 @@ import type { Finding } from "../../wire/problems";
 import { textOf } from "../data";
 import type { Activity, Runtime } from "../runtime";
 import type { LocalView } from "../side";
-import type { JobOutput } from "./output";
+import type { Habit } from "./habit";
 
 /** The last guess stands for all further ones. A set of guesses is a number with a bit for each. */
 const GUESSES_MAX = 16;
@@ -29,6 +29,15 @@ interface Guess {
 	/** For `list` and `watch`, the prefix. */
 	readonly key: Uint8Array;
 	readonly value: string | undefined;
+}
+
+/** What this file needs of the class of that name, which imports it. */
+interface JobOutput extends Habit {
+	readonly pin: number;
+	readonly isOn: boolean;
+	readonly outputs: { readonly owner: { readonly token: number; readonly isOpen: boolean } };
+	isWanted: boolean;
+	want(isOn: boolean): void;
 }
 
 /** An output's last write, which was "on". */
@@ -47,7 +56,7 @@ function beginsWith(key: Uint8Array, prefix: Uint8Array): boolean {
 	return compare(key, 0, Math.min(key.length, prefix.length), prefix, 0, prefix.length) === 0;
 }
 
-export class Guesses implements Activity {
+class Guesses implements Activity {
 	isOver = false;
 	private readonly runtime: Runtime;
 	private readonly all: Guess[] = [];

@@ -16,7 +16,7 @@ const HOLD_MS = 5000;
 const LISTED_MS = 30_000;
 const NO_OPTIONS = Object.freeze({});
 
-export class OwnOutput implements Activity, Owner {
+class OwnOutput implements Activity, Owner {
 	isOver = false;
 	readonly outputs: Outputs;
 	/** The expired watchdog, in the form of `Campaign.failure`. To save RAM, the field is created at the first one. */
