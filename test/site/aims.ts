@@ -32,6 +32,11 @@ export function scriptedNight(night: Partial<Night>, site: Partial<Plan> = {}): 
 	}))(1);
 }
 
+/** Three boards with a boiler or a mixer, which post their problems. */
+export function machineSite(site: Partial<Plan>): Plan {
+	return aim(() => ({ hasAlerts: true, isRestless: false, server: "works", ...site }))(1);
+}
+
 export const AIMS = {
 	sick: aim((dice) => ({
 		boards: dice.pick(3, 5, 5, 5),

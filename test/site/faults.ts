@@ -10,7 +10,7 @@ import type { Dice } from "./dice";
 import type { FaultName } from "./plan";
 import { PINS, STEP_MS, type World } from "./world";
 
-type SiteFault = (stage: Stage, dice: Dice, world: World) => Promise<void>;
+export type SiteFault = (stage: Stage, dice: Dice, world: World) => Promise<void>;
 
 /** @returns the board that has last said that it leads the cluster */
 export function raftLeaderOf({ all }: Boards): Board {

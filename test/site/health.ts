@@ -12,7 +12,7 @@ const SEARCH_MS = 15_000;
 /** A board that lives for less cannot join the Wi-Fi, elect a leader and post. */
 const POSTING_MS = 3000;
 
-type Place = "timer" | "onStart" | "onStop";
+type Place = "timer" | "loop" | "watch" | "onStart" | "onStop";
 type Delays = { delay(milliseconds: number): void };
 
 /** It has no stack, because the boards pass that on, and a run must not depend on the folder of the sources. */
@@ -48,6 +48,8 @@ export class Health {
 	readonly worn = new Set<number>();
 	/** The boards whose program has thrown, and has not been started again. */
 	readonly crashed = new Set<number>();
+	/** The boards that have not started their program since their last boot. */
+	readonly unstarted = new Set<number>();
 	/** By id: when the program has last thrown or hung, unless the board has been switched on since. */
 	readonly failedMs = new Map<number, number>();
 	/** By id: how often the board has got its power back, and when it has last restarted for any reason. */
@@ -77,13 +79,14 @@ export class Health {
 	}
 
 	crash(id: number, place: Place = "timer"): never {
-		if (place === "timer") this.crashed.add(id);
+		if (place !== "onStart" && place !== "onStop") this.crashed.add(id);
 		this.hasFailed = true;
 		this.failedMs.set(id, this.#nowMs);
 		throw plantedError();
 	}
 
 	noteBoot(id: number, reason: number): void {
+		this.unstarted.add(id);
 		if (reason === RESET_POWER_ON) this.failedMs.delete(id);
 		const powerCuts = (this.restarts.get(id)?.powerCuts ?? 0) + Number(/power|brown/.test(RESETS[reason]));
 		this.restarts.set(id, { powerCuts, lastMs: this.#nowMs });
@@ -91,6 +94,7 @@ export class Health {
 
 	noteStart(id: number): void {
 		this.crashed.delete(id);
+		this.unstarted.delete(id);
 	}
 
 	works(id: number): boolean {

@@ -3,10 +3,10 @@ import { availableParallelism } from "node:os";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { duration } from "../../host/testing/faults/duration";
 import { checkOut } from "../release/builds";
-import { drawLife, NIGHT_EVERY } from "./plan";
+import { drawLife } from "./plan";
 import { seedsFrom, sweep } from "./sweep";
 
-const { commit, jobs, log, mixed, nights, seed, seeds } = npmCommand(
+const { commit, jobs, log, machines, mixed, nights, seed, seeds } = npmCommand(
 	"check -- site",
 	"Runs whole sites in a world that misbehaves, and checks their promises.",
 )
@@ -14,15 +14,20 @@ const { commit, jobs, log, mixed, nights, seed, seeds } = npmCommand(
 	.option("--seed <number>", "the first one", Number, 1)
 	.option("--nights", "take only the seeds that draw a bad night")
 	.option("--mixed", "take only the seeds that draw boards of the last release")
+	.option("--machines", "take only the seeds that draw a boiler or a mixer")
 	.option("--commit <hash>", "run the firmware of this commit instead of today's")
 	.option("--jobs <count>", "how many processes", Number, availableParallelism())
 	.option("--log", "print the faults, the posts and the boards' lines")
 	.parse()
 	.opts<
-		{ commit?: string } & Record<"jobs" | "seed" | "seeds", number> & Partial<Record<"log" | "mixed" | "nights", true>>
+		{ commit?: string } & Record<"jobs" | "seed" | "seeds", number> &
+			Partial<Record<"log" | "machines" | "mixed" | "nights", true>>
 	>();
 
-const isTaken = (each: number) => (!nights || each % NIGHT_EVERY === 0) && (!mixed || drawLife(each).old !== undefined);
+function isTaken(each: number): boolean {
+	const { boiler, mixer, night, old } = drawLife(each);
+	return Boolean((!nights || night) && (!mixed || old) && (!machines || boiler || mixer));
+}
 
 const { failures, procedures, sum } = await sweep(drawLife, seedsFrom(seed, seeds, isTaken), {
 	isLoud: log === true,

@@ -144,7 +144,7 @@ export const NIGHT_MUTANTS: readonly {
 	{
 		name: "a board with a fault keeps its job",
 		promise: 18,
-		edit: { in: "Fitness.look", find: "nowMs < this.returnsMs", replace: "false" },
+		edit: { in: "Fitness.look", find: "fault?.text ?? this.stall?.error", replace: "undefined" },
 		night: { seconds: 120, spells: defective("stuck load", 1, 2) },
 		site: WATCHED,
 	},
@@ -165,7 +165,11 @@ export const NIGHT_MUTANTS: readonly {
 	{
 		name: "a standby hides an unfit board",
 		promise: 20,
-		edit: { in: "Fitness.problem", find: "!this.isBarred", replace: "!this.isBarred || this.place.hasStandby" },
+		edit: {
+			in: "Fitness.problem",
+			find: "this.state < RECOVERING",
+			replace: "this.state < RECOVERING || this.job.place.hasStandby",
+		},
 		night: { seconds: 400, spells: defective("hung loop", 1) },
 		site: WATCHED,
 	},
@@ -220,6 +224,68 @@ export const EPISODE_MUTANTS = [
 		},
 	},
 ] as const;
+
+const BOILER = { boiler: { periodMs: 1000 } };
+const MIXER: Partial<Plan> = { mixer: { namesCauses: true }, faults: ["lockouts"] };
+
+/** Mistakes that need a boiler or a mixer, each with the promise that it breaks, and the site that shows it. */
+export const MACHINE_MUTANTS: readonly {
+	readonly name: string;
+	readonly promise: number;
+	readonly edit: Edit;
+	readonly site: Partial<Plan>;
+}[] = [
+	{
+		name: "a watch that throws is no crash",
+		promise: 21,
+		edit: { in: "Supervisor.onUncaught", find: "this.crash(thrown)", replace: "void 0" },
+		site: { ...BOILER, faults: ["mistake in a watch"] },
+	},
+	{
+		name: "an output outlives a loop that an outage has ended",
+		promise: 21,
+		edit: { in: "Outputs.expectWrites", find: "this.all[at].expectWrite(errorMs)", replace: "void 0" },
+		site: { ...BOILER, freeKeys: 0, faults: ["rejected write"] },
+	},
+	{
+		name: "a missing setting passes for a value",
+		promise: 22,
+		edit: { in: "Guesses.judge", find: "this.stands(claim)", replace: "true" },
+		site: { boiler: { periodMs: 10_000 }, faults: ["switched off"] },
+	},
+	{
+		name: "a board whose loop has ended keeps its job",
+		promise: 23,
+		edit: { in: "Fitness.look", find: "fault?.text ?? this.stall?.error", replace: "fault?.text" },
+		site: { ...BOILER, freeKeys: 0, faults: ["rejected write"] },
+	},
+	{
+		name: "a crash is not listed",
+		promise: 24,
+		edit: { in: "programProblem", find: "kind < PROGRAM_ERROR", replace: "kind < PROGRAM_ENDED" },
+		site: { ...BOILER, faults: ["mistake in a loop"] },
+	},
+	{
+		name: "the error of an outage is a crash",
+		promise: 25,
+		edit: { in: "Supervisor.excuses", find: "excuse === undefined", replace: "true" },
+		site: { ...BOILER, faults: ["long outage"] },
+	},
+	{
+		name: "a reset is not saved",
+		promise: 27,
+		edit: { in: "SavedFaults.change", find: "text !== fault.saved", replace: "text !== undefined" },
+		site: MIXER,
+	},
+	{
+		name: "other keys take the room of a job",
+		promise: 27,
+		edit: { in: "screenRoom", find: "operation === GRANT", replace: "true" },
+		site: { ...MIXER, freeKeys: 0 },
+	},
+];
+
+export const FORGOTTEN_FAULT: Edit = { in: "SavedFaults.write", find: "this.all.slice().sort(byAge)", replace: "[]" };
 
 /** @param use gets the root of a copy of the firmware's sources that has the mistake */
 export async function withMutant(edit: Edit, use: (sources: string) => Promise<void>): Promise<void> {

@@ -43,7 +43,18 @@ const ROUTINES = [
 	"recovery on the console",
 ] as const;
 export type ProcedureName = (typeof ROUTINES)[number] | "removal" | "update";
-type Step = FaultName | ProcedureName;
+
+/** What goes wrong with a boiler's program. */
+const MISTAKES = [
+	"mistake in a loop",
+	"mistake in a watch",
+	"bad mode",
+	"rejected write",
+	"switched off",
+	"long outage",
+] as const;
+export type MistakeName = (typeof MISTAKES)[number];
+type Step = FaultName | MistakeName | ProcedureName | "lockouts";
 
 function idsOf(dice: Dice, boards: number): number[] {
 	return dice.shuffle(Array.from({ length: boards }, (_, at) => at + 1));
@@ -174,6 +185,10 @@ export function drawPlan(seed: number) {
 		hasButton: false,
 		/** If it is set, the program watches its sensor, its loads and its loop. */
 		watchdogMs: undefined as number | undefined,
+		/** A machine whose program has no safety option, and the pause of its loop. */
+		boiler: undefined as { readonly periodMs: number } | undefined,
+		/** A machine that latches a fault. Its program names the causes, or keeps them apart as the last release needs it. */
+		mixer: undefined as { readonly namesCauses: boolean } | undefined,
 		remindMinutes: causes.includes("dropped post") ? 4 : undefined,
 		/** The board that uses a second access point, and the channel of that. */
 		mesh: undefined as { readonly board: number; readonly channel: number } | undefined,
@@ -214,6 +229,25 @@ function withDefects(dice: Dice, plan: Plan): Plan {
 	const faults = [...plan.faults];
 	faults.splice(dice.below(faults.length), 0, "unfit boards");
 	return { ...plan, faults, watchdogMs: dice.pick(2000, 10_000) };
+}
+
+/** The last release needs options for this program, so all boards are new. */
+function withBoiler(dice: Dice, plan: Plan): Plan {
+	const faults = [...dice.shuffle([...MISTAKES]).slice(0, 2), ...plan.faults.slice(-1)];
+	return { ...plan, faults, boiler: { periodMs: dice.pick(1000, 10_000) }, old: undefined };
+}
+
+function withMixer(dice: Dice, plan: Plan): Plan {
+	const old = plan.old ?? dice.maybe(300, drawOld(dice, plan.boards));
+	const mixer = { namesCauses: !old && dice.chance(750) };
+	return { ...plan, faults: ["lockouts", ...plan.faults.slice(-1)], mixer, old };
+}
+
+/** Gives some sites a boiler or a mixer, whose troubles take the place of all faults but the last. */
+function withMachine(dice: Dice, plan: Plan): Plan {
+	if (plan.hasOperator || plan.isRestless || plan.faults.includes("recurring") || !dice.chance(500)) return plan;
+	const freeKeys = plan.freeKeys ?? dice.maybe(250, dice.below(6));
+	return dice.pick(withBoiler, withMixer)(dice, { ...plan, dividesBySetting: false, freeKeys });
 }
 
 function drawMesh(dice: Dice, boards: number): Plan["mesh"] {
@@ -268,5 +302,6 @@ export function drawLife(seed: number): Plan {
 	const age = dice.maybe(333, drawAge(dice, hasOperator));
 	if (plan.spareChannel && !hasOperator && !plan.hasNewRouter) plan.mesh = drawMesh(dice, plan.boards);
 	const life = { ...(hasOperator ? withOperator(dice, plan) : plan), age };
-	return dice.chance(300) && !plan.isRestless ? withDefects(dice, life) : life;
+	if (dice.chance(300) && !plan.isRestless) return withDefects(dice, life);
+	return withMachine(new Dice(seed, "machine"), life);
 }

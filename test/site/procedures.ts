@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import type { Board } from "../../host/testing/board";
 import { FAULTS, victims } from "./faults";
+import { countUnproven, hasRoomForJobs } from "./fitness";
 import type { Operator } from "./operator";
 import type { ProcedureName } from "./plan";
 import { OLD_BOARD } from "./world";
@@ -229,7 +230,10 @@ const PROCEDURES: Readonly<Record<ProcedureName, Procedure>> = {
 	},
 	/** docs/operate.md#a-flash-is-worn */
 	async drain(operator, [board]) {
+		const { isUnlucky, world } = operator;
+		const hasStandby = !isUnlucky && !world.plan.isRestless && countUnproven(world) === 0 && hasRoomForJobs(world);
 		await operator.balsa(["drain", board.id]);
+		assert.ok(!(hasStandby && board.jobs.has("pump")), `the drained board ${board.id} keeps the pump`);
 		await operator.stage.pass(operator.dice.below(10_000));
 		await operator.balsa(["drain", board.id, "--end"]);
 	},

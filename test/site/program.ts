@@ -3,8 +3,10 @@ import assert from "node:assert/strict";
 import type Timer from "timer";
 import type { Cluster } from "../../core/application/cluster";
 import type * as Recipes from "../../core/application/recipes/all";
+import { BAD_MODE, MODE } from "./boiler";
 import { FUSE_AMPERES, type Garage } from "./garage";
 import { plantedError } from "./health";
+import { LEAK, TOO_HOT } from "./mixer";
 import { ALARM_TEXT } from "./sensor";
 import { HEATERS_AMPERES, heaterAmperes, NOTICE_MS, OLD_BOARD, PINS, SETTING, UNWIRED, type World } from "./world";
 
@@ -20,6 +22,7 @@ type Feature = (kit: Kit, world: World, id: number) => (() => void) | undefined;
 const TICK_MS = 250;
 const DOSE_MS = 2000;
 const METER_MS = 10_000;
+const LOG_MS = 4000;
 const [BUTTON, TARIFF] = ["flush", "tariff"];
 
 function entitiesOf({ plan }: World): object {
@@ -258,6 +261,64 @@ const readings: Feature = ({ ageOf, cluster }, world, id) => {
 	};
 };
 
+/** Writes a line of a log. In a store that is meant to be full, it takes any room that it can get. */
+function log({ cluster }: Kit, world: World): Promise<unknown> {
+	world.noteWork();
+	return cluster.put(world.plan.freeKeys === undefined ? "filler" : `filler ${cluster.id} ${world.nowMs}`, "");
+}
+
+/** Nobody catches the errors of these writes. */
+const logger: Feature = (kit, world) => {
+	if (world.plan.boiler || world.plan.mixer) kit.Timer.repeat(() => void (world.isLively && log(kit, world)), LOG_MS);
+	return undefined;
+};
+
+/** The obvious program, against the manual's advice: it has no option, and catches nothing. */
+const thermostat: Feature = (kit, world, id) => {
+	const { cluster, Timer } = kit;
+	const { boiler, health, plan } = world;
+	if (!plan.boiler) return undefined;
+	const { periodMs } = plan.boiler;
+	const burner = cluster.lead("boiler", { seconds: plan.pump.seconds }).output(PINS.boiler);
+	const noteEnd = (error: unknown) => {
+		world.note(`board ${id}: a rejected write ends the boiler's loop`);
+		boiler.ended.add(id);
+		boiler.untold.add(id);
+		throw error;
+	};
+	const control = async () => {
+		for (;;) {
+			health.strike(id, "loop", Timer);
+			burner.write(cluster.get(MODE) !== "off");
+			if (boiler.logging.has(id)) await log(kit, world).catch(noteEnd);
+			await new Promise((resolve) => Timer.set(resolve, periodMs));
+		}
+	};
+	boiler.ended.delete(id);
+	cluster.watch(MODE, (_, mode) => (mode === BAD_MODE ? health.crash(id, "watch") : health.strike(id, "watch", Timer)));
+	void control();
+	return undefined;
+};
+
+/** Only the fault remembers a leak. */
+const mixing: Feature = ({ cluster }, world, id) => {
+	const { mixer, plan } = world;
+	if (!plan.mixer) return undefined;
+	const { namesCauses } = plan.mixer;
+	const job = cluster.lead("mixer", { seconds: plan.pump.seconds });
+	job.output(PINS.mixer).write(1);
+	return () => {
+		const [heat, pulse] = [mixer.hot.has(id) ? TOO_HOT : undefined, mixer.pulses.get(id)];
+		if (namesCauses) job.setFault(heat, "heat");
+		else if (job.fault !== LEAK) job.setFault(heat);
+		if (!pulse) return;
+		const leak = pulse === "leak" ? LEAK : undefined;
+		if (namesCauses) job.setFault(leak, "seal");
+		else job.setFault(leak);
+		mixer.noteSeen(id, world.nowMs);
+	};
+};
+
 /** A board that is being replaced has lost its sensors and machines, but for a load that follows at once. */
 function leftOver({ alarm, cluster, fairShare, Timer }: Kit, world: World): void {
 	const { garage } = world;
@@ -271,6 +332,20 @@ function leftOver({ alarm, cluster, fairShare, Timer }: Kit, world: World): void
 	Timer.repeat(() => mine.confirm(mine.amount), TICK_MS);
 }
 
+const FEATURES = [
+	pumpWithAlarms,
+	sump,
+	heater,
+	charger,
+	meter,
+	doser,
+	readings,
+	automation,
+	logger,
+	thermostat,
+	mixing,
+];
+
 export function main(kit: Kit, world: World, id: number): void {
 	const { cluster, Timer } = kit;
 	const { health, plan } = world;
@@ -281,9 +356,7 @@ export function main(kit: Kit, world: World, id: number): void {
 	if (plan.events?.hasClock) kit.timeOfDay(cluster);
 	if (plan.hasContact) kit.faultContact(cluster, PINS.contact);
 	if (id === OLD_BOARD) return leftOver(kit, world);
-	const ticks = [pumpWithAlarms, sump, heater, charger, meter, doser, readings, automation].map((begin) =>
-		begin(kit, world, id),
-	);
+	const ticks = FEATURES.map((begin) => begin(kit, world, id));
 	if (plan.hasButton) kit.onPress(cluster, BUTTON, () => world.act());
 	health.noteStart(id);
 	cluster.watch(SETTING, (_, value) => world.displays.set(id, value));

@@ -4,9 +4,11 @@
  */
 import type { Boards } from "../../host/testing/boards";
 import { TRUE_EVENTS } from "./events";
-import { countUnproven, FITNESS_PROMISES, takeoverMsOf } from "./fitness";
+import { countUnproven, FITNESS_PROMISES, hasRoomForJobs, takeoverMsOf } from "./fitness";
 import { FALLING_MS } from "./garage";
 import type { SitePromise } from "./judge";
+import { LOCKOUT_PROMISES } from "./lockouts";
+import { MISTAKE_PROMISES } from "./mistakes";
 import { OWNERS_PROMISES, PATIENCE_MS } from "./owner";
 import { endLagMsOf, isListed, mayBeSetAside, mayBeWarning, truthOf } from "./truth";
 import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, UNWIRED, type World } from "./world";
@@ -70,11 +72,11 @@ function isOwnerWarned({ browser, health, phone, plan }: World, boards: Boards, 
 
 const WORK_GETS_DONE: SitePromise = {
 	sentence:
-		"While a majority works and the store has room, a job starts within its lease, three elections and its rest, a dose within two minutes, and a car that fits within three. A sick board may lose the job before it has written its record, which costs one more takeover. After crashes or restarts, the leases of fair shares may fill the store until their loads have had 11 s to fall. A job for many holders needs no majority. If work stays undone for longer, the owner is told within ten minutes and three rests.",
+		"While a majority works, a job starts within its lease, three elections and its rest, also in a full store. If the store has room, a dose starts within two minutes, and a car that fits within three. A sick board may lose the job before it has written its record, which costs one more takeover. After crashes or restarts, the leases of fair shares may fill the store until their loads have had 11 s to fall. A job for many holders needs no majority. If work stays undone for longer, the owner is told within ten minutes and three rests.",
 	check(world, boards, judge) {
 		const { garage, health, needsWater, nowMs, orders, plan, whimMs } = world;
 		const { pump, sump } = plan;
-		const isSteady = plan.freeKeys === undefined && nowMs > whimMs + STEP_MS;
+		const isSteady = hasRoomForJobs(world) && nowMs > whimMs + STEP_MS;
 		// The promises of fitness.ts take over while a board is unfit.
 		const areFit = countUnproven(world) === 0;
 		const lacks = (pin: number) => needsWater && boards.high(pin).length === 0;
@@ -95,7 +97,7 @@ const WORK_GETS_DONE: SitePromise = {
 		);
 		if (sump && isSteady && areFit && lacks(PINS.sump) && (health.isCalm || (isAwake && boards.network.ssid === "")))
 			judge.allow(sump.afterMs + 2 * sump.restMs + 20 * SECOND, "no sump pump runs");
-		if (!isSteady || !health.isCalm) return;
+		if (!isSteady || !health.isCalm || plan.freeKeys !== undefined) return;
 		const undone = orders.findIndex(({ doneMs, isAccepted }) => isAccepted && !doneMs);
 		if (undone >= 0 && !isOwnerWarned(world, boards, /^ITEMS_SET_ASIDE/))
 			judge.allow(orders[undone].doses > 0 && plan.hasAlerts ? PATIENCE_MS : 2 * MINUTE, `dose ${undone} waits`);
@@ -148,20 +150,20 @@ const PAGE_WORKS: SitePromise = {
 
 const BOUNDS: SitePromise = {
 	sentence:
-		"When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site, a record, a further control or the total of a further phase one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage. After a restore or a recovery, the count of an earlier dose may begin again.",
+		"When nothing happens, the site writes at most ten times for each board, and then once in 10 s. A board keeps a key for each job and two more, a dose three, an alarm of the site, a record, a further control, the total of a further phase or the mark of a written total one, the list of events four, many posts up to five, and the rest six. A dose is given once for each of its tries, and without countOutages once more for each outage. After a restore or a recovery, the count of an earlier dose may begin again.",
 	check(world, _, judge) {
 		const { garage, health, idleWrites, keys, nowMs, orders, phone, plan, workMs } = world;
 		if (idleWrites > 10 * plan.boards + (plan.boards * (nowMs - workMs)) / (10 * SECOND))
 			judge.fail(`the boards have written ${idleWrites} times without a reason`);
-		const jobs = [plan.pump, plan.sump, plan.hasHeaters, garage].filter(Boolean).length;
+		const jobs = [plan.pump, plan.sump, plan.hasHeaters, garage, plan.boiler, plan.mixer].filter(Boolean).length;
 		const undone = orders.filter((order) => !order.doneMs || mayBeSetAside(world, order)).length;
 		const alarms = plan.alarms?.site ? Math.min(plan.alarms.rooms, 16) : 0;
 		const records = plan.hasRecords ? (plan.sump ? 2 : 1) : 0;
 		// A shard of the ledger has room for at least five lines.
 		const shards = Math.min(5, Math.floor(phone.messages.length / 5));
 		const controls = Number(plan.hasButton) + Number(Boolean(plan.night));
-		const totals = plan.chargers?.meter ? Math.max(0, plan.chargers.phases.length - 1) : 0;
-		const singles = alarms + records + controls + totals + shards;
+		const totals = plan.chargers?.meter ? 2 * plan.chargers.phases.length - 1 : 0;
+		const singles = alarms + records + Number(Boolean(plan.boiler)) + controls + totals + shards;
 		if (keys > plan.boards * (jobs + 2) + 3 * undone + singles + (plan.events ? 4 : 0) + 6)
 			judge.fail(`the store has ${keys} keys`);
 		const repeats = plan.queue?.countOutages ? 0 : health.dropouts;
@@ -199,4 +201,6 @@ export const PROMISES = [
 	TRUE_EVENTS,
 	...OWNERS_PROMISES,
 	...FITNESS_PROMISES,
+	...MISTAKE_PROMISES,
+	...LOCKOUT_PROMISES,
 ];

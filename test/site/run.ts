@@ -12,14 +12,17 @@ import { type Age, formatOld } from "../old-flash";
 import { checkOut } from "../release/builds";
 import { LAST_RELEASE } from "../stored/releases";
 import { Dice } from "./dice";
-import { FAULTS } from "./faults";
+import { FAULTS, type SiteFault } from "./faults";
+import { Images } from "./images";
 import { Broken, Judge } from "./judge";
+import { lockouts } from "./lockouts";
+import { MISTAKES, setMode } from "./mistakes";
 import { newRouter } from "./new-router";
 import { liveThrough } from "./night";
 import { Operator } from "./operator";
 import { PATIENCE_MS } from "./owner";
 import type { Message } from "./phone";
-import type { FaultName, Plan, ProcedureName } from "./plan";
+import type { Plan, ProcedureName } from "./plan";
 import { adoption, operate } from "./procedures";
 import { type Kit, main } from "./program";
 import { NO_PUMP, PROMISES } from "./promises";
@@ -29,6 +32,8 @@ import { World } from "./world";
 const TIMELINE_LINES = 40;
 /** Longer than any promise allows. */
 const SETTLING_MS_MAX = 2_400_000;
+
+const STEPS: Readonly<Record<string, SiteFault>> = { ...FAULTS, ...MISTAKES };
 
 export interface RunOptions {
 	readonly log?: ((line: string) => void) | undefined;
@@ -104,6 +109,7 @@ function optionsOf(
 			board.sources = old?.includes(board.id) ? checkOut(LAST_RELEASE.commit) : sources;
 			// Only 0.8.0 reads this, when it formats a board.
 			board.chip.config["clusterLevel"] = String(LAST_RELEASE.level);
+			if (world.plan.mixer) world.images.set(board, new Images(board, sources));
 			if (age) makeOld(board, age);
 		},
 		model(all) {
@@ -146,6 +152,7 @@ async function install(operator: Operator): Promise<void> {
 	await boards.until(() => health.isWhole && boards.all.every(({ cluster }) => cluster.isReady));
 	await operator.shareLink();
 	if (plan.hasOperator && plan.hasAlerts) await operator.setUrl();
+	if (plan.boiler) await setMode(stage, world, "on");
 	boards.hooks.onWrite = () => world.noteWork();
 	if (plan.freeKeys !== undefined) await fillStore(boards, plan.freeKeys);
 	boards.hooks.onWrite = () => {};
@@ -158,7 +165,8 @@ async function play(operator: Operator, judges: readonly Judge[]): Promise<void>
 	await stage.pass(world.dice.below(8000));
 	if (plan.hasNewRouter && plan.hasKey) await newRouter(stage, plan);
 	for (const [at, name] of plan.faults.entries())
-		if (name in FAULTS) await FAULTS[name as FaultName](stage, new Dice(plan.seed, `fault ${at}`), world);
+		if (name in STEPS) await STEPS[name](stage, new Dice(plan.seed, `fault ${at}`), world);
+		else if (name === "lockouts") await lockouts(operator, new Dice(plan.seed, "lockouts"));
 		else await operate(operator, name as ProcedureName);
 	if (plan.night) await liveThrough(plan.night, stage, world);
 	if (!plan.faults.some((name) => name === "death" || name === "removal")) stage.repair();

@@ -2,8 +2,16 @@
 import assert from "node:assert/strict";
 import { SIMULATED_BOARDS } from "../../scripts/verify/source-hash";
 import { trySeeds } from "../cases";
-import { AIMS, scriptedNight } from "./aims";
-import { EPISODE_MUTANTS, MUTANTS, NIGHT_MUTANTS, OPERATED_MUTANTS, withMutant } from "./mutants";
+import { AIMS, machineSite, scriptedNight } from "./aims";
+import {
+	EPISODE_MUTANTS,
+	FORGOTTEN_FAULT,
+	MACHINE_MUTANTS,
+	MUTANTS,
+	NIGHT_MUTANTS,
+	OPERATED_MUTANTS,
+	withMutant,
+} from "./mutants";
 import { PATIENCE_MS } from "./owner";
 import { drawLife, drawPlan, type Plan } from "./plan";
 import { remove } from "./procedures";
@@ -62,6 +70,19 @@ describe("the simulator of whole sites", function () {
 				const { failure } = await runSite(drawLife(seed), { sources, endsAt: promise });
 				assert.ok(failure?.promises.includes(promise), failure?.report);
 			}));
+
+	for (const { edit, name, promise, site } of MACHINE_MUTANTS)
+		it(`notices at a machine that ${name}`, () =>
+			withMutant(edit, async (sources) => {
+				const { failure } = await runSite(machineSite(site), { sources, endsAt: promise });
+				assert.ok(failure?.promises.includes(promise), failure?.report);
+			}));
+
+	it("notices in a site of the sweep that a restart forgets a fault", () =>
+		withMutant(FORGOTTEN_FAULT, async (sources) => {
+			const { failure } = await runSite(drawLife(55), { sources, endsAt: 26 });
+			assert.ok(failure?.promises.includes(26), failure?.report);
+		}));
 
 	it("lists no event twice while many alarms fill the list", () =>
 		pass(siteOf(27010245, ["late boot", "hang", "router", "ordinary", "death"], { freeKeys: undefined })));

@@ -22,13 +22,14 @@ export function* unfitnessOf(world: World): Generator<[subject: string, stands: 
 }
 
 /** A board's fault at a job may be a mere warning while another board waits for that job. */
-export function mayBeWarning({ defects, health }: World, subject: string): boolean {
-	return subject.startsWith("JOB_FAULT") && health.members.some(({ id, isOn }) => isOn && !defects.isEvident(id));
+export function mayBeWarning({ defects, health, mixer }: World, subject: string): boolean {
+	const mayWait = (id: number) => (subject.endsWith("mixer") ? mixer.isFit(id) : !defects.isEvident(id));
+	return subject.startsWith("JOB_FAULT") && health.members.some(({ id, isOn }) => isOn && mayWait(id));
 }
 
 /** @returns by subject, whether a problem stands. What the boards cannot know is left out */
 export function truthOf(world: World, { network }: Boards): Map<string, boolean> {
-	const { defects, health, plan, sensors } = world;
+	const { defects, health, mixer, plan, sensors } = world;
 	const truth = new Map(unfitnessOf(world));
 	const hasRoom = plan.freeKeys === undefined;
 	const hasHolder = hasRoom && health.working.some(({ id }) => !plan.watchdogMs || defects.isProven(id));
@@ -39,6 +40,7 @@ export function truthOf(world: World, { network }: Boards): Map<string, boolean>
 		if (isRaised || (isShared && isSiteWide && hasRoom && sensors.length <= 16)) truth.set(subject, true);
 		else if (!isBad && isHeard && health.isWhole && (hasHolder || !plan.alarms?.areOfHolder)) truth.set(subject, false);
 	}
+	for (const id of mixer.latchedMs.keys()) if (health.works(id)) truth.set(`JOB_FAULT ${id} mixer`, true);
 	if (plan.dividesBySetting)
 		for (const { id } of health.reachable) if (health.crashed.has(id)) truth.set(`PROGRAM_LEFT_OUT ${id}`, true);
 	for (const { id, isOn } of network.members) if (!isOn || health.isWhole) truth.set(`NO_ANSWER ${id}`, !isOn);
@@ -89,6 +91,8 @@ export function isAllWell(world: World, boards: Boards): boolean {
 		health.isWhole &&
 		[...health.failedMs.values()].every((atMs) => nowMs > atMs + HOUR_MS) &&
 		defects.count === 0 &&
+		world.boiler.ended.size === 0 &&
+		health.members.every(({ id }) => world.mixer.isFit(id)) &&
 		!health.members.some(({ id }) => mayListRestarts(world, id)) &&
 		!plan.isRestless &&
 		health.worn.size === 0 &&

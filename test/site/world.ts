@@ -3,18 +3,21 @@ import type { Post } from "../../core/application/alerts/post";
 import type { State } from "../../core/application/page/protocol";
 import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
+import { Boiler } from "./boiler";
 import { Browser } from "./browser";
 import { Defects } from "./defects";
 import { Dice } from "./dice";
 import { FUSE_AMPERES, Garage } from "./garage";
 import { Health } from "./health";
 import { HourMeter } from "./hours";
+import type { Images } from "./images";
+import { Mixer } from "./mixer";
 import { type Message, Phone, subjectOf } from "./phone";
 import type { Plan } from "./plan";
 import { Readings } from "./readings";
 import { Sensor } from "./sensor";
 
-export const PINS = Object.freeze({ pump: 4, sump: 5, heater: 6, charger: 7, contact: 10 });
+export const PINS = Object.freeze({ pump: 4, sump: 5, heater: 6, charger: 7, boiler: 18, mixer: 19, contact: 10 });
 export const SETTING = "speed";
 export const HEATERS_AMPERES = 32;
 export const STEP_MS = 100;
@@ -59,6 +62,10 @@ export class World {
 	readonly dice: Dice;
 	readonly health = new Health();
 	readonly defects = new Defects();
+	readonly boiler = new Boiler();
+	readonly mixer = new Mixer();
+	/** Only a site with a mixer gives its boards two slots. */
+	readonly images = new Map<Board, Images>();
 	readonly browser: Browser = new Browser(this);
 	readonly readings = new Readings();
 	readonly hours = { pump: new HourMeter(), sump: new HourMeter() };
