@@ -56,7 +56,7 @@ export const MUTANTS: readonly { readonly name: string; readonly seed: number; r
 	{
 		name: "a record counts its time twice",
 		seed: 3,
-		edit: { in: "RecordWriter.offer", find: "this.addition.seconds", replace: "2 * this.addition.seconds" },
+		edit: { in: "RecordWriter.prepare", find: "this.addition.seconds", replace: "2 * this.addition.seconds" },
 	},
 	{
 		name: "an event gets the time of its write",
