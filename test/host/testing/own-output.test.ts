@@ -4,6 +4,7 @@ import type { Cluster } from "../../../core/application/cluster";
 import type { Output, OutputOptions, OutputRecord } from "../../../core/application/job/output";
 import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
+import { start as startAlertSite } from "./alert-site";
 import { PIN, startSite } from "./output-site";
 import type { Kit } from "./problem-site";
 
@@ -118,6 +119,19 @@ describe("an output of this board", () => {
 		await boards.until(() => seen().state === "on");
 		door.cutPower();
 		await boards.until(() => seen().state === "unknown", 15_000);
+	});
+
+	it("is shown on the page of another board as on, but not after its board has died", async () => {
+		function more({ cluster, outputRecord }: Kit): void {
+			if (cluster.id === 1) cluster.output(PIN, { record: outputRecord(cluster, "door/record") }).write(1);
+		}
+		const { boards } = await startAlertSite({}, { entities: { "door/record": { type: "output" } }, more });
+		const [door, other] = boards.all;
+		await boards.advance(10_000);
+		assert.deepEqual(await boards.usePage(other), { "door/record": "on" });
+		door.cutPower();
+		await boards.advance(20_000);
+		assert.deepEqual(await boards.usePage(other), { "door/record": "unknown" });
 	});
 
 	it("shares a record with the same output of other boards, without fighting for it", async () => {
