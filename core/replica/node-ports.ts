@@ -26,7 +26,7 @@ export interface NodePorts {
 	/**
 	 * The jobs of the program beside the node. With this hint, the node keeps elections short, and gives the leadership
 	 * away while it holds a job or has a bad link. It passes `jobReport` on to those who ask for RECORD_JOBS,
-	 * `workReport` to those who ask for RECORD_WORK, and `problemReport` to those who ask for RECORD_PROBLEMS.
+	 * `workReport` to `balsa update`, and `problemReport` to those who ask for RECORD_PROBLEMS.
 	 */
 	readonly jobs?: {
 		readonly holdsJob: boolean;

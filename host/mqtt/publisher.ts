@@ -94,7 +94,7 @@ export class Publisher {
 
 	/**
 	 * Checks again which keys are waiters. If somebody has overwritten a waiter's key, the key outlives its lease and becomes
-	 * an ordinary key, and no watch event reports that. Nor does one report the end of the lease in an output's record.
+	 * an ordinary key, and no watch event reports that. No event reports the end of the lease in an output's record either.
 	 */
 	async reviewWaiters(): Promise<void> {
 		await this.#leases.learn([...this.#waiters.values()]);

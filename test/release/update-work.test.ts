@@ -43,7 +43,7 @@ describe(`an update from ${LAST_RELEASE.version}`, () =>
 			assert.equal((await work.site.json("member", "list")).level, BASE_LEVEL);
 		});
 
-		it("goes on while the well is dry, also if the new program finds that anew after its boot", async () => {
+		it("goes on while the well is dry, also if the new program finds that again after its boot", async () => {
 			const dryAfter = (limit: number) => pump((_, seconds) => (seconds >= limit ? "the well is dry" : undefined));
 			await (await start(dryAfter(1), { image: OLD })).keeps(dryAfter(3));
 		});

@@ -117,7 +117,7 @@ export function releaseWork(activities: readonly object[]): void {
 	for (const job of activities as readonly Work[]) if (isWork(job) && job.isHeld) job.isHeld = false;
 }
 
-/** Whoever asks for this report waits for the jobs to run, so it releases them. */
+/** A client that asks for this report waits for the jobs to run, so it releases them. */
 export function jobReport(activities: readonly object[], nowMs: number): number[] {
 	const report: number[] = [];
 	let room = ERRORS_LENGTH_MAX;

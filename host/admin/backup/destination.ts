@@ -1,4 +1,4 @@
-/** What a backup may replace: an empty file, or an earlier backup. One that it does not supersede is kept beside it. */
+/** What a backup may replace: an empty file, or an earlier backup. It keeps a copy of a backup that it does not supersede. */
 import { existsSync } from "node:fs";
 import { bytesWriter, replacedBy, writeWhole } from "../../../platform/node/files/durable-file";
 import { readLimited } from "../../../platform/node/files/limited-file";
