@@ -25,7 +25,7 @@ export const pump =
 		parts.timers.set(() => job.setFault(faultOf(parts, ++seconds)), 1000, 1000);
 	};
 
-export class WorkSite {
+class WorkSite {
 	site!: UpdateSite;
 	/** The most boards that have had the pin on at once. */
 	mostOn = 0;
