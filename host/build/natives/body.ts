@@ -17,7 +17,7 @@ export interface Program {
 	/** "code" is a translated function, and "native" one of Balsa's functions in C. */
 	kindOf(name: string): "code" | "native" | "constant" | "variable";
 	readonly owners: Owners;
-	/** For each call of a private method that needs no search: the place of that method. */
+	/** For each use of a private method or getter that needs no search: the place of that function. */
 	readonly targets: ReadonlyMap<Node, string>;
 	/** @returns the place of a list of the classes that have a translated method or getter of this name, the likely first */
 	listOf(kind: "method" | "get", name: string, guess: ReturnType<Guess>): string | undefined;
@@ -26,8 +26,14 @@ export interface Program {
 /** In a method, it is `this`. */
 export const FIRST_PARAMETER = 1;
 const REGISTERS_MAX = 127;
+/** The label that leads a move to the next instruction. */
+const NEXT = 2;
 /** The table `compactSmalls` of run.c. */
-const SMALLS = [undefined, null, false, true, ...Array.from({ length: 60 }, (_, i) => i - 1)];
+const SMALLS = [
+	...[undefined, null, false, true],
+	...Array.from({ length: 52 }, (_, i) => i - 1),
+	...[64, 100, 128, 200, 255, 256, 1000, 65_535],
+];
 
 /** @returns the operand for a value, if it is one of the small constants */
 export function small(value: unknown): Operand | undefined {
@@ -62,7 +68,9 @@ type Line = Part[] | Jump | Label;
 export const isByte = (value: number | undefined): value is number =>
 	value !== undefined && Object.is((value << 24) >> 24, value);
 
-/** To go far, a branch with the opposite condition skips a JUMP. */
+const oppositeOf = (branch: string) => branch.replace(/IF|UNLESS/, (word) => (word === "IF" ? "UNLESS" : "IF"));
+
+/** To go far, a move goes on to a JUMP, and a branch with the opposite condition skips one. */
 function partsOf(line: Line, offset: number): Part[] {
 	if (line instanceof Label) return [];
 	if (Array.isArray(line)) return line;
@@ -70,8 +78,42 @@ function partsOf(line: Line, offset: number): Part[] {
 	const jumpFrom = (start: number) => ["OP_JUMP", 0, ...bytesOf(target.offset - start, 2)];
 	if (instruction === "JUMP") return jumpFrom(offset);
 	if (!line.isFar) return [`OP_${instruction}`, ...operands, (target.offset - offset) / 2];
-	const opposite = instruction.replace(/IF|UNLESS/, (word) => (word === "IF" ? "UNLESS" : "IF"));
-	return [`OP_${opposite}`, ...operands, 4, ...jumpFrom(offset + 4)];
+	if (instruction === "MOVE") return ["OP_MOVE", ...operands, NEXT, ...jumpFrom(offset + 4)];
+	return [`OP_${oppositeOf(instruction)}`, ...operands, 4, ...jumpFrom(offset + 4)];
+}
+
+/** So many lines are seldom too far for a label. */
+const NEAR_LINES = 48;
+
+const returnIn = (line: Line | undefined) => (Array.isArray(line) && line[0] === "OP_RETURN" ? line[1] : undefined);
+
+function labelsAt(lines: readonly Line[], at: number): Line[] {
+	return lines[at] instanceof Label ? [lines[at], ...labelsAt(lines, at + 1)] : [];
+}
+
+/** A JUMP to a RETURN turns into that RETURN, which is shorter. */
+function copyReturns(lines: Line[]): Line[] {
+	const behind = (at: number) => lines[at + labelsAt(lines, at).length];
+	return lines.map((line) => {
+		if (!("target" in line) || line.instruction !== "JUMP") return line;
+		const operand = returnIn(behind(lines.indexOf(line.target)));
+		return operand === undefined ? line : ["OP_RETURN", operand];
+	});
+}
+
+/** A branch that only skips a RETURN turns into the opposite branch to a later RETURN of the same operand. */
+function shareReturns(lines: Line[]): Line[] {
+	for (let at = lines.length - 3; at >= 0; at--) {
+		const [branch, operand] = [lines[at], returnIn(lines[at + 1])];
+		if (!("target" in branch) || !/^(IF|UNLESS)/.test(branch.instruction) || operand === undefined) continue;
+		if (!labelsAt(lines, at + 2).includes(branch.target)) continue;
+		const distance = lines.slice(at + 2, at + NEAR_LINES).findIndex((line) => returnIn(line) === operand);
+		if (distance < 0) continue;
+		const target = new Label();
+		lines.splice(at + 2 + distance, 0, target);
+		lines.splice(at, 2, { ...branch, instruction: oppositeOf(branch.instruction), target });
+	}
+	return lines;
 }
 
 /** A branch that goes far is longer, and so may put the target of another one out of reach. */
@@ -106,6 +148,8 @@ export class Body {
 	private lines: Line[] = [];
 	/** What seldom runs stands behind the rest, so that it takes no room in the cache. */
 	private readonly rare: Line[] = [];
+	/** The latest move, which takes in a jump that follows it. */
+	private moved?: { readonly line: Line | undefined; readonly operands: readonly Operand[] };
 	/** The innermost comes first. */
 	private readonly scopes: Map<string, Variable>[] = [];
 
@@ -146,15 +190,20 @@ export class Body {
 	}
 
 	move(to: number, from: Operand): number {
+		if (to === from) return to;
 		const value = from < 0 ? SMALLS.at(from) : undefined;
-		if (typeof value === "boolean") this.emit("BOOLEAN", to, Number(value), 2);
-		else if (typeof value === "number") this.emit("SHORT", to, ...bytesOf(value, 2));
-		else if (to !== from) this.emit("MOVE", to, from);
+		if (typeof value === "boolean") this.emit("BOOLEAN", to, Number(value), NEXT);
+		else if (typeof value === "number" && value < 0x8000) this.emit("SHORT", to, ...bytesOf(value, 2));
+		else this.emit("MOVE", to, from, NEXT);
+		this.moved = { line: this.lines.at(-1), operands: [to, from] };
 		return to;
 	}
 
 	jump(target: Label, instruction = "JUMP", register = 0, other: Operand = 0): void {
-		this.lines.push({ instruction, operands: [register, other], target, isFar: false });
+		const { lines, moved } = this;
+		if (instruction === "JUMP" && moved && moved.line === lines.at(-1))
+			lines.splice(-1, 1, { instruction: "MOVE", operands: moved.operands, target, isFar: false });
+		else lines.push({ instruction, operands: [register, other], target, isFar: false });
 	}
 
 	mark(label: Label): void {
@@ -171,6 +220,6 @@ export class Body {
 	}
 
 	finish(parameters: number): Part[] {
-		return [parameters, this.registers, ...assemble([...this.lines, ...this.rare])];
+		return [parameters, this.registers, ...assemble(shareReturns(copyReturns([...this.lines, ...this.rare])))];
 	}
 }

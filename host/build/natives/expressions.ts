@@ -125,9 +125,9 @@ export class Expressions {
 	/** @param kind "method" if the value is only called */
 	get(to: number, object: number, access: Access, kind: "get" | "method" = "get"): number {
 		const place = this.listOf(kind, access);
-		if (place === undefined) this.select(object);
-		else this.emit(kind === "get" ? "GETTER" : "METHOD", to, { place }, object);
-		return this.emit(`GET_${this.positionOf(access)}`, to, nameOf(access.property));
+		if (place !== undefined) return this.emit(kind === "get" ? "GETTER" : "METHOD", to, { place }, object);
+		if (to !== object) this.select(object);
+		return this.emit(`${to === object ? "FOLLOW" : "GET"}_${this.positionOf(access)}`, to, nameOf(access.property));
 	}
 
 	private set(value: Operand, object: number, access: Access): void {
@@ -247,9 +247,12 @@ export class Expressions {
 
 	private template({ expressions, quasis }: t.TemplateLiteral): Operand {
 		const [text, part] = [this.body.allocate(), this.body.allocate()];
-		this.literal(quasis[0].value.cooked ?? "", () => text);
+		const head = quasis[0].value.cooked ?? "";
+		if (head || expressions.length === 0) this.literal(head, () => text);
 		for (const [i, expression] of expressions.entries()) {
-			this.emit("ADD", text, text, this.emit("TO_STRING", part, this.value(expression, part), ZERO));
+			const isFirst = i === 0 && !head;
+			this.emit("TO_STRING", isFirst ? text : part, this.value(expression, part), ZERO);
+			if (!isFirst) this.emit("ADD", text, text, part);
 			const { cooked } = quasis[i + 1].value;
 			if (!cooked) continue;
 			this.literal(cooked, () => part);
@@ -375,6 +378,8 @@ export class Expressions {
 	private link(node: Member | Call, out: () => number, skip?: Label): number {
 		if (!isMember(node)) return this.intrinsic(node, out) ?? this.call(node, out, skip);
 		const object = this.receiver(node, [], skip);
+		const known = this.body.program.targets.get(node);
+		if (known !== undefined) return this.invoke("CALL_CODE", [{ place: known }], [], out, object);
 		const key = node.computed ? this.value(node.property) : undefined;
 		return key === undefined ? this.get(out(), object, node) : this.emit("GET_AT", out(), object, key);
 	}

@@ -11,6 +11,7 @@ import { apply } from "../toolchain/source";
 import { bytesOf, type Part, type Program, sizeOf, Untranslatable } from "./body";
 import { type Class, type Guess, type Owners, ownersIn } from "./classes";
 import { type Declaration, type Declarations, findDeclarations } from "./declarations";
+import { borrowNames } from "./hidden-fields";
 import { OPERATORS } from "./operators";
 import { numberFields } from "./private-fields";
 import { findInnerMethods, findPrivateMethods, type PrivateMethods, withoutNames } from "./private-methods";
@@ -19,7 +20,7 @@ import { PROBE_DECLARATION, SELF_TEST, SELF_TEST_CODE } from "./self-test";
 import { translateFunction } from "./statements";
 
 export interface Natives {
-	/** @returns the whole bundle, with the same lines, and `c`, both without the names that only one class needs */
+	/** @returns the whole bundle, with the same lines, and `c`, both without the names that only Balsa itself needs */
 	withFewerNames(): { code: string; c: string };
 	/** The bundle without the JavaScript that never runs if `install` follows its top level at once. It has the same lines. */
 	readonly remainder: string;
@@ -250,11 +251,13 @@ export function translateToNatives(
 	const install = installLines(replacements, [...linker.constants.keys()]).join("\n");
 	const own = chosen.filter(({ isSelfTest }) => !isSelfTest);
 	const unused = own.filter(({ name, owner }) => !declarations.meaning.early.has(owner ?? name));
+	const unseen = chosen.flatMap((each) => (each.owner === undefined && !reached.has(each) ? each.name : []));
 	return {
 		withFewerNames() {
 			const { edits, names } = numberFields(bundle, declarations, foreign);
-			const renamed = c.replace(/(?<=xsID_)\w+/g, (name) => names.get(name) ?? name);
-			return { code: withoutNames(bundle.code, direct, edits), c: renamed };
+			const hidden = borrowNames(bundle, declarations, [...foreign, ...names.keys()], isInner, unseen);
+			const renamed = c.replace(/(?<=xsID_)\w+/g, (name) => names.get(name) ?? hidden.names.get(name) ?? name);
+			return { code: withoutNames(bundle.code, direct, [...edits, ...hidden.edits]), c: renamed };
 		},
 		remainder: withoutBodies(bundle.code, unused, blocks),
 		declarations: `${SELF_TEST_CODE}\n${PROBE_DECLARATION}\nconst $natives = [${natives.map(nativeFor).join(",\n")}];`,
@@ -262,7 +265,7 @@ export function translateToNatives(
 		c,
 		translated: own.map(({ title }) => title),
 		offsets: own.map((each) => offsets.get(placeOf(each)) as number),
-		unseen: chosen.flatMap((each) => (each.owner === undefined && !reached.has(each) ? each.name : [])),
+		unseen,
 		refused,
 	};
 }

@@ -19,8 +19,10 @@ interface Names {
 	readonly properties: Set<string>;
 	/** Of functions and classes, which a stack trace may show. */
 	readonly shown: Set<string>;
-	/** Of variables of any kind. */
-	readonly variables: Set<string>;
+	/** Each place that names a variable. */
+	readonly uses: Set<t.Identifier>;
+	/** Where a name is both a property and a variable, as in `{ name }`. */
+	readonly shorthands: Set<t.Node["start"]>;
 }
 
 /** @returns the part of a node that names something other than a variable */
@@ -40,53 +42,68 @@ function titleOf(node: t.Node): t.Node | null | undefined {
 }
 
 function namesIn(program: t.Program): Names {
-	const names: Names = { properties: new Set(), shown: new Set(), variables: new Set() };
+	const names: Names = { properties: new Set(), shown: new Set(), uses: new Set(), shorthands: new Set() };
 	const properties = new Set<t.Node | undefined>();
 	traverseFast(program, (node) => {
 		properties.add(propertyOf(node));
 		const title = titleOf(node);
 		if (isIdentifier(title)) names.shown.add(title.name);
-		if (isIdentifier(node)) (properties.has(node) ? names.properties : names.variables).add(node.name);
+		if (node.type === "ObjectProperty" && node.shorthand) names.shorthands.add(node.start);
+		if (!isIdentifier(node)) return;
+		if (properties.has(node)) names.properties.add(node.name);
+		else names.uses.add(node);
 	});
 	return names;
 }
 
-/** @returns the parameters and variables that a statement declares at any depth */
-function declaredIn(statement: t.Node): string[] {
+/** @returns the parameters and variables that a function declares at any depth */
+function declaredIn(root: t.Node): string[] {
 	const names = new Set<string>();
-	traverseFast(statement, (node) => {
+	traverseFast(root, (node) => {
 		if (isFunction(node) || node.type === "VariableDeclarator" || node.type === "CatchClause")
 			for (const name of Object.keys(getBindingIdentifiers(node))) names.add(name);
 	});
 	return [...names];
 }
 
+/** Each outermost function numbers its local variables from 0. @returns the new name of each use of such a variable */
+function numberLocals(program: t.Program, uses: Names["uses"], stays: (name: string) => boolean) {
+	const numbered = new Map<t.Node, string>();
+	let locals: string[] = [];
+	let localsEnd = 0;
+	traverseFast(program, (node) => {
+		if ((node.start as number) >= localsEnd) {
+			locals = isFunction(node) ? declaredIn(node).filter((name) => !stays(name)) : [];
+			if (isFunction(node)) localsEnd = node.end as number;
+		}
+		if (isIdentifier(node) && uses.has(node) && locals.includes(node.name))
+			numbered.set(node, `$${locals.indexOf(node.name)}`);
+	});
+	return numbered;
+}
+
 /**
- * Variables of the top level take the names of properties. Each statement numbers its local variables from 0.
+ * Local variables are numbered, and those of the top level take the names of properties.
  * @param code a bundle
  * @param unseen functions of the top level that no stack trace of a board shows
  * @returns the bundle with the same lines
  */
 export function shareNames(code: string, unseen: readonly string[] = []): string {
 	const program = programOf(code);
-	const { properties, shown, variables } = namesIn(program);
+	const { properties, shorthands, shown, uses } = namesIn(program);
 	for (const name of unseen) shown.delete(name);
-	const mayChange = (name: string) => !properties.has(name) && !shown.has(name);
 	const namesOf = (statement: t.Node) => Object.keys(getBindingIdentifiers(statement, false, true));
 	const top = new Set(program.body.flatMap(namesOf));
-	const spare = [...properties].filter(
-		(name) => /^[a-z]/.test(name) && !variables.has(name) && isValidIdentifier(name),
-	);
+	const ofLocals = numberLocals(program, uses, (name) => shown.has(name) || top.has(name));
+	const taken = new Set([...uses].flatMap((node) => (ofLocals.has(node) ? [] : node.name)));
+	const spare = [...properties].filter((name) => /^[a-z]/.test(name) && !taken.has(name) && isValidIdentifier(name));
 	const hidden = program.body.filter(({ type }) => !type.startsWith("Export")).flatMap(namesOf);
+	const mayChange = (name: string) => !properties.has(name) && !shown.has(name);
 	const ofTop = new Map(hidden.filter(mayChange).map((name) => [name, spare.pop()]));
-	const edits: Edit[] = [];
-	for (const statement of program.body) {
-		const locals = declaredIn(statement).filter((name) => mayChange(name) && !top.has(name));
-		const ofLocals = new Map(locals.map((name, number) => [name, `$${number}`]));
-		traverseFast(statement, (node) => {
-			const text = isIdentifier(node) ? (ofLocals.get(node.name) ?? ofTop.get(node.name)) : undefined;
-			if (text !== undefined) edits.push({ start: node.start as number, end: node.end as number, text });
-		});
-	}
+	const edits = [...uses].flatMap((node) => {
+		const { end, name, start } = node;
+		const text = ofLocals.get(node) ?? ofTop.get(name);
+		return text === undefined ? [] : ({ start, end, text: shorthands.has(start) ? `${name}: ${text}` : text } as Edit);
+	});
 	return apply(code, edits);
 }

@@ -6,15 +6,16 @@ import { ROOT } from "../../paths";
 import type { Bundle } from "./bundle";
 import { propertyOf } from "./names";
 
-/** @returns a function that says whether a member is declared as private */
-export function privacyIn({ origin }: Bundle): (member: Node) => boolean {
+/** @returns a function that says whether a member is declared with one of these modifiers */
+export function privacyIn({ origin }: Bundle, modifiers = "private"): (member: Node) => boolean {
+	const declaration = new RegExp(`^\\s*(?:${modifiers}) (?:readonly |get )?(\\w+)`);
 	const sources = new Map<string, string[]>();
 	return (member) => {
 		const { file = "", line = 0 } = origin(member.loc?.start.line ?? 0) ?? {};
 		const path = resolve(ROOT, file);
 		if (!sources.has(file) && file.endsWith(".ts") && existsSync(path))
 			sources.set(file, readFileSync(path, "utf8").split("\n"));
-		const name = sources.get(file)?.[line - 1]?.match(/^\s*private (?:readonly )?(\w+)/)?.[1];
+		const name = sources.get(file)?.[line - 1]?.match(declaration)?.[1];
 		return name !== undefined && isIdentifier(propertyOf(member), { name });
 	};
 }

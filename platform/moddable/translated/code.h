@@ -61,12 +61,12 @@ typedef txU2 __attribute__((may_alias)) Uint16;
 	X(UNLESS_LESS_BYTE) X(UNLESS_LESS_EQUAL_BYTE) X(UNLESS_MORE_BYTE) X(UNLESS_MORE_EQUAL_BYTE) X(UNLESS_EQUAL_BYTE) \
 	/* r, 0, label */ X(IF_TRUE) X(UNLESS_TRUE) X(IF_NULLISH) X(UNLESS_NULLISH) \
 	/* 0, a distance of 2 bytes */ X(JUMP) \
-	/* to, a */ X(MOVE) \
+	/* to, a, label */ X(MOVE) \
 	/* to, 0 or 1, label */ X(BOOLEAN) \
 	/* to, 2 or 4 bytes */ X(SHORT) X(INTEGER) \
 	/* to, constant */ X(CONSTANT) \
 	/* r, which is the object of the GET or SET that follows */ X(OBJECT) \
-	/* to, the place of a list, r. They skip the GET that follows, or act as OBJECT for another class */ X(METHOD) X(GETTER) \
+	/* to, the place of a list, r */ X(METHOD) X(GETTER) \
 	/* to, the function's register, words that begin with `this` */ X(CALL) X(NEW) \
 	/* to, the place of a list, words that begin with the register of `this` */ X(CALL_METHOD) \
 	/* to, place, words */ X(CALL_CODE) \
@@ -76,10 +76,11 @@ typedef txU2 __attribute__((may_alias)) Uint16;
 /*
  * GET_n has the operands to and name, and SET_n has a and name. n is a guess of how many properties stand before the one
  * with that name. Unless OBJECT comes before them, their object is the first parameter, which the function must not change.
+ * FOLLOW_n is OBJECT and GET_n in one, for a result that replaces its object, as in the middle of `a.b.c`.
  */
 #define TEN(X, N) X(N##9) X(N##8) X(N##7) X(N##6) X(N##5) X(N##4) X(N##3) X(N##2) X(N##1) X(N##0)
 #define GUESSES(X, NAME) TEN(X, NAME##4) TEN(X, NAME##3) TEN(X, NAME##2) TEN(X, NAME##1) TEN(X, NAME)
-#define ALL_INSTRUCTIONS(X) INSTRUCTIONS(X) GUESSES(X, GET_) GUESSES(X, SET_)
+#define ALL_INSTRUCTIONS(X) INSTRUCTIONS(X) GUESSES(X, FOLLOW_) GUESSES(X, GET_) GUESSES(X, SET_)
 
 #define ENUMERATED(NAME) OP_##NAME,
 enum { ALL_INSTRUCTIONS(ENUMERATED) };

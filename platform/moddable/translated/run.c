@@ -17,7 +17,8 @@ enum { SPARE_SLOTS = 10 };
 const txSlot compactSmalls[SMALLS] = {
 	{ .kind = XS_UNDEFINED_KIND }, { .kind = XS_NULL_KIND },
 	{ .kind = XS_BOOLEAN_KIND, .value.boolean = 0 }, { .kind = XS_BOOLEAN_KIND, .value.boolean = 1 },
-	TWENTY(-1), TWENTY(19), TWENTY(39),
+	TWENTY(-1), TWENTY(19), FOUR(39), FOUR(43), FOUR(47),
+	ONE(64), ONE(100), ONE(128), ONE(200), ONE(255), ONE(256), ONE(1000), ONE(65535),
 };
 
 /* The operands at an offset in the instruction. */
@@ -59,6 +60,7 @@ const txSlot compactSmalls[SMALLS] = {
 
 /* To pass a property takes half the time of looking at it. A guess leads into a row of these steps. */
 #define PASS(LABEL) LABEL: if (RARELY(!(property = property->next))) goto access;
+#define SHARED(LABEL) LABEL:
 
 /*
  * Goes on to the property with the instruction's name, and leaves its kind in x. A slot has its name, flags and kind in one
@@ -205,7 +207,7 @@ JUMP:
 
 MOVE:
 	setValue(REGISTER(1), VALUE(2));
-	NEXT(4);
+	NEXT(2 * BYTE(3));
 SHORT:
 	RESULT_IF(1, (txS2)U2(2));
 INTEGER:
@@ -216,15 +218,17 @@ CONSTANT:
 	NEXT(4);
 
 METHOD: GETTER:
-	if (findFunction(REGISTER(5), code, PLACE(2), &function)) {
-		if (*pc == OP_GETTER) {
-			x = 1, words = pc + 4, back = pc + 10;
-			goto enter;
-		}
-		slot = REGISTER(1), slot->kind = CODE_KIND, slot->value.frame.code = (txByte*)function;
-		NEXT(10);
-	}
-	pc += 4;
+	if (RARELY(!findFunction(REGISTER(5), code, PLACE(2), &function))) {
+		compactGet(the, REGISTER(5), *(const Uint16*)PLACE(2), REGISTER(1));
+		RESET();
+	} else if (*pc == OP_GETTER) {
+		x = 1, words = pc + 4, back = pc + 6;
+		goto enter;
+	} else slot = REGISTER(1), slot->kind = CODE_KIND, slot->value.frame.code = (txByte*)function;
+	NEXT(6);
+	GUESSES(SHARED, FOLLOW_)
+	property = PROPERTIES_OF(REGISTER(1));
+	goto* labels[*pc + (OP_GET_0 - OP_FOLLOW_0)];
 OBJECT:
 	property = PROPERTIES_OF(REGISTER(1));
 	lastObject = pc;
@@ -240,7 +244,7 @@ OBJECT:
 	property = own;
 	NEXT(4);
 access:
-	a = lastObject == pc - 2 ? REGISTER(-1) : registers + FIRST_PARAMETER;
+	a = *pc <= OP_FOLLOW_0 ? REGISTER(1) : lastObject == pc - 2 ? REGISTER(-1) : registers + FIRST_PARAMETER;
 	if (*pc <= OP_GET_0) compactGet(the, a, U2(2), REGISTER(1));
 	else compactSet(the, a, U2(2), VALUE(1));
 	goto resume;

@@ -99,13 +99,13 @@ describe("the modules of an image", () => {
 
 	it("share the names of variables, but keep those that stack traces, properties and other modules need", () => {
 		const code = (
-			...[top, alias, unseen, second, third, error]: string[]
+			...[top, alias, unseen, first, size, second, third, error]: string[]
 		) => `import { copy, fill as ${alias} } from "bytes";
 			export const kept = 1, other = 2; const ${top} = kept.one.two;
-			function f(first, { size }, [${second}] = [${top}]) { const inner = () => ${unseen}(${second}); return { size, first }; }
+			function f(${first}, { ${size} }, [${second}] = [${top}]) { const inner = () => ${unseen}(${second}); return { ${size}, last: ${first} }; }
 			function ${unseen}(${third}) { try { return trace(${alias}, copy); } catch (${error}) { return ${error}[${third}]; } }`;
-		const before = code("top", "alias", "unseen", "second", "third", "error");
-		assert.equal(shareNames(before, ["unseen"]), code("one", "two", "fill", "$0", "$0", "$1"));
+		const before = code("top", "alias", "unseen", "first", "size", "second", "third", "error");
+		assert.equal(shareNames(before, ["unseen"]), code("size", "last", "two", "$0", "size: $1", "$2", "$0", "$1"));
 	});
 
 	it("stay as they are for a program that needs their types, or that does not parse", () => {

@@ -29,7 +29,8 @@ class Base {
 }
 class B extends Base {
 	private upper = 6;
-	private hidden() { return this.upper + this.base(this); }
+	private get concealed() { return this.upper; }
+	private hidden() { return this.concealed.valueOf() + this.base(this); }
 	sum() { return this.hidden(); }
 }
 export const sums = () => [new A(), new Derived(), new B()].map((each) => each.sum(each)).join();`;
@@ -52,7 +53,7 @@ describe("a private member", () => {
 
 	it("loses its native and its name only if nothing but compact code of its class uses it", () => {
 		const { c, declarations, install, withFewerNames } = translate();
-		assert.doesNotMatch(c + declarations + install + withFewerNames().code, /hidden|again/);
+		assert.doesNotMatch(c + declarations + install + withFewerNames().code, /hidden|again|concealed/);
 		for (const name of KEPT) assert.ok(install.includes(`A.prototype, "${name}"`), name);
 	});
 
@@ -91,6 +92,28 @@ describe("a method that only inner files call", () => {
 
 	it("works before the natives are installed", () =>
 		assert.equal(new Function(`${translate().withFewerNames().code}; return outer();`)(), 15));
+});
+
+describe("a field that only inner files name", () => {
+	const kept = ["ofLiteral", "ofOuter", "byText", "foreign", "done"];
+	const code = `
+		class A { only = 1; spread = 2; ${kept.map((name) => `${name} = 4;`).join(" ")} }
+		function inner(a) { const { only, spread = 0 } = a; return only + spread + a.only + a.ofLiteral + a.foreign + a.done; }
+		function more(a) { return a["byText"] + { ofLiteral: 10 }.ofLiteral + Number([].values().next().done); }
+		function outer(a = new A()) { return inner(a) + more(a) + a.ofOuter; }
+		class B {} class C {} class D {} class E {} class F {} class G {}`;
+	const origin = (line: number) => ({ file: line < 5 ? "inner.ts" : "outer.ts", line });
+	const isInner = (file: string) => file === "inner.ts";
+	const translate = () =>
+		translateToNatives({ code, natives: [], origin }, () => true, true, ["foreign"], isInner).withFewerNames();
+
+	it("borrows a name that the image has anyway, unless its own may mean something else", () => {
+		const { c, code } = translate();
+		assert.doesNotMatch(c + code, /(xsID_|\.)(only|spread)\b/);
+		for (const name of kept) assert.ok(code.includes(` ${name} = 4;`), name);
+	});
+
+	it("works as before", () => assert.equal(new Function(`${translate().code}; return outer();`)(), 35));
 });
 
 describeXs("a private method in compact code", () => {
