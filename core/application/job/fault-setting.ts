@@ -61,11 +61,12 @@ function markOf(text: string): number {
 /** @returns the setting's faults, without those that began under an image which was refused */
 export function readFaults(host: Host): SavedFault[] {
 	const lines = (host.memos?.read(SETTING) ?? "").split("\n");
-	const [image, isTentative, rows]: Head = lines[0].startsWith("[") ? JSON.parse(lines[0]) : [0, 0, []];
+	const { 0: image, 1: isTentative, 2: rows }: Head = lines[0].startsWith("[") ? JSON.parse(lines[0]) : [0, 0, []];
 	const isSameImage = image === runningImage(host);
 	const isRefused = isTentative && (!isSameImage || isOnTrial(host));
 	const unclaimed = lines.map(faultOfLine).filter((one) => one !== undefined);
-	const faults = rows.map(([name, slot, pin, cause, reader, now, before = now]): SavedFault => {
+	const faults = rows.map((row): SavedFault => {
+		const { 0: name, 1: slot, 2: pin, 3: cause, 4: reader, 5: now, 6: before = now } = row;
 		const isMeant = (one: SavedFault) => one.name === name && one.reader === reader;
 		const at = unclaimed.findIndex((one) => isMeant(one) && [now, before].includes(markOf(one.saved as string)));
 		const line = at < 0 ? undefined : unclaimed.splice(at, 1)[0].saved;
@@ -78,7 +79,7 @@ export function readFaults(host: Host): SavedFault[] {
 
 /** The order of the lines does not tell which image ran last, because an update may have failed. So each line counts. */
 function faultOfLine(line: string): SavedFault | undefined {
-	const [reader, name] = line.split(" ", 2).map(Number);
+	const { 0: reader, 1: name } = line.split(" ", 2).map(Number);
 	if (!(reader >= 0 && name >= 0)) return undefined;
 	const saved = line.slice(`${reader} ${name} `.length);
 	const cause = saved === "" ? WATCHDOG : "";
@@ -96,7 +97,8 @@ function encode(image: number, isTentative: boolean, faults: readonly SavedFault
 	const cut = (text: string | undefined) => text?.slice(0, lengthMax).split("\n").join(" ");
 	const lines: string[] = [];
 	const rows = faults.map((fault): Row => {
-		const [saved, inherited] = [cut(fault.saved), cut(fault.inherited)];
+		const saved = cut(fault.saved);
+		const inherited = cut(fault.inherited);
 		const head = `${fault.reader} ${fault.name} `;
 		const lasting = isTentative ? inherited : saved;
 		const hasLine = lasting !== undefined && !lines.some((line) => line.startsWith(head));
