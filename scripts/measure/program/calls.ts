@@ -37,11 +37,13 @@ export async function calls(meter: Meter, cluster: Cluster): Promise<void> {
 	await meter.row("close", () => cluster.close(), { rounds: 1 });
 }
 
-/** 128 keys that have 64 bytes with their values fill profile A. */
+/** So many keys, which have 64 bytes with their values, nearly fill profile A beside its spare room for jobs. */
+const KEYS = 116;
+
 export async function fullStore(meter: Meter, cluster: Cluster, keyBytes = 12): Promise<void> {
-	for (let at = 0; at < 128; at++)
+	for (let at = 0; at < KEYS; at++)
 		await cluster.put(`bins/${String(at).padStart(keyBytes - 5, "0")}`, "v".repeat(64 - keyBytes));
-	const input = `128 keys of ${keyBytes} bytes`;
+	const input = `${KEYS} keys of ${keyBytes} bytes`;
 	await meter.row(`list, ${input}`, () => {
 		for (const _ of cluster.list("bins/"));
 	});

@@ -62,13 +62,13 @@ export async function recipes(meter: Meter, cluster: Cluster): Promise<void> {
 }
 
 export async function fullQueue(meter: Meter, cluster: Cluster): Promise<void> {
-	const queue = new Queue(cluster, "jobs", { capacity: 128 });
-	for (let at = 0; at < 125; at++) await queue.push("bed 3");
-	await meter.row("push, 128 items", () => queue.push("bed 3"));
-	await meter.row("take and release, 128 items", () => queue.take().then((item) => item.release()));
-	await meter.row("retry, 128 items", () => queue.retry());
+	const queue = new Queue(cluster, "jobs", { capacity: 116 });
+	for (let at = 0; at < 113; at++) await queue.push("bed 3");
+	await meter.row("push, 116 items", () => queue.push("bed 3"));
+	await meter.row("take and release, 116 items", () => queue.take().then((item) => item.release()));
+	await meter.row("retry, 116 items", () => queue.retry());
 	await meter.row(
-		"work, 128 items",
+		"work, 116 items",
 		() => new Promise((resolve) => queue.work((item) => item.finish().then(resolve))),
 		ONCE,
 	);
