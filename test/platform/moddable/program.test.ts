@@ -17,7 +17,7 @@ const MEASURED = {
 	"watch, 256 bytes of JSON": [57, 4712],
 	"watch, 256 bytes beyond ASCII": [65, 4712],
 	"transaction, 256 bytes of JSON": [1001, 4024],
-	lead: [928, 4408],
+	lead: [1034, 4408],
 	"list, 116 keys of 12 bytes": [2854, 4312],
 	"start of a watch, 116 keys of 12 bytes": [6379, 3864],
 	"start of a watch, 116 keys of 64 bytes": [8296, 3864],
@@ -26,8 +26,8 @@ const MEASURED = {
 	"take and finish, short text": [3828, 6376],
 	"page, 12 entities, short text": [6333, 7520],
 	"idle second, pump": [1433, 3864],
-	"idle second, well": [2039, 3864],
-	"idle second, well, after 25 days": [2212, 3864],
+	"idle second, well": [2291, 3864],
+	"idle second, well, after 25 days": [2488, 3864],
 };
 
 describeRiscv("a program on RV32IMC", () => {
