@@ -70,15 +70,16 @@ describe("receipts", () => {
 			plant.clients.clear();
 		}
 		const left = keysOf(member, "receipt/");
-		assert.deepEqual([left.length, left.at(-1), member.member.store.leases.count], [35, "receipt/c4294967297", 0]);
+		assert.deepEqual([left.length, left.at(-1), member.member.store.leases.count], [33, "receipt/c4294967297", 0]);
 	});
 
 	it("of ended processes leave room in a store that is nearly full", async () => {
 		const plant = new Plant(1, { hasKey: true, limits: { ...PROFILE_A, keys: 80 } });
 		const [member] = await plant.elect();
-		for (let key = 0; key < 60; key++) await plant.wait(member.cluster.put(`setting/${key}`, ""));
+		for (let key = 0; key < 54; key++) await plant.wait(member.cluster.put(`setting/${key}`, ""));
 		for (let run = 1; run <= 25; run++) await plant.wait(add(new ClientStation(plant, 1_000_000 + run).cluster, "n"));
-		assert.equal(keysOf(member, "").length, 72);
+		// Six of the 80 keys are kept for jobs, and eight stay free.
+		assert.equal(keysOf(member, "").length, 66);
 	});
 
 	for (const [count, kind, firstId] of [

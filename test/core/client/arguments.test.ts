@@ -171,6 +171,7 @@ describe("odd arguments of an application's cluster", () => {
 		get: { key: "k", options: { bytes: true } },
 		lead: { name: "n", options: { seconds: 3, label: "", onStart: nothing, onStop: nothing } },
 		list: { prefix: "k", options: { bytes: true } },
+		output: { pin: 4, options: { restMs: 0 } },
 		propose: { command: "c" },
 		put: { key: "k", value: "v", options: { ephemeral: false } },
 		query: { question: "q" },

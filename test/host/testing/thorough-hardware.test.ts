@@ -123,9 +123,9 @@ const OUTPUTS: readonly Case[] = [
 		{ extraMs: 150_000, rule: atMost(36_000, goal) },
 	],
 	[
-		"switches a plain pin in onStart and onStop",
+		"switches a plain pin by its job's token",
 		`const write = (level) => BUG && Digital.write(4, level); write(0);
-		const job = cluster.lead("pump", { onStart: () => write(1), onStop: () => write(0) }); if (!BUG) job.output(4).write(1);`,
+		const job = cluster.lead("pump"); Timer.repeat(() => write(job.token ? 1 : 0), 10); if (!BUG) job.output(4).write(1);`,
 		/the rule does not hold.*boards\.high\(4\).*its program hangs/s,
 		{
 			boards: 3,
