@@ -84,6 +84,9 @@ describe("the simulator of whole sites", function () {
 			assert.ok(failure?.promises.includes(26), failure?.report);
 		}));
 
+	it("keeps a latch if the image under which it began returns after the last release, and is refused (needs git)", () =>
+		pass(siteOf(1085, ["lockouts"])));
+
 	it("lists no event twice while many alarms fill the list", () =>
 		pass(siteOf(27010245, ["late boot", "hang", "router", "ordinary", "death"], { freeKeys: undefined })));
 

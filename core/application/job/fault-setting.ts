@@ -72,7 +72,9 @@ export function readFaults(host: Host): SavedFault[] {
 		const line = at < 0 ? undefined : unclaimed.splice(at, 1)[0].saved;
 		const textOf = (text: Text) => (typeof text === "number" ? line : (text ?? undefined));
 		const saved = textOf(isRefused ? before : now);
-		return { name, slot, pin, cause, reader, saved, inherited: isSameImage ? textOf(before) : saved };
+		// An image on trial has just been installed, even if it has run here before a return to release 0.8.0.
+		const inherited = isSameImage && !isOnTrial(host) ? textOf(before) : saved;
+		return { name, slot, pin, cause, reader, saved, inherited };
 	});
 	return faults.filter(({ saved }) => saved !== undefined).concat(unclaimed);
 }
