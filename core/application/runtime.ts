@@ -167,10 +167,12 @@ export class Runtime {
 	}
 
 	/** Notes an uncaught error that is no crash. @param code the result of `excuseOf` */
-	excuse(code: string): void {
+	excuse(code: string, error: unknown): void {
 		// The program has ended such a call on purpose.
 		if (code === "CLOSED" || code === "CANCELLED") return;
 		this.excused = { code, atMs: this.nowMs };
+		for (const { outputs } of this.activities as { outputs?: { noteUncaught(error: unknown): void } }[])
+			outputs?.noteUncaught(error);
 		this.host.wake();
 	}
 

@@ -1,6 +1,6 @@
 /**
- * How the program writes one output. A loop repeats its level, so its silence means that it has ended. A constant, or a
- * level that is written only when it changes, holds however old it is. Writes in the callbacks of watches and jobs are
+ * How the program writes one output. A loop repeats its level, so its silence means that it has ended. A constant holds however
+ * old it is, and so does a level that is written only when it changes, until an error ends code that awaits a call. Writes in the callbacks of watches and jobs are
  * not counted, because those pause in every outage.
  */
 import type { Runtime } from "../runtime";
@@ -31,7 +31,9 @@ export class Habit {
 	 * Set if the last write may be a round of a loop that awaits a call in each round, with what has become of that call
 	 * (first-await.ts). Such a chain begins with a boolean right after the opening, or with a repeated "on".
 	 */
-	declare round?: "written" | "awaited" | "failed" | undefined;
+	declare round?: "written" | "awaited" | "failed" | "ended" | undefined;
+	/** The last error of an awaited call that followed no write. If nobody catches it, the round has "ended". */
+	declare awaitedError?: unknown;
 	/** The last level. Unlike `isWanted`, it stays if the write is void. */
 	declare private wasOn?: boolean;
 	/** Only for a job with `onStart`. The first write after the job has stopped is not counted, because a loop ends late. */
@@ -44,6 +46,15 @@ export class Habit {
 
 	private get isLoop(): boolean {
 		return (this.repeats ?? 0) >= REPEATS_OF_LOOP;
+	}
+
+	/** True if the program may change the level at any time, and never repeats it. */
+	get isChanging(): boolean {
+		return !this.isLoop && (this.gapMs !== undefined || this.round === "awaited");
+	}
+
+	noteUncaught(error: unknown): void {
+		if (this.awaitedError && [error, Object(error).cause].includes(this.awaitedError)) this.round = "ended";
 	}
 
 	/** True if the program writes only while its board holds the job, as a loop does that `onStart` begins. */
@@ -85,8 +96,9 @@ export class Habit {
 
 	/** @returns how long to wait for a write, if an uncaught error at `errorMs` may have ended the loop; else Infinity */
 	protected patienceMs({ calls }: Runtime, errorMs: number): number {
-		if (!(this.round === "failed" || (this.isLoop && (this.wasOn || this.repeatsOff)))) return Infinity;
 		const pauseMs = Math.ceil(2 * (this.gapMs ?? 0));
+		if (this.round === "ended") return Math.max(Math.min(pauseMs, 2 * ROUND_MS_MAX), PATIENCE_MS_MIN);
+		if (!(this.round === "failed" || (this.isLoop && (this.wasOn || this.repeatsOff)))) return Infinity;
 		if (errorMs < this.writtenMs || errorMs > this.writtenMs + pauseMs + CALL_MS_MAX) return Infinity;
 		// The loop may be alive, and wait for calls whose errors it catches.
 		return Math.max(pauseMs, PATIENCE_MS_MIN) + (calls.count > 0 ? 2 * calls.timeoutMs : 0);

@@ -64,8 +64,8 @@ export interface Output {
 	 *   arrived, unless the program has read and written again. Write a constant as `1`, and before any `get`.
 	 * - If a job has `onStart`, and the program writes only while it holds the job, the output begins off each time.
 	 * - If the program keeps repeating its level, and stops after an uncaught error of an outage or a full store, the output
-	 *   behaves as if its watchdog had expired. So does a young loop that writes a boolean and then awaits the call that
-	 *   fails, unless the program has a watch or the job has `allowManyHoldersAfterMs`.
+	 *   behaves as if its watchdog had expired. Unless the job has `allowManyHoldersAfterMs`, that also holds for a level that
+	 *   only changes, if the program had awaited the failed call.
 	 * @param level 1 or `true` for on, and 0 or `false` for off, also if the pin is active low
 	 */
 	write(level: number | boolean): void;
@@ -374,6 +374,10 @@ export class Outputs {
 		this.all.push(output);
 		guessesOf(this.runtime)?.noteOpening();
 		return output;
+	}
+
+	noteUncaught(error: unknown): void {
+		for (const output of this.all) output.noteUncaught(error);
 	}
 
 	/** Removes a pin from this job's outputs, because another job has opened the pin. */

@@ -65,6 +65,35 @@ describe("a loop that an uncaught error of an outage ends", () => {
 			assert.match(problems(), /JOB_FAULT heat/);
 		});
 
+	for (const [name, writer] of Object.entries<Writer>({
+		"runs its machine in timed cycles": async ({ cluster, sleep }, fan) => {
+			for (await cluster.ready(); ; await sleep(5000)) {
+				fan.write(1);
+				await sleep(20_000);
+				await cluster.put("cycle", "done");
+				fan.write(0);
+			}
+		},
+		"writes only when the level changes": async ({ cluster, sleep }, fan) => {
+			for (let was: boolean | undefined; ; await sleep(1000)) {
+				const isWanted = cluster.get("mode") !== "off";
+				if (isWanted !== was) fan.write(isWanted);
+				was = isWanted;
+				await cluster.put("alive", "yes");
+			}
+		},
+	}))
+		it(`does so if it ${name}`, async () => {
+			const { boards, holds, isOn, problems } = await startSite(
+				(kit) => void writer(kit, kit.cluster.lead("fan").output(PIN)),
+			);
+			await boards.advance(60_000);
+			await outage(boards, 45_000);
+			await boards.advance(40_000);
+			assert.ok(await holds(() => !isOn(), 30_000));
+			assert.match(problems(), /JOB_FAULT fan: .* since an uncaught/);
+		});
+
 	it("leaves the job to a standby for good", async () => {
 		const { boards, problems } = await startSite(heating);
 		await boards.advance(15_000);
