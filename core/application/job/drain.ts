@@ -36,7 +36,7 @@ interface Place {
 	readonly lease: Lease;
 	readonly isHeld: boolean;
 	readonly hasResigned: boolean;
-	readonly simulation?: object;
+	readonly simulation: object | undefined;
 }
 
 export class Drain extends BackgroundRequest {
