@@ -89,8 +89,8 @@ export class Requests {
 	declare timeStampMs?: number;
 	declare timeStampedMs?: number;
 	/** These two belong to kv/room.ts. */
-	declare putsMax?: number;
-	declare exchangeIndex?: number;
+	putsMax = 1;
+	exchangeIndex = 0;
 	/** Belongs to calls/problem-relay.ts. */
 	declare relay?: Relay;
 	/**

@@ -31,22 +31,22 @@ export function isWaiterKey(bytes: Uint8Array, key: number, keyLength: number, l
  * @param change 1 if it has left the store, and -1 if it has entered
  */
 export function vacate(keys: Keys, change: number, lease: number, bytes: Uint8Array, pair: number, length: number) {
-	const before = keys.vacated ?? 0;
+	const before = keys.vacated;
 	const keyLength = keyBytes(bytes, pair);
 	if (before + change < 0 || !isWaiterKey(bytes, pair + stringHeaderBytes(keyLength), keyLength, lease)) return;
 	keys.vacated = before + change;
-	if (change > 0 && (before === 0 || length > (keys.waiterBytes ?? 0))) keys.waiterBytes = length;
+	if (change > 0 && (before === 0 || length > keys.waiterBytes)) keys.waiterBytes = length;
 }
 
 /**
  * @param usesSpare true for a write that may take the spare room
  * @returns how many keys a write may add; negative if the headroom is not free
  */
-export function freeKeys({ count, countMax, hasSpare, vacated = 0 }: Keys, usesSpare = false): number {
+export function freeKeys({ count, countMax, hasSpare, vacated }: Keys, usesSpare = false): number {
 	return countMax - count - vacated - (hasSpare && !usesSpare ? spareKeys(countMax) : 0);
 }
 
 /** As `freeKeys`, for the bytes of keys and values. */
-export function freeBytes({ capacity, hasSpare, used, vacated = 0, waiterBytes = 0 }: Keys, usesSpare = false): number {
+export function freeBytes({ capacity, hasSpare, used, vacated, waiterBytes }: Keys, usesSpare = false): number {
 	return capacity - used - vacated * waiterBytes - (hasSpare && !usesSpare ? spareBytes(capacity) : 0);
 }

@@ -65,13 +65,13 @@ export class Keys {
 	/** By lease slot: the lease's id. Slot 0 has id 0, which stands for no lease. */
 	readonly leaseIds: Float64Array;
 	readonly work: Work;
-	// The fields of headroom.ts are not replicated state. To save RAM, each is missing until it is needed.
-	/** True if a program runs beside this node. */
+	// The fields of headroom.ts are not replicated state.
+	/** True if a program runs beside this node. To save RAM, other nodes lack the field. */
 	declare hasSpare?: true;
 	/** How many waiters have left the store, and were not replaced by others. */
-	declare vacated?: number;
+	vacated = 0;
 	/** The longest of their pairs. */
-	declare waiterBytes?: number;
+	waiterBytes = 0;
 
 	constructor(limits: Limits, work: Work) {
 		this.work = work;
@@ -104,7 +104,7 @@ export class Keys {
 		this.liveSlots = 0;
 		this.size = 0;
 		this.used = 0;
-		this.vacated &&= 0;
+		this.vacated = 0;
 		for (let slot = 0; slot < this.sorted.length; slot++) this.sorted[slot] = slot;
 		this.pairLengths.fill(0);
 	}

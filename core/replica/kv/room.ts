@@ -29,12 +29,12 @@ import { KEY, KIND, LEASE_ID, SECOND } from "../../store/transaction";
 /** The end of the key with which a board claims an item of a queue (core/client/keys.ts). */
 const CLAIM = "/taken";
 
-/** What the leader knows of the entries that are not applied yet. To save RAM, a field is missing until it is needed. */
+/** What the leader knows of the entries that are not applied yet. */
 interface Backlog {
 	/** No entry of this term among them has more puts. */
-	putsMax?: number;
+	putsMax: number;
 	/** The last transaction that fits only because it also frees room. Until it is applied, any put may add a key. */
-	exchangeIndex?: number;
+	exchangeIndex: number;
 }
 
 /**
@@ -48,15 +48,15 @@ export function screenRoom(backlog: Backlog, raft: Raft, store: Store, bytes: Ui
 	const { appliedIndex, log } = raft;
 	const entries = log.lastIndex - appliedIndex;
 	const isInherited = appliedIndex < raft.termStartIndex;
-	const putsMax = entries === 0 ? 1 : (backlog.putsMax ?? 1);
+	const putsMax = entries === 0 ? 1 : backlog.putsMax;
 	const puts = operation === TRANSACTION ? transaction.operations : 1;
-	if (puts > 1 || backlog.putsMax) backlog.putsMax = Math.max(puts, putsMax);
+	backlog.putsMax = Math.max(puts, putsMax);
 	const usesSpare = operation === TRANSACTION && comparesClaim(store, bytes);
 	const keysLeft = freeKeys(keys, usesSpare) - entries * (isInherited ? limits.operations : putsMax);
 	const bytesLeft = freeBytes(keys, usesSpare) - backlogBytes(raft);
 	if (puts <= keysLeft && length <= bytesLeft) return DONE;
 
-	if (isInherited || store.work.isMidway || appliedIndex < (backlog.exchangeIndex ?? 0)) return BUSY;
+	if (isInherited || store.work.isMidway || appliedIndex < backlog.exchangeIndex) return BUSY;
 	if (putsFit(store, bytes, Math.max(keysLeft, 0), Math.max(bytesLeft, 0))) return DONE;
 	if (entries > 0) return BUSY;
 	if (operation !== TRANSACTION) return failsAnyway(store, bytes) ? DONE : NO_SPACE;
