@@ -1,8 +1,8 @@
 /**
  * Three members of a cluster and a client in one Node.js process. On three machines, each would run one member.
- * Prepare the members first, with one cluster id for all:
+ * Prepare the members first, with one cluster id for all. They do without a key, because only this machine reaches them:
  *
- *   npx balsa format --id 1 --data data --cluster-id 8f0c9a3b5d17e642 --peers 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403
+ *   npx balsa format --id 1 --no-key --data data --cluster-id 8f0c9a3b5d17e642 --peers 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403
  */
 import { connect } from "balsa/client";
 import { BalsaMember } from "balsa/node";

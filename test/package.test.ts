@@ -123,7 +123,7 @@ describe("the package", () => {
 		const words = ["format", "--data", "data", "--cluster-id", CLUSTER_ID, "--peers", PEERS, "--timeouts", "boards"];
 		// What `npx balsa` runs.
 		const balsa = join(folder, "node_modules/.bin/balsa");
-		await Promise.all(["1", "2", "3"].map((id) => run(balsa, [...words, "--id", id], { cwd: folder })));
+		await Promise.all(["1", "2", "3"].map((id) => run(balsa, [...words, "--no-key", "--id", id], { cwd: folder })));
 	}
 
 	/** Compiles a program as its author would, with the types of the package. */

@@ -122,7 +122,7 @@ describe("balsa migrate", () => {
 	it("refuses files that are missing, of another cluster, given twice, without a state, or today's", async () => {
 		const [three, witness] = [old("three"), old("witness")];
 		copyFileSync(join(three, "1.flash"), join(folder, "copy.bin"));
-		await runCommand(["format", "--id", "9", "--join", "--cluster-id", "8f0c9a3b5d17e642", "--data", folder]);
+		await runCommand(["format", "--no-key", "--id=9", "--join", "--cluster-id", "8f0c9a3b5d17e642", "--data", folder]);
 		mkdirSync(join(folder, "empty"));
 		await assertRefused(/NO_FLASH: .*7\.flash does not exist/, ...files(three, 1, 4, 7));
 		await assertRefused(/NO_FLASH: .*empty has no/, join(folder, "empty"));

@@ -118,10 +118,11 @@ const newKey: Procedure = async (operator, boards) => {
 /** docs/members.md */
 const witness: Procedure = async (operator) => {
 	const { computer, dice, stage, world } = operator;
-	const { BALSA_CLUSTER_ID: cluster } = computer.environment;
+	const { BALSA_CLUSTER_ID: cluster, BALSA_SECRET_FILE: key } = computer.environment;
 	const own = ["--id", `${WITNESS}`, "--data", operator.path("witness")];
 	const address = `${computer.address}:7000`;
-	await operator.balsa(["format", "--join", "--witness", ...own, "--profile", "A", "--cluster-id", cluster]);
+	const settings = ["--profile", "A", "--cluster-id", cluster, ...(key ? [] : ["--no-key"])];
+	await operator.balsa(["format", "--join", "--witness", ...own, ...settings]);
 	const server = computer.start(["serve", ...own, "--peers", `${WITNESS}=${address}`]);
 	world.health.hasWitness = true;
 	await operator.balsa(["member", "add", WITNESS, "--address", address], /ALREADY_A_MEMBER/);

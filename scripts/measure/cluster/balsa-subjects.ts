@@ -71,7 +71,8 @@ export async function startProcesses(count: number): Promise<Watched> {
 	const members = ports.map((port, at) => ({ id: at + 1, address: "127.0.0.1", port }));
 	const peers = members.map(({ address, id, port }) => `${id}=${address}:${port}`).join();
 	const wordsOf = (id: number) => ["--id", `${id}`, "--peers", peers, "--data", folder, ...CLUSTER_ID];
-	for (const { id } of members) await must(process.execPath, [COMMAND, "format", "--profile", "L", ...wordsOf(id)]);
+	for (const { id } of members)
+		await must(process.execPath, [COMMAND, "format", "--no-key", "--profile", "L", ...wordsOf(id)]);
 	// The kernel ends them when this process dies.
 	const serve = [COMMAND, "serve"];
 	const children = members.map(({ id }) =>

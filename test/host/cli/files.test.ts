@@ -46,6 +46,7 @@ describe("the files of commands", () => {
 		CLUSTER_ID,
 		"--data",
 		path(data),
+		...KEY,
 	];
 	const restore = (data: string, backup = golden.path("rotated.balsa")) => [
 		"restore",
@@ -69,7 +70,7 @@ describe("the files of commands", () => {
 
 	/** Makes files in the folder `all`, in each way that needs no cluster. @returns their names, and their folders' */
 	async function makeAll(): Promise<string[]> {
-		await done(...format("all/formatted/deep"), ...KEY);
+		await done(...format("all/formatted/deep"));
 		await done(...recover("all/formatted/deep/1.flash"));
 		await done(...restore("all/restored"));
 		const old = scratch.write("old.flash", oldGolden("witness/1.flash"));

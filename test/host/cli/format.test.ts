@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { HIGHEST_LEVEL } from "../../../core/level";
 import { OTHER_MEMBERS } from "../../../core/reasons";
 import { explanationOf } from "../../../host/terminal/exit";
 import { NodeFlash } from "../../../platform/node/drivers/flash";
+import { makeSecretFile } from "../../../platform/node/files/secret-file";
 import { type Outcome, runCommand } from "./in-process";
 
 describe("balsa format", () => {
@@ -15,8 +16,22 @@ describe("balsa format", () => {
 	});
 	afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-	const format = (peers: string, ...more: string[]): Promise<Outcome> =>
-		runCommand(["format", "--id", "1", "--data", folder, "--peers", peers, ...more]);
+	const run = (...more: string[]): Promise<Outcome> => runCommand(["format", "--id", "1", "--data", folder, ...more]);
+	const format = (peers: string, ...more: string[]) => run("--no-key", "--peers", peers, ...more);
+
+	it("makes a member without a key only when it is told so", async () => {
+		const key = join(folder, "cluster.key");
+		makeSecretFile(key, 3);
+		for (const kind of [["--peers=1=10.0.0.1:7000"], ["--join", "--cluster-id=8f0c9a3b5d17e642"]]) {
+			const { code, error } = await run(...kind);
+			assert.match(error, /^balsa: NO_KEY: .*--secret-file.*--no-key/);
+			assert.deepEqual([code, readdirSync(folder)], [1, ["cluster.key"]]);
+			assert.equal((await run(...kind, "--no-key", "--secret-file", key)).code, 2);
+			assert.match((await run(...kind, "--no-key")).out, /, no key,/);
+			assert.match((await run(...kind, "--secret-file", key, "--force")).out, /, key 3,/);
+			rmSync(join(folder, "1.flash"));
+		}
+	});
 
 	const refusals: [string, string, RegExp][] = [
 		["no machine", "1=0.0.0.0:7000,2=10.0.0.2:7000", /BAD_ADDRESS: member 1: 0\.0\.0\.0 names no machine/],

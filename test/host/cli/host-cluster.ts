@@ -19,6 +19,9 @@ const HIGH = 0x0ba15a00;
 const LOW = 0x11223344;
 export const CLUSTER_ID = "0ba15a0011223344";
 
+/** @returns the options of `format`, which must say whether there is a key */
+const keyed = (options: readonly string[]) => (options.includes("--secret-file") ? options : [...options, "--no-key"]);
+
 export class HostCluster {
 	readonly folder: string;
 	/** By id - 1: the addresses of the first members, and of members that may join. */
@@ -131,7 +134,7 @@ export class HostCluster {
 
 	/** Formats and boots a node that waits to be added. */
 	async join(id: number, incarnation: number, ...more: readonly string[]): Promise<Outcome> {
-		const words = ["format", "--join", "--id", `${id}`, "--incarnation", `${incarnation}`, "--force", ...more];
+		const words = ["format", "--join", "--id", `${id}`, "--incarnation", `${incarnation}`, "--force", ...keyed(more)];
 		const outcome = await runCommand([...words, "--data", this.folder, "--cluster-id", CLUSTER_ID]);
 		await this.boot(id);
 		return outcome;
@@ -140,7 +143,7 @@ export class HostCluster {
 	/** Boots the second incarnation of a member beside the first one, at the address of a spare id. */
 	async joinBeside(id: number, spare: number, ...more: readonly string[]): Promise<void> {
 		const data = join(this.folder, `${spare}`);
-		const words = ["format", "--join", `--id=${id}`, "--incarnation=2", ...more];
+		const words = ["format", "--join", `--id=${id}`, "--incarnation=2", ...keyed(more)];
 		await runCommand([...words, "--data", data, "--cluster-id", CLUSTER_ID]);
 		const peers = [{ id, address: "127.0.0.1", port: this.port(spare) }];
 		this.members.set(spare, await BalsaMember.open({ id, peers, data }));

@@ -43,7 +43,7 @@ export class Processes {
 		const peers = ids.map((id) => `${id}=${cluster.address(id)}`).join(",");
 		for (const id of ids) {
 			const words = ["format", "--id", `${id}`, "--data", cluster.folder, "--peers", peers, "--timeouts", "boards"];
-			const { code, error } = await balsa([...words, "--cluster-id", cluster.clusterId]);
+			const { code, error } = await balsa([...words, "--no-key", "--cluster-id", cluster.clusterId]);
 			if (code !== 0) throw new Error(error);
 		}
 		await Promise.all(ids.map((id) => cluster.serve(id)));

@@ -186,7 +186,7 @@ describe("profile F in the commands", () => {
 
 	it("formats a member that only the store can run in", async () => {
 		const data = join(folder, "formatted");
-		const words = ["format", "--id", "1", "--data", data, "--peers", "1=127.0.0.1:7000", "--profile", "F"];
+		const words = ["format", "--no-key", "--id", "1", "--data", data, "--peers", "1=127.0.0.1:7000", "--profile", "F"];
 		assert.match((await runCommand(words)).out, /profile F/);
 		assert.deepEqual(profileOfFile(flashPath(data, 1)), F);
 		const peers = [{ id: 1, address: "127.0.0.1", port: 0 }];

@@ -81,7 +81,7 @@ describe("balsa recover: a majority is lost for good", () => {
 		assert.equal((await balsa(["get", "colour", ...alone])).out, "blue\n");
 		const written = await balsa(["put", "colour", "green", ...alone]);
 		assert.match(written.out, /^revision \d{10,}\n$/);
-		const join = ["format", "--join", "--id", "1", "--data", cluster.folder, "--cluster-id", id];
+		const join = ["format", "--no-key", "--join", "--id", "1", "--data", cluster.folder, "--cluster-id", id];
 		assert.equal((await balsa(join)).code, 0);
 		await cluster.serve(1);
 		const added = await balsa(["member", "add", "1", "--address", cluster.address(1), ...alone]);
@@ -126,7 +126,7 @@ describe("balsa recover: a majority is lost for good", () => {
 	it("keeps the old flash when it is interrupted, and completes when it is repeated", async () => {
 		cluster = await Processes.start(0);
 		const format = ["--id", "1", "--data", cluster.folder, "--peers", "1=127.0.0.1:7000"];
-		await balsa(["format", ...format, "--cluster-id", cluster.clusterId]);
+		await balsa(["format", "--no-key", ...format, "--cluster-id", cluster.clusterId]);
 		const path = cluster.flash(1);
 		const old = readFileSync(path);
 		// The state after an interruption: the old image under its backup name, and half of the new one.
@@ -142,7 +142,7 @@ describe("balsa recover: a majority is lost for good", () => {
 	it("refuses by name a file from which no cluster can be recovered", async () => {
 		cluster = await Processes.start(0);
 		const format = ["--id", "1", "--data", cluster.folder, "--join", "--cluster-id", cluster.clusterId];
-		await balsa(["format", ...format]);
+		await balsa(["format", "--no-key", ...format]);
 		const path = cluster.flash(1);
 		const joining = await recover(path, "--force", "--cluster-id", cluster.clusterId);
 		assert.match(joining.error, /^balsa: NO_STATE: /);

@@ -112,7 +112,7 @@ describe("a new cluster from old data", () => {
 		assert.deepEqual(made(await withVariable(KEY, [...format(), "--stays-down"])).secrets, keyed);
 		const { secrets, survivor } = made(await withVariable(golden.path("door-second.key"), recover()));
 		assert.deepEqual([secrets, survivor.journal.superblock.flags], [keyed, STAYS_DOWN]);
-		await runCommand([...format(), "--cluster-id", "0000000000000001"]);
+		await runCommand([...format(), "--no-key", "--cluster-id", "0000000000000001"]);
 		const changed = made(await withVariable(KEY, [...recover(), "--cluster-id", "0000000000000001"]));
 		assert.deepEqual(changed.secrets, keyed);
 		assert.match(changed.error, /the old flash has no key, and the new one has the key of/);
@@ -121,7 +121,9 @@ describe("a new cluster from old data", () => {
 	it("passes over a variable that names no key of a cluster, and says so", async () => {
 		const keyless = scratch.write("keyless", backupText({ ...readBackupFile(WITH_SETTINGS), hasKey: false }));
 		for (const file of [golden.path("door-second.key"), scratch.path("missing.key")]) {
-			for (const words of [format(), recover(), restore(keyless)]) {
+			assert.match((await withVariable(file, format())).error, /is not used.*\n.*NO_KEY: a member needs/);
+			assert.deepEqual(made(await withVariable(file, [...format(), "--no-key"])).secrets, []);
+			for (const words of [recover(), restore(keyless)]) {
 				const { error, secrets } = made(await withVariable(file, words));
 				assert.deepEqual(secrets, []);
 				assert.match(error, /warning: BALSA_SECRET_FILE is not used/);

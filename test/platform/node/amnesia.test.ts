@@ -40,7 +40,7 @@ describe("a member on Node.js that may have forgotten a promise", () => {
 		};
 		for (const { id } of peers) {
 			const words = ["--id", `${id}`, "--data", folder, "--cluster-id", CLUSTER_ID, "--peers", list];
-			assert.equal((await runCommand(["format", ...words, "--timeouts", "boards"])).code, 0);
+			assert.equal((await runCommand(["format", "--no-key", ...words, "--timeouts", "boards"])).code, 0);
 		}
 		damage(flashPath(folder, 3));
 		await open(1);

@@ -27,7 +27,7 @@ describe("the profile of a member on Node.js", () => {
 		const peers = ports.slice(0, count).map((port, at) => ({ id: at + 1, address: "127.0.0.1", port }));
 		const list = peers.map(({ id, port }) => `${id}=127.0.0.1:${port}`).join(",");
 		const words = ["format", "--id", `${id}`, "--data", folder, "--cluster-id", CLUSTER_ID, "--force", "--peers", list];
-		const { code, error } = await runCommand([...words, "--timeouts", "boards", ...more]);
+		const { code, error } = await runCommand([...words, "--no-key", "--timeouts", "boards", ...more]);
 		assert.equal(code, 0, error);
 		const member = await BalsaMember.open({ id, peers, data: folder });
 		opened.push(member);
