@@ -1,5 +1,6 @@
-/** What the commands do about a cluster that has not yet raised itself to the base level (core/level.ts). */
-import { BASE_LEVEL } from "../../core/level";
+/** What the commands do about a cluster that is below the base level or the highest level (core/level.ts). */
+import { BASE_LEVEL, HIGHEST_LEVEL } from "../../core/level";
+import type { Peer } from "../../platform/node/client/answers";
 import type { BalsaClient } from "../../platform/node/client/client";
 import type { Membership } from "../../platform/node/client/membership";
 import { CommandFailure } from "../terminal/exit";
@@ -7,14 +8,23 @@ import { Administration } from "./administration";
 
 const INCOMPLETE =
 	"The update is not complete: start and update each member, or remove one that is dead (docs/update.md)";
+const LAST_STEP = `The update is not complete: run \`balsa member set --level ${HIGHEST_LEVEL}\` to get all that this release brings. After that, no member can return to the previous release (docs/update.md)`;
 
 export function isBelowBase(membership: Membership | undefined): boolean {
 	return membership !== undefined && membership.configuration.level < BASE_LEVEL;
 }
 
-/** @returns the line of `balsa status` about such a cluster, or none */
-export async function updateNotes(client: Pick<BalsaClient, "members">): Promise<string[]> {
-	return isBelowBase((await client.members()).membership) ? [INCOMPLETE] : [];
+/**
+ * @param peers the leader's rows. A member reports its level once, so a lost datagram must not hide the last step: the
+ * raise asks each member again
+ * @returns the line of `balsa status` and `balsa update` about such a cluster, or none
+ */
+export async function updateNotes(client: Pick<BalsaClient, "members">, peers: readonly Peer[]): Promise<string[]> {
+	if (peers.length === 0) return [];
+	const { membership } = await client.members();
+	if (isBelowBase(membership)) return [INCOMPLETE];
+	const hasOldMember = peers.some(({ level }) => level > 0 && level < HIGHEST_LEVEL);
+	return membership && membership.configuration.level < HIGHEST_LEVEL && !hasOldMember ? [LAST_STEP] : [];
 }
 
 /**

@@ -1,6 +1,6 @@
 /** A site of the previous release is updated one board at a time, while it works and two alarms stand. */
 import assert from "node:assert/strict";
-import { BASE_LEVEL } from "../../core/level";
+import { BASE_LEVEL, HIGHEST_LEVEL } from "../../core/level";
 import type { Board } from "../../host/exports/testing";
 import { LAST_RELEASE } from "../stored/releases";
 import { inHistory, LEVELS } from "./builds";
@@ -124,11 +124,15 @@ async function tell(level: number, story: (farm: Farm, site: UpdateSite) => Prom
 
 async function overTheAir(farm: Farm, site: UpdateSite): Promise<void> {
 	const [first] = await farm.order();
-	await site.balsa("update", site.file(NEW), "--only", `${first.id}`);
-	assert.equal(await farm.level(), BASE_LEVEL);
+	const mixed = await site.run("update", site.file(NEW), "--only", `${first.id}`);
+	assert.deepEqual([mixed.exitCode, await farm.level()], [0, BASE_LEVEL], mixed.errors);
+	assert.doesNotMatch(mixed.errors, /not complete/);
 	await farm.assertWorks();
-	await site.balsa("update", site.file(NEW));
-	assert.deepEqual(site.images, [NEW, NEW, NEW]);
+	const { errors, exitCode } = await site.run("update", site.file(NEW));
+	assert.deepEqual([exitCode, site.images], [0, [NEW, NEW, NEW]], errors);
+	const [, lastStep] = /not complete: run `balsa (.*?)`.*\s*$/.exec(errors) ?? assert.fail(errors);
+	await site.balsa(...lastStep.split(" "));
+	assert.equal(await farm.level(), HIGHEST_LEVEL);
 	await farm.assertWorks();
 }
 

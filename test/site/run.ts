@@ -1,4 +1,6 @@
 /** Runs one site on the boards of `balsa/testing`, and checks its promises at every step. */
+
+import { HIGHEST_LEVEL } from "../../core/level";
 import { PROFILE_A } from "../../core/limits";
 import { RESET_POWER_ON } from "../../core/text/resets";
 import { initialConfiguration, parseIdentity } from "../../firmware/board/identity";
@@ -8,6 +10,7 @@ import type { Board } from "../../host/testing/board";
 import { Boards, type BoardsOptions, type Programs, programsOf } from "../../host/testing/boards";
 import { seconds } from "../../host/testing/faults/duration";
 import { messageOf, Stage } from "../../host/testing/faults/stage";
+import { formattedImage } from "../../platform/node/member/image";
 import { type Age, formatOld } from "../old-flash";
 import { checkOut } from "../release/builds";
 import { LAST_RELEASE } from "../stored/releases";
@@ -57,12 +60,15 @@ export interface Outcome {
 
 let programs: Promise<Programs> | undefined;
 
-/** Gives a board the journal of an old cluster with the values of its build. */
-function makeOld({ chip }: Board, age: Age): void {
+/** Gives a board the journal of a cluster with the values of its build. @param age of a cluster with a long past */
+function format({ chip }: Board, level: number, age: Age | undefined): void {
 	const { cluster, key, members, node, ssid } = chip.config;
 	const identity = { ...parseIdentity(cluster, node, members, chip.mac), incarnation: 1 };
 	const configuration = initialConfiguration(identity, PROFILE_A.members);
-	formatOld(chip.flash.bytes, PROFILE_A, identity, configuration, key ? [parseKey(key)] : [], age);
+	configuration.level = level;
+	const [{ bytes }, secrets] = [chip.flash, key ? [parseKey(key)] : []];
+	if (age) formatOld(bytes, PROFILE_A, identity, configuration, secrets, age);
+	else bytes.set(formattedImage(identity, configuration, PROFILE_A, bytes.length, 0, secrets));
 	chip.nvs.set("ssid", ssid);
 	new Settings({ read: (name) => chip.nvs.get(name) ?? "", write: (name, text) => chip.nvs.set(name, text) }).bind(
 		identity,
@@ -110,7 +116,8 @@ function optionsOf(
 			// Only 0.8.0 reads this, when it formats a board.
 			board.chip.config["clusterLevel"] = String(LAST_RELEASE.level);
 			if (world.plan.mixer) world.images.set(board, new Images(board, sources));
-			if (age) makeOld(board, age);
+			if (age || (old && !old.includes(board.id)))
+				format(board, old || sources ? LAST_RELEASE.level : HIGHEST_LEVEL, age);
 		},
 		model(all) {
 			world.step(all);

@@ -1,6 +1,6 @@
 /** `balsa status` in a cluster of an earlier release. */
 import assert from "node:assert/strict";
-import { BASE_LEVEL } from "../../../core/level";
+import { BASE_LEVEL, HIGHEST_LEVEL } from "../../../core/level";
 import { raiseToBase } from "../../../host/admin/base-level";
 import { waitFor } from "../../../host/emulator/expect";
 import { HostCluster } from "./host-cluster";
@@ -28,6 +28,13 @@ describe("a cluster below the base level, with a dead member", () => {
 		await waitFor("the note", 30_000, status, says, String);
 		await cluster.boot(3);
 		await waitFor("the raise", 60_000, level, (found) => found === BASE_LEVEL, String);
+	});
+
+	it("then names the command that brings the highest level, and is silent after it", async () => {
+		const commandIn = (text: string) => /The update is not complete: run `balsa (.*?)`/.exec(text)?.[1];
+		const command = commandIn(await waitFor("the note", 30_000, status, (text) => !!commandIn(text), String));
+		assert.equal((await cluster.balsa(...command!.split(" "))).code, 0);
+		assert.equal(await level(), HIGHEST_LEVEL);
 		assert.doesNotMatch(await status(), /level|update/i);
 	});
 });

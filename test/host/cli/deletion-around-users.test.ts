@@ -40,7 +40,8 @@ describe("a deletion around the users, while a dead member keeps the cluster at 
 
 		await putKeys();
 		await cluster.boot(3);
-		for (let seconds = 0; seconds < 20 && /not complete/.test((await run("status")).out); seconds++) await sleep(1000);
+		for (let seconds = 0; seconds < 20 && /not complete: start/.test((await run("status")).out); seconds++)
+			await sleep(1000);
 		assert.match(await done("delete --from-key --hex 00"), /^3 keys deleted/);
 		assert.equal(await done("user list"), "door\tread\t\n");
 	});
