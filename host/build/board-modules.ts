@@ -6,7 +6,7 @@ import * as recipes from "../../core/application/recipes/all";
 import { ANY_CHIP, CHIP_MODELS } from "../../platform/simulated/chips";
 import { provided } from "../../platform/simulated/provided";
 import { ROOT } from "../paths";
-import { readJsonModule } from "../system/text-file";
+import { readModule } from "../system/text-file";
 import { type Drivers, driversOf, isInSdk, needsC } from "./drivers";
 import { targetIn } from "./project";
 
@@ -83,10 +83,11 @@ function providing(exported: Exported, hardware: string, mainFile: string): Plug
 			builder.onLoad({ filter: /simulated.modules.chip\.ts$/ }, () => ({
 				contents: `export default ${JSON.stringify(chip ? CHIP_MODELS[chip] : ANY_CHIP)};`,
 			}));
-			builder.onLoad({ filter: /\.json$/, namespace: "file" }, ({ path }) => ({
-				contents: readJsonModule(path),
-				loader: "json",
-			}));
+			builder.onLoad({ filter: /\.(json|[cm]?[jt]s)$/, namespace: "file" }, ({ path }) => {
+				// esbuild would take any size and any bytes. Source is left to the plugins that mark it.
+				const contents = readModule(path);
+				return path.endsWith(".json") ? { contents, loader: "json" } : undefined;
+			});
 			builder.onLoad({ filter: /./, namespace: "devices" }, () => ({
 				contents: `import connect from ${JSON.stringify(devicesOf(mainFile))}; connect($provided["./wiring"].default);`,
 				resolveDir: folder,

@@ -1,7 +1,8 @@
 /** A user's project: a folder whose manifest.json includes an application manifest of Balsa. It has its own local cluster. */
-import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { readText } from "../system/text-file";
+import { readLimited } from "../../platform/node/files/limited-file";
+import { JSON_BYTES_MAX, readText } from "../system/text-file";
 import { CLUSTER_FOLDER, isAlive, readState } from "./state";
 
 type ProfileName = "A" | "M" | "F";
@@ -21,7 +22,9 @@ const PROFILES = new Map<string, ProfileName>([
 /** Every command looks at any manifest.json above it, so no such file may be an error. @returns "" if it cannot be read */
 function textOf(path: string): string {
 	try {
-		return statSync(path).isFile() ? readText(path, "a manifest") : "";
+		if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return "";
+		// A wrong encoding must not switch the cluster either. The command that needs the manifest refuses it.
+		return readLimited(path, JSON_BYTES_MAX, "a manifest").toString().replaceAll("\0", "");
 	} catch {
 		return "";
 	}
@@ -75,7 +78,7 @@ function launcherIn(folder: string): number {
 /** @returns the noted folder, while the launcher that has noted it runs. A later one may belong to another project */
 function runningElsewhere(project: Project): string | undefined {
 	try {
-		const { folder, pid } = JSON.parse(readFileSync(notePath(project), "utf8"));
+		const { folder, pid } = JSON.parse(readText(notePath(project), "a note"));
 		return launcherIn(folder) === pid ? folder : undefined;
 	} catch {
 		return undefined;

@@ -4,9 +4,8 @@ import { existsSync } from "node:fs";
 import { getNodeValue, type Node, type ParseError, parseTree, printParseErrorCode } from "jsonc-parser/lib/esm/main.js";
 import { namesBoards } from "../../core/application/page/entity";
 import type { Warn } from "../../platform/node/drivers/names";
-import { readLimited } from "../../platform/node/files/limited-file";
 import { projectAround } from "../emulator/project";
-import { JSON_BYTES_MAX, savedText } from "../system/text-file";
+import { readText } from "../system/text-file";
 import { usage } from "../terminal/exit";
 import { boardOf, entityOf, type Mistake } from "./entities";
 import { type Declaration, visible } from "./model";
@@ -60,8 +59,7 @@ function entitiesIn(text: string, prefix: string, warn: Warn): Declaration[] {
 export function readEntities(path: string, prefix: string, warn?: Warn): Declaration[] {
 	const warnOfFile = (text: string) => warn?.(`${path}: ${text}`);
 	try {
-		const bytes = readLimited(path, JSON_BYTES_MAX, "a list of entities");
-		return entitiesIn(savedText(bytes, warnOfFile), prefix, warnOfFile);
+		return entitiesIn(readText(path, "a list of entities"), prefix, warnOfFile);
 	} catch (error) {
 		throw usage(`--entities ${path}: ${(error as Error).message} (docs/entities.md)`);
 	}

@@ -20,7 +20,6 @@ import { hex32 } from "../../../platform/node/drivers/cluster-id";
 import { readLimited } from "../../../platform/node/files/limited-file";
 import type { StoreState } from "../../../platform/node/member/restored-image";
 import { Refusal } from "../../../platform/node/refusal";
-import { decoded, markedEncoding } from "../../system/text-file";
 import { field } from "../../terminal/key-output";
 import { isUser } from "./users";
 
@@ -129,10 +128,8 @@ function checksumAfter(before: number, line: string, isLast: boolean): number | 
  * @throws Refusal that names the first line which is not as written; or UNKNOWN_VERSION, whatever follows the first line
  */
 export function* linesOf(bytes: Uint8Array, path: string): Generator<Fields> {
-	// One character for each byte.
-	const text = Buffer.from(markedEncoding(bytes) === undefined ? bytes : Buffer.from(decoded(bytes))).toString(
-		"latin1",
-	);
+	// One character for each byte. A byte that is not UTF-8 is damage, which the checksum of its line shows.
+	const text = Buffer.from(new TextDecoder().decode(bytes)).toString("latin1");
 	const dataEnd = text.trimEnd().length;
 	let checksum: number | undefined = 0;
 	let number = 0;
@@ -147,7 +144,7 @@ export function* linesOf(bytes: Uint8Array, path: string): Generator<Fields> {
 			throw new Refusal(
 				number === 1 ? "NO_BACKUP" : "DAMAGED",
 				number === 1
-					? `${path} does not begin like a backup: give a file from \`balsa backup\`, or another copy of it`
+					? `${path} does not begin like a backup: give a file from \`balsa backup\`, or another copy of it. If an editor or a shell has changed its encoding, save it as UTF-8`
 					: `${where} is damaged, or one before it is missing: take another copy of the file`,
 			);
 		const fields: Fields = JSON.parse(Buffer.from(line.slice(CHECKSUM_DIGITS + 1), "latin1").toString());

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { transformSync } from "esbuild";
 import { Refusal } from "../../../platform/node/refusal";
-import { readJsonModule } from "../../system/text-file";
+import { readModule } from "../../system/text-file";
 import { BELOW_DRIVERS, SIMULATED } from "../board-modules";
 import { type Drivers, needsC } from "../drivers";
 import { EXTRAS, lackOf } from "../moddable/extras";
@@ -28,11 +28,11 @@ export interface Module {
 
 /** Does what the SDK does with TypeScript and JSON. */
 function javascriptOf(path: string): Module {
-	const text = readFileSync(path, "utf8");
+	const text = readModule(path);
 	// The engine keeps a file's name among the names of properties, and stops if it is there already.
 	const file = `./${basename(path)}`;
 	if (!path.endsWith(".ts")) {
-		const code = path.endsWith(".json") ? `export default ${readJsonModule(path)}` : text;
+		const code = path.endsWith(".json") ? `export default ${text}` : text;
 		return { path, code, origin: (line) => ({ file, line }) };
 	}
 	const { code, map } = transformSync(text, { loader: "ts", target: "es2022", sourcemap: true, sourcefile: path });

@@ -5,9 +5,10 @@
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { readLimited } from "../../../platform/node/files/limited-file";
+import { utf8Text } from "../../../platform/node/files/utf8";
 import { Refusal } from "../../../platform/node/refusal";
 import { ROOT } from "../../paths";
-import { JSON_BYTES_MAX, markedEncoding } from "../../system/text-file";
+import { JSON_BYTES_MAX } from "../../system/text-file";
 import type { Creation } from "../toolchain/memory";
 
 /** The modules of an image, without the SDK's own. */
@@ -76,17 +77,22 @@ function pathsIn(list: List<unknown>): string[] {
 	return [list].flat().filter((each) => typeof each === "string");
 }
 
-function parsed(path: string): Part {
+/**
+ * The one reader of a manifest's file. It refuses what mcconfig cannot read, so a test fails where a build would.
+ * @throws Refusal BAD_MANIFEST, TOO_LARGE, NOT_UTF8
+ */
+export function manifestFields(path: string): Readonly<Record<string, unknown>> {
 	if (statSync(path).isDirectory())
 		throw new Refusal("BAD_MANIFEST", `${path} is a folder: name its manifest, such as ${join(path, "manifest.json")}`);
 	const bytes = readLimited(path, JSON_BYTES_MAX, "a manifest");
-	if (markedEncoding(bytes) !== undefined)
+	const text = utf8Text(bytes, path);
+	if (Buffer.byteLength(text) < bytes.length)
 		throw new Refusal(
 			"BAD_MANIFEST",
 			`${path} begins with a byte order mark, which the SDK's mcconfig does not read: save it as UTF-8 without one`,
 		);
 	try {
-		return Object.assign(JSON.parse(bytes.toString()), { path });
+		return Object(JSON.parse(text));
 	} catch (error) {
 		throw new Refusal("BAD_MANIFEST", `${path} is not a manifest in JSON: ${(error as Error).message}`);
 	}
@@ -98,7 +104,7 @@ export function partsOf(path: string, target: string, locator = WITHOUT_SDK, see
 	if (!existsSync(path)) throw new Refusal("NO_MANIFEST", `${path} does not exist: ${advice}`);
 	if (seen.has(realpathSync(path))) return [];
 	seen.add(realpathSync(path));
-	const whole = parsed(path);
+	const whole: Part = { ...manifestFields(path), path };
 	const { platforms = {} } = whole;
 	const names = [target, ...(target.includes("/") ? ["esp32/*"] : []), "esp32", "..."];
 	const own: Part[] = [whole, { ...names.map((name) => platforms[name]).find(Boolean), path }];

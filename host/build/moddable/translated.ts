@@ -8,7 +8,7 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
 import { ROOT } from "../../paths";
-import { readJsonModule } from "../../system/text-file";
+import { readModule } from "../../system/text-file";
 import { type Natives, translateToNatives } from "../natives/natives";
 import { bundle, type NativeModule, nativeModules } from "../toolchain/bundle";
 import { assignFields } from "../toolchain/fields";
@@ -50,15 +50,11 @@ function outsideOf({ modules }: Contents): (Imports & { importer: string })[] {
 	return [...modules]
 		.filter(([, path]) => !isBundled(path))
 		.map(([name, importer]) => {
-			const text = readFileSync(importer, "utf8");
+			const text = readModule(importer);
 			try {
 				return {
 					importer,
-					...importsOf(
-						name,
-						importer.endsWith(".json") ? `(${readJsonModule(importer)})` : text,
-						importer.endsWith(".ts"),
-					),
+					...importsOf(name, importer.endsWith(".json") ? `(${text})` : text, importer.endsWith(".ts")),
 				};
 			} catch (error) {
 				throw new SyntaxError(`${importer}: ${(error as Error).message}`);

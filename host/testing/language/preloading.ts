@@ -5,11 +5,9 @@
  */
 import { basename, dirname, extname, join } from "node:path";
 import { type Plugin, transform } from "esbuild";
-import { readText } from "../../system/text-file";
+import { readModule } from "../../system/text-file";
 import { listedBeside } from "./manifest";
 
-/** Far more than the flash of a board holds. */
-const MODULE_BYTES_MAX = 32 * 1024 * 1024;
 const ADVICE = "make it in the default export, or take the module out of `preload` in manifest.json";
 
 /** esbuild prints each declaration of the top level at the start of a line. */
@@ -17,7 +15,7 @@ const DECLARATION = /^(?:export )?(?:const|let|var|class|(?:async )?function\*?)
 
 /** @returns the text of a module that tells `$flash` when it begins and what it has made. No line moves */
 async function marked(path: string): Promise<string> {
-	const text = readText(path, "a module", MODULE_BYTES_MAX);
+	const text = readModule(path);
 	const loader = extname(path) === ".ts" ? "ts" : "js";
 	const { code } = await transform(text, { loader });
 	const awaits = await transform(text, { loader, supported: { "top-level-await": false } }).then(

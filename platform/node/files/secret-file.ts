@@ -11,6 +11,7 @@ import { keyFileVersion, SECRET_BYTES, type Secret } from "../../../core/journal
 import { Refusal } from "../refusal";
 import { bytesWriter, writeWhole } from "./durable-file";
 import { readLimited } from "./limited-file";
+import { isText } from "./utf8";
 
 const KEY = /^(?:(\d{1,3}) )?(?:user (\d{1,5}) )?([0-9a-f]{64})$/i;
 /** Leaves room for comments, and for a later version. */
@@ -40,33 +41,32 @@ export function makeSecretFile(path: string, id: number): Secret {
 	return secret;
 }
 
-/** PowerShell saves UTF-16, and other programs do so without a byte order mark. A key's characters have a zero byte then. */
-function encodingOf(bytes: Uint8Array): string {
-	if (bytes[0] === 0xff || bytes[1] === 0) return "utf-16le";
-	return bytes[0] === 0xfe || bytes[0] === 0 ? "utf-16be" : "utf-8";
-}
-
 /** @returns the words of a file with one space between them, without comments, quotes and invisible characters */
 function wordsOf(bytes: Uint8Array): string {
-	const text = new TextDecoder(encodingOf(bytes)).decode(bytes).normalize("NFKC");
+	// A comment may have any bytes.
+	const text = new TextDecoder().decode(bytes).normalize("NFKC");
 	return text
 		.replace(/#.*|\p{Cf}/gu, "")
 		.replace(/[\s\p{Cc}\p{Quotation_Mark}]+/gu, " ")
 		.trim();
 }
 
-function readWords(path: string): string {
+function readBytes(path: string): Uint8Array {
 	try {
-		return wordsOf(readLimited(path, FILE_BYTES_MAX, "a key file"));
+		return readLimited(path, FILE_BYTES_MAX, "a key file");
 	} catch (error) {
 		if (error instanceof Refusal) throw error;
 		throw new Refusal("NO_KEY", `the secret file cannot be read: ${(error as Error).message}`);
 	}
 }
 
+function problemOf(content: Uint8Array): string {
+	if (!isText(content)) return "is not text in UTF-8, so save it with that encoding";
+	return wordsOf(content) === "" ? "is empty" : "does not read as a key";
+}
+
 /** The file may be the only copy of a key, so the advice never is to write over it. */
-function noKeyIn(path: string, words: string): Refusal {
-	const problem = words === "" ? "is empty" : "does not read as a key";
+function noKeyIn(path: string, problem: string): Refusal {
 	return new Refusal(
 		"NO_KEY",
 		`${path} ${problem}. A key has ${2 * SECRET_BYTES} hexadecimal digits, perhaps after its id from 1 to 255. Check the name and the content; only for a new cluster, make another file with \`openssl rand -hex ${SECRET_BYTES}\``,
@@ -78,12 +78,14 @@ function noKeyIn(path: string, words: string): Refusal {
  * never has the key
  */
 export function readClientFile(path: string): ClientSecret {
-	const text = readWords(path);
+	const content = readBytes(path);
+	const text = wordsOf(content);
 	const version = keyFileVersion(text);
 	if (version > 1)
 		throw new Refusal("UNKNOWN_VERSION", `${path} is a key file of version ${version}: take a newer Balsa`);
 	const [, id = "1", user = "0", digits] = KEY.exec(text) ?? [];
-	if (digits === undefined || Number(id) < 1 || Number(id) > 255 || Number(user) > 0xffff) throw noKeyIn(path, text);
+	if (digits === undefined || Number(id) < 1 || Number(id) > 255 || Number(user) > 0xffff)
+		throw noKeyIn(path, problemOf(content));
 	const secret = { id: Number(id), bytes: Uint8Array.from(Buffer.from(digits, "hex")) };
 	return Number(user) === 0 ? secret : { ...secret, user: Number(user) };
 }

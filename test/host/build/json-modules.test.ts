@@ -1,6 +1,6 @@
 /** A JSON file that a program imports reads alike everywhere, however an editor has saved it. */
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadedBy } from "../../../host/build/chip/modules";
 import { bundleProgram } from "../../../host/build/emulated/program";
@@ -13,8 +13,6 @@ const TEXT = '{ "unit": "°C €" }\r\n';
 const SAVED = {
 	"UTF-8": Buffer.from(TEXT),
 	"UTF-8 with a byte order mark": Buffer.from(`\ufeff${TEXT}`),
-	"UTF-16": Buffer.from(`\ufeff${TEXT}`, "utf16le"),
-	"Windows-1252": Buffer.from(TEXT.replace("€", "\x80"), "latin1"),
 };
 
 for (const [form, bytes] of Object.entries(SAVED))
@@ -41,9 +39,29 @@ for (const [form, bytes] of Object.entries(SAVED))
 		});
 
 		it("reaches the SDK as plain UTF-8", () => {
-			let warnings = 0;
-			const built = withPlainJson(join(program, "../json"), manifest, readManifest(manifest), () => warnings++);
+			const built = withPlainJson(join(program, "../json"), manifest, readManifest(manifest));
 			assert.equal(readFileSync(readManifest(built).modules.get("entities") ?? "", "utf8"), TEXT);
-			assert.deepEqual([built === manifest, warnings], [form === "UTF-8", Number(form === "Windows-1252")]);
+			assert.equal(built === manifest, form === "UTF-8");
 		});
 	});
+
+describe("a module of a program", () => {
+	const project = projects();
+	const spoil: Record<string, (path: string) => void> = {
+		NOT_UTF8: (path) => writeFileSync(path, '"°C"', "latin1"),
+		TOO_LARGE: (path) => truncateSync(path, 400_000_000),
+	};
+
+	for (const file of ["other.json", "other.js"])
+		for (const code of Object.keys(spoil))
+			it(`such as ${file} is refused as ${code} by tests, emulated boards and builds`, async () => {
+				const program = project('import "other";', { modules: { "*": ["./main", "./other"] } });
+				const [path, manifest] = [join(program, "..", file), join(program, "../manifest.json")];
+				writeFileSync(path, "");
+				spoil[code](path);
+				const refusal = new RegExp(`${code}: .*${file} `);
+				await assert.rejects(Boards.start({ program, boards: 1, key: false }), refusal);
+				await assert.rejects(bundleProgram(program), refusal);
+				assert.throws(() => loadedBy({ ...readManifest(manifest), first: "other" }), refusal);
+			});
+});

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, truncateSync } from "node:fs";
 import { readBackup } from "../../../host/admin/backup/file";
+import { targetIn } from "../../../host/build/project";
 import { localTarget } from "../../../host/connect/target";
 import { ensureIdentity } from "../../../host/emulator/identity";
 import { projectAround } from "../../../host/emulator/project";
@@ -16,8 +17,13 @@ function variantsOf(text: string): Buffer[] {
 	const windows = `\ufeff${text.replaceAll("\n", "\r\n")}`;
 	const texts = [windows, windows.slice(1), `\ufeff${text}`, text.slice(0, -1), `${text}\n`, `${windows}\r\n`];
 	const trimmed = [text.trimEnd(), `${text.trimEnd()}\n`].map((each) => Buffer.from(each));
-	const wide = [Buffer.from(windows, "utf16le"), Buffer.from(windows, "utf16le").swap16()];
-	return [...texts.map((each) => Buffer.from(each)), ...trimmed, ...wide];
+	return [...texts.map((each) => Buffer.from(each)), ...trimmed];
+}
+
+/** @returns the text as UTF-16, with and without its mark, and with a letter of Windows-1252 */
+function otherEncodingsOf(text: string): Buffer[] {
+	const wide = [`\ufeff${text}`, text].map((each) => Buffer.from(each, "utf16le"));
+	return [...wide, Buffer.from(wide[0]).swap16(), Buffer.from(text.replace('"', '"ü'), "latin1")];
 }
 
 describe("files that were saved in another way", () => {
@@ -39,6 +45,14 @@ describe("files that were saved in another way", () => {
 		const bytes = Buffer.from(golden.bytes("rotated.balsa"));
 		for (const variant of variantsOf(bytes.toString()))
 			assert.deepEqual(readBackup(variant, ""), readBackup(bytes, ""));
+	});
+
+	it("a backup in another encoding is refused with that cause, and a stray byte in a later line is damage", () => {
+		const bytes = Buffer.from(golden.bytes("rotated.balsa"));
+		for (const variant of otherEncodingsOf(bytes.toString()))
+			assert.throws(() => readBackup(variant, ""), /NO_BACKUP: .*save it as UTF-8/);
+		bytes[bytes.indexOf("\n") + 12] = 0xff;
+		assert.throws(() => readBackup(bytes, ""), /DAMAGED: .*line 2/);
 	});
 
 	it("identity.json names the same cluster", () => {
@@ -81,8 +95,26 @@ describe("files that were saved in another way", () => {
 			assert.equal(projectAround(scratch.folder)?.profile, "F");
 			assert.match(await build(), variant[0] === 0x7b ? /NO_MANIFEST: .*-f\.json/ : /BAD_MANIFEST: .*byte order mark/);
 		}
+		for (const variant of otherEncodingsOf(text)) {
+			scratch.write("manifest.json", variant);
+			assert.equal(projectAround(scratch.folder)?.profile, "F");
+			assert.match(await build(), /NOT_UTF8: .*manifest\.json/);
+		}
 		huge("manifest.json");
 		assert.match(await build(), /TOO_LARGE: .*manifest\.json/);
+	});
+
+	it("a test refuses each manifest that a build refuses", () => {
+		for (const [content, code] of [
+			["\ufeff{}", "BAD_MANIFEST"],
+			['{ "include": [], }', "BAD_MANIFEST"],
+			[otherEncodingsOf("{}")[0], "NOT_UTF8"],
+		]) {
+			scratch.write("manifest.json", content);
+			assert.throws(() => targetIn(scratch.folder), { code });
+		}
+		huge("manifest.json");
+		assert.throws(() => targetIn(scratch.folder), { code: "TOO_LARGE" });
 	});
 
 	it("the files for TLS have the same text", () => {

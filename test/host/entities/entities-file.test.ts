@@ -19,16 +19,14 @@ function read(content: string | Buffer, prefix = "a") {
 }
 
 describe("an entities file", () => {
-	it("reads the same in UTF-16, with a comment, and with a last comma", () => {
-		for (const content of [Buffer.from(`\ufeff${CLEAN}`, "utf16le"), `// a\r\n${CLEAN}`, CLEAN.replace("}", "},")])
+	it("reads the same with a byte order mark, with a comment, and with a last comma", () => {
+		for (const content of [`\ufeff${CLEAN}`, `// a\r\n${CLEAN}`, CLEAN.replace("}", "},")])
 			assert.deepEqual(read(content), { entities: [ENTITY], warning: "" });
 	});
 
-	it("reads the same in Windows-1252, and names that encoding", () => {
-		const { entities, warning } = read(Buffer.from(CLEAN.replace("€", "\x80"), "latin1"));
-		assert.deepEqual(entities, [ENTITY]);
-		assert.match(warning, /Windows-1252/);
-		assert.throws(() => read(Buffer.from(CLEAN, "utf16le")), /UTF-16/);
+	it("is refused in another encoding than UTF-8", () => {
+		for (const encoding of ["latin1", "utf16le"] as const)
+			assert.throws(() => read(Buffer.from(CLEAN, encoding)), /is not text in UTF-8/);
 	});
 
 	it("warns of a key that is declared twice", () => {

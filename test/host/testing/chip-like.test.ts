@@ -136,7 +136,7 @@ describe("a simulated board", () => {
 
 	describe("with a manifest that preloads the program", () => {
 		const preloaded = (text: string, others = {}) =>
-			traced({ "main.js": text, "manifest.json": '\uFEFF{ "preload": "main" }\r\n', ...others });
+			traced({ "main.js": text, "manifest.json": '{ "preload": "main" }\r\n', ...others });
 
 		for (const [line, what] of [
 			["new Cluster()", "new Cluster"],

@@ -189,15 +189,11 @@ describe("a thorough tryFaults", () => {
 	it("reads an entities file as editors save it", () => {
 		const path = project("");
 		const text = '\ufeff{ // the "pump\r\n"boards": { "1": "a" }, "é//b,}": { "type": "switch", /* on */ }, }';
-		for (const encoding of ["utf8", "utf16le"] as const) {
-			writeFileSync(path, text, encoding);
-			assert.equal(
-				entitiesIn(path)
-					.map(({ key }) => key)
-					.join(),
-				"é//b,}",
-			);
-		}
+		writeFileSync(path, text);
+		assert.deepEqual(
+			entitiesIn(path).map(({ key }) => key),
+			["é//b,}"],
+		);
 	});
 
 	it("lets a program back off for minutes after a failed write", () =>

@@ -18,8 +18,13 @@ describe("a key file", () => {
 			`\r\n2\tUser\u00a07  ${DIGITS.toUpperCase()}\u200b\r\x1a`,
 			`# of the door\n"2 user 7 ${DIGITS}"`,
 		])
-			for (const content of [text, Buffer.from(text, "utf16le"), Buffer.from(text, "utf16le").swap16()])
-				assert.deepEqual(read(content), { id: 2, user: 7, bytes }, JSON.stringify(text));
+			assert.deepEqual(read(text), { id: 2, user: 7, bytes }, JSON.stringify(text));
+	});
+
+	it("may have any bytes in a comment, but names an encoding that hides its key", () => {
+		assert.deepEqual(read(Buffer.from(`# für die Tür\n${DIGITS} # ü\n`, "latin1")), { id: 1, bytes });
+		for (const text of [DIGITS, `\ufeff${DIGITS}`])
+			assert.throws(() => read(Buffer.from(text, "utf16le")), /NO_KEY: .* is not text in UTF-8/);
 	});
 
 	it("is refused if it leaves a doubt, without the advice to write over it", () => {

@@ -2,9 +2,8 @@
 
 import { type Entity, isSensor, namesBoards } from "../../../../core/application/page/entity";
 import { PRESS } from "../../../../core/application/recipes/press";
-import { readLimited } from "../../../../platform/node/files/limited-file";
 import { entityOf } from "../../../entities/entities";
-import { JSON_BYTES_MAX, savedText } from "../../../system/text-file";
+import { readText } from "../../../system/text-file";
 
 const COMBINATIONS_MAX = 30;
 
@@ -14,7 +13,7 @@ type Choice = readonly [key: string, value: string];
 
 /** Reads an entities file, with its comments and trailing commas. Only the `balsa` command has the parser of `readEntities`. */
 export function entitiesIn(path: string): Entity[] {
-	const json = savedText(readLimited(path, JSON_BYTES_MAX, "a list of entities"), () => {})
+	const json = readText(path, "a list of entities")
 		.replace(/("(?:\\.|[^"\\])*")|\/\/.*|\/\*[\s\S]*?\*\//g, "$1")
 		.replace(/("(?:\\.|[^"\\])*")|,(?=\s*[\]}])/g, "$1");
 	return Object.entries(JSON.parse(json)).flatMap(([key, one]) =>
