@@ -3,6 +3,8 @@
 /** By a name that its upgrade step in CHANGELOG.md mentions. */
 export const WITH_UPGRADE_STEP: Readonly<Record<string, RegExp>> = {
 	"--level 3": /^command balsa format --level is 3 by default$/,
+	"--loose": /^command balsa (txn|batch) --loose$/,
+	"--strict": /^command balsa (txn|batch) --strict$/,
 	Counter: /^(export \S+ Counter\b|type balsa\/client Counter\b|manifest .* core\/client\/recipes\/counter$)/,
 	Queue:
 		/^(export (balsa\/client|balsa\/core|core\/client\/recipes\/queue) Queue\b|type balsa\/client Queue\b|manifest .* core\/client\/recipes\/queue$)/,

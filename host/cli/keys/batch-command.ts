@@ -12,8 +12,7 @@ import { example } from "../../terminal/help";
 import { type Input, readAll } from "../../terminal/input";
 import { line } from "../../terminal/key-output";
 import type { Output } from "../../terminal/output";
-import { addTextOptions, type TextOptions, warnerOf } from "./transaction-command";
-import type { Warn } from "./transaction-line";
+import { addKeyOptions, type KeyOptions } from "./key-input";
 import { parseWrites, type WriteLine } from "./transaction-text";
 import { writeOnce } from "./writes";
 
@@ -69,14 +68,14 @@ async function sendAll(
 }
 
 export function addBatchCommand(balsa: Command, output: Output, input: Input): void {
-	addTextOptions(balsa.command("batch [file]"))
+	addKeyOptions(balsa.command("batch [file]"))
 		.description("Make many writes, in their order and without waiting for each. Without a file, it reads stdin.")
 		.addHelpText("after", `${FORMAT}\n${example("batch settings.txt")}`)
-		.action(async (file: string | undefined, options: TextOptions) => {
+		.action(async (file: string | undefined, options: KeyOptions) => {
 			const text = await textFrom(file, input);
-			const writes = (warn?: Warn) => parseWrites(text, options.hex === true, warn, options.loose);
+			const writes = () => parseWrites(text, options.hex === true);
 			let count = 0;
-			for (const _ of writes(warnerOf(options, output))) count++;
+			for (const _ of writes()) count++;
 			if (count === 0) return;
 			const print = async ({ number }: WriteLine, { reason, revision }: Answer) => {
 				const fields = { line: number, outcome: reasonName(reason), ...(reason === DONE ? { revision } : {}) };

@@ -10,13 +10,11 @@ import { check, printTransaction } from "../../terminal/key-output";
 import type { Output } from "../../terminal/output";
 import { addKeyOptions, type KeyOptions, positive } from "./key-input";
 import { checkSparesUsers } from "./reserved";
-import type { Warn } from "./transaction-line";
 import { parseTransaction } from "./transaction-text";
 import { writeOnce } from "./writes";
 
 /** A request has at most 1,280 bytes, and no byte of it takes more than four characters. */
 const TEXT_BYTES_MAX = 65_536;
-const WARNINGS_MAX = 10;
 
 const FORMAT = `
 The text has three parts, as for etcdctl, and an empty line ends each: comparisons, the requests if all of them hold,
@@ -31,8 +29,8 @@ and the requests if not.
 
 A key that does not exist has version, create and mod 0. A word with spaces needs quotes; in double quotes, the escapes
 are those of \`balsa range\`. Every get shows the state after the transaction. A # begins a comment at the start of a
-line, and behind a whole request or comparison. But \`del a #b\` is a range, so write \`del a # b\`. A line with
-only a comment does not end a part.
+line, and behind a whole request or comparison. A line with only a comment does not end a part.
+A line with two readings is refused, such as \`del a #b\` or one with typographic quotes. Nothing is sent then.
 It prints SUCCESS if the comparisons held, else FAILURE, and then the revision. The exit code is 0 for both.`;
 
 async function textFrom(file: string | undefined, input: Input): Promise<Uint8Array> {
@@ -46,38 +44,16 @@ async function textFrom(file: string | undefined, input: Input): Promise<Uint8Ar
 	return text;
 }
 
-export interface TextOptions extends KeyOptions {
-	loose?: boolean;
-	strict?: boolean;
-}
-
-export function addTextOptions(command: Command): Command {
-	return addKeyOptions(command)
-		.option("--strict", "send nothing if a line has a warning, such as for typographic quotes")
-		.option("--loose", "read #b in `del a #b` as a comment, and ignore the spaces in `mod( a )`");
-}
-
-/** @returns what prints the first warnings about a text and each about an ambiguous line, or refuses the text */
-export function warnerOf({ strict }: TextOptions, output: Output): Warn {
-	let count = 0;
-	return (message, isAmbiguous) => {
-		if (strict) throw usage(message);
-		if (isAmbiguous || ++count <= WARNINGS_MAX) output.error(`balsa: warning: ${message}`);
-		else if (count === WARNINGS_MAX + 1) output.error("balsa: warning: more lines have warnings");
-	};
-}
-
 export function addTransactionCommands(balsa: Command, output: Output, input: Input): void {
-	addTextOptions(balsa.command("txn [file]"))
+	addKeyOptions(balsa.command("txn [file]"))
 		.description("Compare keys, then change several in one revision, or none. Without a file, it reads stdin.")
 		.addHelpText(
 			"after",
 			`${FORMAT}\n${example("txn swap.txt", "txn swap.txt --json")}\n  printf 'version("lock") = "0"\\n\\nput lock me\\n\\nget lock\\n' | balsa txn`,
 		)
-		.action(async (file: string | undefined, options: TextOptions) => {
+		.action(async (file: string | undefined, options: KeyOptions) => {
 			const text = await textFrom(file, input);
-			const warn = warnerOf(options, output);
-			const { comparisons, elses, thens } = parseTransaction(text, options.hex === true, warn, options.loose);
+			const { comparisons, elses, thens } = parseTransaction(text, options.hex === true);
 			const answer = await writeOnce(options, (client) => client.transact(comparisons, thens, elses));
 			if (answer.reason === BAD_REQUEST)
 				throw failureOf(BAD_REQUEST, "two requests of one part change the same key; a revision has one state of a key");

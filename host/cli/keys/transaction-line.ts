@@ -4,6 +4,7 @@ import { bytesOf } from "../../terminal/parse";
 import { revision } from "./key-input";
 
 export const QUOTED = `"(?:[^"\\\\]|\\\\.)*"|'[^']*'`;
+const EACH_QUOTED = new RegExp(QUOTED, "g");
 const WORD = new RegExp(`\\s*(${QUOTED}|[^\\s"']+)(?=\\s|$)`, "y");
 const ESCAPE = /\\(?:x([0-9a-fA-F]{2})|(.))/g;
 const ESCAPED: { readonly [letter: string]: string } = Object.freeze({
@@ -14,10 +15,11 @@ const ESCAPED: { readonly [letter: string]: string } = Object.freeze({
 	'"': '"',
 });
 
-/** What word processors and chats put in the place of quotes, around one word or several. */
-const OTHER_QUOTES = /(?:^| )[`´«»‘-‟‹›＂].*[`´«»‘-‟‹›＂](?: |$)/;
+/** What word processors and chats put in the place of quotes. A closing mark alone is an apostrophe, or means inches. */
+const OTHER_QUOTES = /[«‘‚‛“„‟‹]|(?:^| )[`´»’”›＂].*[`´»’”›＂](?: |$)/;
 /** What comes along unseen when text is copied from a page. Emoji and some scripts need the joiners, so those may stay. */
-const INVISIBLE = /[\u00ad\u200b\u2060\p{Bidi_Control}]/u;
+const INVISIBLE = /(?!\t)[\p{Cc}\u00ad\u200b\u2060\p{Bidi_Control}]/u;
+const LONE_CR = "a CR stands without LF; end each line with LF or CR LF";
 /** An error repeats so much of its line. */
 const SHOWN_LENGTH_MAX = 200;
 
@@ -25,54 +27,23 @@ function isQuoted(word: string): boolean {
 	return word.startsWith('"') || word.startsWith("'");
 }
 
-/**
- * Gets a message about a line that is valid, but may not mean what its author sees. It may throw.
- * @param isAmbiguous true if `--loose` would read the line in another way
- */
-export type Warn = (message: string, isAmbiguous: boolean) => void;
-
-/** Errors and warnings name the line. */
+/** Errors name the line. */
 export class Line {
 	readonly text: string;
 	/** From 1 on. */
 	readonly number: number;
 	private readonly isHex: boolean;
-	/** Why the line may not mean what its author sees; "" if there is no reason. */
-	private doubt = "";
-	private isAmbiguous = false;
 
 	constructor(text: string, number: number, isHex: boolean) {
 		this.text = text.trim();
 		this.number = number;
 		this.isHex = isHex;
+		if (this.text.includes("\r") && this.text.replace(EACH_QUOTED, "").includes("\r")) throw this.wrong(LONE_CR);
 	}
 
-	/** A doubt is the likelier cause, so it comes first. */
 	wrong(what: string): Error {
-		return usage(this.about(this.doubt === "" ? what : `${this.doubt}; ${what}`));
-	}
-
-	private about(what: string): string {
 		const shown = this.text.length > SHOWN_LENGTH_MAX ? `${this.text.slice(0, SHOWN_LENGTH_MAX)}…` : this.text;
-		return `line ${this.number}: ${what}: ${shown}`;
-	}
-
-	/** Scripts may rely on such a line as it stands, so a doubt is no error. */
-	suspect(doubt: string): void {
-		this.doubt ||= doubt;
-	}
-
-	/** Notes that the line has two readings, which matters more than any other doubt. */
-	noteAmbiguity(doubt: string): void {
-		this.doubt = doubt;
-		this.isAmbiguous = true;
-	}
-
-	/** @returns what the parser makes of the line, after a warning if it has a doubt */
-	read<Result>(parse: () => Result, warn: Warn | undefined): Result {
-		const result = parse();
-		if (this.doubt !== "") warn?.(this.about(this.doubt), this.isAmbiguous);
-		return result;
+		return usage(`line ${this.number}: ${what}: ${shown.replaceAll("\r", "\\r")}`);
 	}
 
 	/** Runs a parser of the command line, and names the line if it refuses. */
@@ -108,15 +79,15 @@ export class Line {
 		return this.try(() => parse(raw));
 	}
 
-	/** Suspects words that become other bytes than a person sees, or means. */
+	/** Refuses words that become other bytes than a person sees, or means. */
 	checkBare(words: readonly string[]): void {
 		const bare = words.filter((word) => !isQuoted(word)).join(" ");
 		if (OTHER_QUOTES.test(bare))
-			this.suspect('typographic quotes do not quote; use straight "quotes", around them if they are data');
+			throw this.wrong('typographic quotes do not quote; use straight "quotes", around them if they are data');
 		const [invisible] = INVISIBLE.exec(bare) ?? [];
 		if (invisible === undefined) return;
 		const code = invisible.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0");
-		this.suspect(`a word has the invisible character U+${code}; remove it, or put the word in quotes`);
+		throw this.wrong(`a word has the invisible character U+${code}; remove it, or put the word in quotes`);
 	}
 
 	/** @param at where a comment may begin @returns true if the rest of the line is one */
@@ -124,7 +95,7 @@ export class Line {
 		const rest = this.text.slice(at).trimStart();
 		if (!rest.startsWith("#")) return false;
 		// It would hide the lines behind it.
-		if (/[\r\n]/.test(rest)) throw this.wrong("some lines end with CR and others with LF; use one kind of line end");
+		if (rest.includes("\r")) throw this.wrong(LONE_CR);
 		return true;
 	}
 
@@ -134,7 +105,10 @@ export class Line {
 		for (let at = 0; at < this.text.length && !(this.isComment(at) && mayEnd(words)); ) {
 			WORD.lastIndex = at;
 			const match = WORD.exec(this.text);
-			if (match === null) throw this.wrong("a quote is not closed, or has no space around it");
+			if (match === null) {
+				this.checkBare([...words, this.text.slice(at).trim()]);
+				throw this.wrong("a quote is not closed, or has no space around it");
+			}
 			words.push(match[1]);
 			at += match[0].length;
 		}

@@ -15,7 +15,7 @@ import { withPrefix } from "../../../platform/node/client/data";
 import type { Comparison, Operation } from "../../../platform/node/client/transaction";
 import { positive } from "./key-input";
 import { linesOf } from "./text-lines";
-import { Line, QUOTED, type Warn } from "./transaction-line";
+import { type Line, QUOTED } from "./transaction-line";
 
 export interface TransactionText {
 	readonly comparisons: readonly Comparison[];
@@ -49,7 +49,7 @@ const ALLOWED: ReadonlyMap<string, readonly string[]> = new Map([
 const KNOWN_OPTION = /^[-‐-―−]+(prefix|from-key|keys-only|limit|lease)(=|$)/;
 const TAKES_NUMBER = /^--(limit|lease)$/;
 
-function comparisonOf(line: Line, isLoose: boolean): Comparison {
+function comparisonOf(line: Line): Comparison {
 	const [all = "", name = "", inner = "", relation, word = ""] = COMPARISON.exec(line.text) ?? [];
 	const target = TARGETS.get(name.toLowerCase());
 	if (target === undefined || (all.length < line.text.length && !line.isComment(all.length))) {
@@ -59,12 +59,11 @@ function comparisonOf(line: Line, isLoose: boolean): Comparison {
 		);
 	}
 	line.checkBare([inner.trim(), word]);
-	// Spaces around a key belong to it, unless the key is quoted or there is also a space before the bracket.
-	const key = !isLoose && line.text.startsWith(`${name}(`) && !/["']/.test(inner) ? inner : inner.trim();
-	if (key !== inner.trim())
-		line.noteAmbiguity("the spaces belong to the key; remove them, put the key in quotes, or give --loose");
-	if (/^[=<>]/.test(word)) line.suspect(`the relation is ${relation}, and the value begins with ${word[0]}`);
-	const about = { key: line.data(key), relation: relation as Comparison["relation"] };
+	if (line.text.startsWith(`${name}(`) && !/["']/.test(inner) && inner !== inner.trim())
+		throw line.wrong("the key has spaces around it; remove them, or put the key in quotes");
+	if (/^[=<>]/.test(word))
+		throw line.wrong(`${relation}${word[0]} is no relation; use =, !=, < or >, and put such a value in quotes`);
+	const about = { key: line.data(inner.trim()), relation: relation as Comparison["relation"] };
 	if (about.key.length === 0) throw line.wrong("a key has at least one byte");
 	return target === "value"
 		? { ...about, target, than: line.data(word) }
@@ -80,12 +79,8 @@ interface Request {
 }
 
 /** A put may have any word with one dash, such as -5 or -inf. Elsewhere a mistyped option would become a range's end. */
-function isOption(line: Line, word: string, kind: string): boolean {
-	if (!KNOWN_OPTION.test(word)) return (kind === "put" ? /^--[a-z]/i : /^--?[a-z]/i).test(word);
-	// As a range's end, a long dash would let a deletion reach nearly all later keys.
-	if (word.startsWith("-") || kind.startsWith("del")) return true;
-	line.suspect(`${word} is data, because options begin with two hyphens`);
-	return false;
+function isOption(word: string, kind: string): boolean {
+	return KNOWN_OPTION.test(word) || (kind === "put" ? /^--[a-z]/i : /^--?[a-z]/i).test(word);
 }
 
 function requestOf(line: Line, [first = "", ...rest]: readonly string[]): Request {
@@ -96,7 +91,7 @@ function requestOf(line: Line, [first = "", ...rest]: readonly string[]): Reques
 	const options = new Map<string, string>();
 	for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
 		if (word === "--") data.push(...rest.splice(0));
-		else if (isOption(line, word, kind)) {
+		else if (isOption(word, kind)) {
 			const [, name, equals] = KNOWN_OPTION.exec(word) ?? [];
 			if (name === undefined || !word.startsWith(`--${name}`) || (equals && !TAKES_NUMBER.test(`--${name}`)))
 				throw line.wrong(`Unknown option '${word}'; options begin with two hyphens, and such data needs quotes`);
@@ -114,36 +109,33 @@ function isWhole(line: Line, words: readonly string[]): boolean {
 	return options.has("prefix") || options.has("from-key") || line.raw(data[0]) >= "$";
 }
 
-/** @returns the range of a line such as `del a #b`, which has no comment; undefined if it is no whole range */
-function rangeWithHash({ number, text }: Line): Request | undefined {
-	// A copy, because the words of a comment must cause no warning.
-	const line = new Line(text, number, false);
+/** @returns true if the line would be a range without a comment, as `del a #b` would */
+function mayBeRange(line: Line): boolean {
 	try {
-		const request = requestOf(
-			line,
-			line.words(() => false),
-		);
-		return request.data.length === 2 ? request : undefined;
+		const words = line.words(() => false);
+		return requestOf(line, words).data.length === 2;
 	} catch {
-		return undefined;
+		return false;
 	}
 }
 
-function requestIn(line: Line, isLoose: boolean): Request {
+function requestIn(line: Line): Request {
 	const words = line.words((before) => isWhole(line, before));
 	const request = requestOf(line, words);
 	const { data, kind, options } = request;
 	const mayGoOn = kind !== "put" && data.length === 1 && !options.has("prefix") && !options.has("from-key");
-	const range = !isLoose && mayGoOn && line.text.includes("#") ? rangeWithHash(line) : undefined;
-	if (range !== undefined)
-		line.noteAmbiguity(
-			`${range.data[1]} is the end of a range that is empty, so this line finds no key; for a comment, put a space between # and its text, or give --loose`,
+	if (
+		(kind !== "put" && data.length === 2 && data.includes("#")) ||
+		(mayGoOn && line.text.includes("#") && mayBeRange(line))
+	)
+		throw line.wrong(
+			"# may begin a comment or a bound of a range; write a comment as `KEY # text`, or put the bound in quotes",
 		);
-	return range ?? request;
+	return request;
 }
 
-function operationOf(line: Line, isLoose: boolean): Operation {
-	const { data, kind, options } = requestIn(line, isLoose);
+function operationOf(line: Line): Operation {
+	const { data, kind, options } = requestIn(line);
 	const numberOf = (name: string) => (options.has(name) ? line.number48(options.get(name) ?? "", positive) : 0);
 	if (kind === "put") {
 		if (data.length !== 2) throw line.wrong("put takes a key and a value; quote what has spaces");
@@ -177,7 +169,7 @@ function keysOf(
 }
 
 /** @param isHex keys and values are hexadecimal digits @throws CommandFailure that names the wrong line */
-export function parseTransaction(text: Uint8Array, isHex: boolean, warn?: Warn, isLoose = false): TransactionText {
+export function parseTransaction(text: Uint8Array, isHex: boolean): TransactionText {
 	const comparisons: Comparison[] = [];
 	const lists: [Operation[], Operation[]] = [[], []];
 	let part = 0;
@@ -188,9 +180,11 @@ export function parseTransaction(text: Uint8Array, isHex: boolean, warn?: Warn, 
 		// Empty lines before the first comparison, as below a heading, end no part.
 		if (!isBegun && TARGETS.has(line.text.split("(", 1)[0].trim().toLowerCase())) part = 0;
 		isBegun = true;
-		if (part === 0) comparisons.push(line.read(() => comparisonOf(line, isLoose), warn));
-		else if (part <= 2) lists[part - 1].push(line.read(() => operationOf(line, isLoose), warn));
-		else throw line.wrong("a transaction has three parts, and an empty line ends each");
+		if (part === 0) comparisons.push(comparisonOf(line));
+		else if (part > 2) throw line.wrong("a transaction has three parts, and an empty line ends each");
+		else if (part === 2 && comparisons.length === 0)
+			throw line.wrong("without a comparison, the third part never runs; remove the empty line before it");
+		else lists[part - 1].push(operationOf(line));
 	}
 	return { comparisons, thens: lists[0], elses: lists[1] };
 }
@@ -202,10 +196,10 @@ export interface WriteLine {
 }
 
 /** Reads a put or del from each line that is not empty or a comment. @throws CommandFailure that names the wrong line */
-export function* parseWrites(text: Uint8Array, isHex: boolean, warn?: Warn, isLoose = false): Generator<WriteLine> {
+export function* parseWrites(text: Uint8Array, isHex: boolean): Generator<WriteLine> {
 	for (const line of linesOf(text, isHex)) {
 		if (line.text === "" || line.isComment()) continue;
-		const write = line.read(() => operationOf(line, isLoose), warn);
+		const write = operationOf(line);
 		if (write.kind === "get") throw line.wrong("only put and del can stand here");
 		yield { number: line.number, write };
 	}

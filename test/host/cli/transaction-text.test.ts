@@ -98,11 +98,8 @@ describe("balsa txn: the text of a transaction", () => {
 		capitals: CLEAN.replace("version", "Version").replace("put", "PUT"),
 		"comments on their own lines": `# heading\n\n${CLEAN.replace("put", "  # don't\nput")}# end`,
 		"comments behind lines": CLEAN.replace(/(?<=.)\n/g, " # it's so\n"),
-		"CR alone": `# it's old\r${CLEAN.replaceAll("\n", "\r")}\n`,
 		"CR CR LF": CLEAN.replaceAll("\n", "\r\r\n"),
 		"a byte order mark": `\ufeff${CLEAN}`,
-		"UTF-16": Buffer.from(`\ufeff${CLEAN.replaceAll("\n", "\r\n")}`, "utf16le"),
-		"UTF-16 with the high byte first": Buffer.from(`\ufeff${CLEAN}`, "utf16le").swap16(),
 	}))
 		it(`is the same with ${how}`, () => assert.deepEqual(parseTransaction(Buffer.from(typed), false), parse(CLEAN)));
 
@@ -124,26 +121,40 @@ describe("balsa txn: the text of a transaction", () => {
 	for (const [line, quoted, doubt] of [
 		["\nput k «bonjour»", '\nput k "«bonjour»"', /^line 2: typographic quotes/],
 		["\nput k `date`", '\nput k "`date`"', /typographic quotes/],
+		["\nput k ”off”", '\nput k "”off”"', /typographic quotes/],
+		['\nput k “off"', "\nput k '“off\"'", /typographic quotes/],
+		["\nput k {“a”:1}", '\nput k "{“a”:1}"', /typographic quotes/],
 		["\ndel “a b”", '\ndel "“a" "b”"', /typographic quotes/],
 		["version(“owner”) = 0", 'version("“owner”") = 0', /^line 1: typographic quotes/],
 		["\nput k \u200fa", '\nput k "\u200fa"', /invisible character U\+200F/],
+		["\nput k a\x1a", '\nput k "a\x1a"', /invisible character U\+001A/],
 		["version(ow\u00adner) = 0", 'version("ow\u00adner") = 0', /invisible character U\+00AD/],
-		["\ndel a #b", '\ndel a "#b"', /#b is the end of a range/],
-		["\nget a # --limit=2", '\nget a "#" --limit=2', /# is the end of a range/],
+		["\ndel a #b", '\ndel a "#b"', /a comment or a bound of a range/],
+		["\ndel # old", '\ndel "#" old', /a comment or a bound of a range/],
+		["\nget a # --limit=2", '\nget a "#" --limit=2', /a comment or a bound of a range/],
 		["\nput k —limit", '\nput k "—limit"', /options begin with two hyphens/],
-		["value(a)==x", 'value(a) = "=x"', /the value begins with =/],
-		["version( a ) = 0", 'version(" a ") = 0', /spaces belong to the key/],
+		["value(a)==x", 'value(a) = "=x"', /== is no relation/],
+		["version( a ) = 0", 'version(" a ") = 0', /spaces around it/],
+		["\ndel a\rb", '\ndel "a\rb"', /CR stands without LF.*a\\rb$/],
+		["\nput a 1\n\nput b 2", "\nput a 1\nput b 2", /^line 4: without a comparison, the third part never runs/],
 	] as const)
-		it(`reads ${JSON.stringify(line)} as 0.1.0 did, and warns`, () => {
-			const warnings: string[] = [];
-			const warn = (text: string) => void warnings.push(text);
-			const [typed, meant] = [line, quoted].map((text) => parseTransaction(Buffer.from(text), false, warn));
-			assert.deepEqual([typed, warnings.length], [meant, 1]);
-			assert.match(warnings[0], doubt);
+		it(`refuses the doubtful ${JSON.stringify(line)} with its cause, and takes it as that advises`, () => {
+			assert.throws(() => parse(line), { exitCode: 2, message: doubt });
+			const { comparisons, thens } = parse(quoted);
+			assert.ok(comparisons.length + thens.length > 0);
 		});
 
-	it("has no warning for what stands in a comment", () => {
-		assert.equal([...parseWrites(Buffer.from("del a # the «old» one"), false, assert.fail)].length, 1);
+	it("has no doubt about what stands in a comment", () => {
+		assert.equal([...parseWrites(Buffer.from("del a # the «old» one"), false)].length, 1);
+	});
+
+	it("is refused in another encoding than UTF-8", () => {
+		for (const [text, encoding] of [
+			["put a ü", "latin1"],
+			["put a 1", "utf16le"],
+			["\ufeffput a 1", "utf16le"],
+		] as const)
+			assert.throws(() => [...parseWrites(Buffer.from(text, encoding), false)], /not UTF-8/);
 	});
 
 	it("is decoded in parts that may end anywhere, and line by line", () => {
@@ -151,9 +162,6 @@ describe("balsa txn: the text of a transaction", () => {
 		const lines = [...parseWrites(text, false)];
 		assert.equal(lines.at(-1)?.number, 12_000);
 		assert.ok(lines.every(({ write }) => write.kind === "put" && Buffer.from(write.value).toString() === "€€€"));
-		const writes = parseWrites(Buffer.concat([text, Uint8Array.of(0xff)]), false);
-		assert.equal(writes.next().value.number, 1);
-		assert.throws(() => [...writes], /not UTF-8/);
 		assert.throws(() => [...parseWrites(Buffer.alloc(200_000, "x"), false)], /REQUEST_TOO_LARGE: line 1 is longer/);
 	});
 
@@ -183,8 +191,9 @@ describe("balsa txn: the text of a transaction", () => {
 		["\ndel -prefix room/", /^line 2: Unknown option '-prefix'/],
 		["\ndel -r room/", /^line 2: Unknown option '-r'/],
 		["\ndel --prefix=false a", /^line 2: Unknown option/],
+		["\nput a 1 --lease=694d", /^line 2: It must be a whole number/],
 		["\nput a 1 --lease", /^line 2: It must be a whole number/],
-		["\n# note\rput a 1\n", /^line 2: some lines end with CR/],
+		["\n# note\rput a 1\n", /^line 2: a CR stands without LF/],
 	] as const)
 		it(`refuses ${JSON.stringify(text)} and names the line`, () => {
 			assert.throws(() => parse(text), { name: "CommandFailure", exitCode: 2, message });

@@ -62,20 +62,6 @@ describe("keys beside the records of users", () => {
 		assert.equal((await run("range")).error, "");
 	});
 
-	it("are stored by a batch with doubtful words, which warns a few times, unless it is strict", async () => {
-		writeFileSync(file("batch"), `${"put k «bonjour»\n".repeat(12)}del k #b\n`);
-		const { code, error } = await run(`batch ${file("batch")}`);
-		assert.deepEqual([code, await done("get k")], [0, "«bonjour»\n"]);
-		assert.match(
-			error,
-			/^(balsa: warning: line \d+: typographic .*\n){10}.*more lines.*\n.*line 13: .*finds no key.*\n$/,
-		);
-		const strict = await run(`batch --strict ${file("batch")}`);
-		assert.deepEqual([strict.code, strict.out], [2, ""]);
-		await done(`batch --loose ${file("batch")}`);
-		assert.match((await run("get k")).error, /KEY_NOT_FOUND/);
-	});
-
 	it("can be opened to local reads by a right that goes with read", async () => {
 		assert.match(await done(`user add panel ${file("panel.key")} --rights read,local`), /may read,local/);
 		assert.equal((await run(`user add lamp ${file("lamp.key")} --rights write,local`)).code, 2);
