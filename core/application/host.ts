@@ -97,9 +97,10 @@ export interface OutputDriver {
 	/**
 	 * Configures a pin as an output, and switches it off.
 	 * @param offLevel 0, or 1 for a load that is active low
+	 * @returns true if an interrupt keeps the pin's deadline, which neither a task nor an erase of the flash can delay
 	 * @throws RangeError if the board cannot drive this pin
 	 */
-	open(pin: number, offLevel: number): void;
+	open(pin: number, offLevel: number): boolean;
 	/**
 	 * Keeps the pin on until `untilMs` by the host's clock. An `untilMs` of 0 switches the pin off.
 	 * @returns false if the pin's previous deadline has passed. The pin then stays off until it has been driven with 0

@@ -133,7 +133,7 @@ export function draftOf(transaction: Transaction, limits: Limits): Draft {
 	const draft = new Draft(limits);
 	if (leading !== undefined) {
 		if (!(leading instanceof Campaign)) throw new TypeError("the option leading must be what lead has returned");
-		draft.expect(leading.key, TARGET_CREATE_REVISION, leading.token || NO_REVISION);
+		draft.expect(leading.key, TARGET_CREATE_REVISION, leading.heldToken || NO_REVISION);
 	}
 	for (const [name, data] of Object.entries(when)) {
 		if (data === undefined) draft.expect(keyFrom(name, limits), TARGET_VERSION, 0);

@@ -11,8 +11,8 @@ export const OUTPUTS: OutputDriver = Object.freeze({
 });
 
 /** The note comes first, because the console may be gone afterwards. */
-function openOutput(pin: number, offLevel: number): void {
+function openOutput(pin: number, offLevel: number): boolean {
 	const note = consolePinNote(chipName(), pin);
 	if (note !== "") CHIP.print(`note: ${note}`);
-	outputOpen(pin, offLevel);
+	return outputOpen(pin, offLevel);
 }

@@ -3,6 +3,7 @@ import type { Post } from "../../core/application/alerts/post";
 import type { Cluster } from "../../core/application/cluster";
 import { checkOptions } from "../../core/application/data";
 import { excuseOf } from "../../core/application/errors";
+import type { Campaign } from "../../core/application/job/campaign";
 import type { Runtime } from "../../core/application/runtime";
 import type { Member } from "../../core/replica/member";
 import { RESET_SOFTWARE } from "../../core/text/resets";
@@ -130,6 +131,7 @@ export class Board implements Connections {
 	readonly #wiring: LooseWiring;
 	/** By name of each job that the program leads: its lease in milliseconds. */
 	readonly #jobs = new Map<string, number>();
+	readonly #campaigns = new Map<string, Campaign | undefined>();
 	/** By pin: the level as the test sees it. A write after `Timer.delay` waits in `#writes` until that time has come. */
 	readonly #levels = new Map<number, number>();
 	#writes: { readonly dueMs: number; readonly pin: number; readonly level: number }[] = [];
@@ -418,11 +420,14 @@ export class Board implements Connections {
 	}
 
 	/**
-	 * A board that hangs cannot call `onStop`, but it no longer holds a job that another board starts.
+	 * A board that hangs cannot call `onStop`, but it no longer holds a job that another board starts. Neither does a
+	 * board whose turn is late, if the job has only outputs and their deadline has passed.
 	 * @internal
 	 */
 	loseIfHanging(job: string): void {
-		if (this.isHanging) this.#jobs.delete(job);
+		const place = this.#campaigns.get(job)?.place;
+		const hasLapsed = place?.graceMs && this.chip.uptimeMs >= place.firstUntilMs;
+		if (this.isHanging || hasLapsed) this.#jobs.delete(job);
 	}
 
 	/**
@@ -542,7 +547,7 @@ export class Board implements Connections {
 		this.#flash = flash;
 		this.#writes = [];
 		// A chip keeps its levels through a restart, until platform/moddable/job-outputs.c releases them before any script runs.
-		for (const state of [this.#levels, this.#jobs]) state.clear();
+		for (const state of [this.#levels, this.#jobs, this.#campaigns]) state.clear();
 		this.#wiring.reset();
 		this.chip.outputs = new SimulatedOutputs(this.#wiring, () => this.chip.uptimeMs);
 		enter(this.#boot);
@@ -599,7 +604,8 @@ export class Board implements Connections {
 			usage: bench.usage,
 			onTimeOfDay: () => (bench.usage.clock.shared = true),
 			onThrown: (callback, thrown) => bench.onThrown(`board ${this.id}: ${callback} has thrown`, thrown),
-			onLead: (name, leaseMs) => {
+			onLead: (name, leaseMs, job) => {
+				this.#campaigns.set(name, job);
 				if (leaseMs > 0) bench.onStart(name);
 				if (leaseMs > 0) this.#monitor?.noteStart(name, this.id);
 				if (leaseMs > 0) this.#jobs.set(name, leaseMs);

@@ -133,6 +133,8 @@ static void IRAM_ATTR onTimer(void *context)
 }
 
 #if CONFIG_ESP_TIMER_IN_IRAM && !CONFIG_FREERTOS_USE_TICKLESS_IDLE
+#define IS_INTERRUPT true
+
 /*
  * The interrupt of FreeRTOS's tick waits neither for a task nor for an erase, so all that it reaches must be in RAM or ROM.
  * ESP_TIMER_ISR is no alternative: in ESP-IDF 6.0 it can stop the other timers for good (espressif/esp-idf#18808).
@@ -154,6 +156,8 @@ static bool startTimer(void)
 	return isStarted || (isStarted = ESP_OK == esp_register_freertos_tick_hook(onTick));
 }
 #else
+#define IS_INTERRUPT false
+
 /* In this build the clock is in the flash, or light sleep stops the tick. The task of esp_timer waits for that of Wi-Fi. */
 static bool startTimer(void)
 {
@@ -192,6 +196,7 @@ void xs_balsa_outputOpen(xsMachine *the)
 	outputOpen(pin, offLevel);
 	portEXIT_CRITICAL(&lock);
 	gpio_config(&config);
+	xsmcSetBoolean(xsResult, IS_INTERRUPT);
 }
 
 void xs_balsa_outputDrive(xsMachine *the)

@@ -21,7 +21,7 @@ export function resetReason(): number;
 export function freeBytes(which: number): number;
 
 /** As `OutputDriver` of core/application/host.ts. */
-export function outputOpen(pin: number, offLevel: number): void;
+export function outputOpen(pin: number, offLevel: number): boolean;
 export function outputDrive(pin: number, untilMs: number): boolean;
 export function outputsRestartAt(atMs: number): void;
 

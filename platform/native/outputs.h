@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The timer repeats, so that no write has to set it again. Its period comes out of the lease's margin of one second. */
+/* The timer repeats, so that no write has to set it again. Its period comes out of the outputs' margin of 100 ms. */
 enum { OUTPUT_PINS = 64, OUTPUT_PERIOD_MICROSECONDS = 20000 };
 
 /* For what the timer calls. It becomes part of its caller, and so is in RAM if the caller is. */

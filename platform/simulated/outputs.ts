@@ -20,10 +20,12 @@ export class SimulatedOutputs {
 		this.#nowMs = nowMs;
 	}
 
-	open(number: number, offLevel: number): void {
+	/** @returns false, because it depends on the caller how punctually `expire` comes */
+	open(number: number, offLevel: number): boolean {
 		this.#wiring.openForJob(number, offLevel);
 		this.#pins.set(number, { offLevel, untilMs: 0, isOn: false });
 		this.#wiring.driveForJob(number, offLevel);
+		return false;
 	}
 
 	drive(number: number, untilMs: number): boolean {

@@ -22,12 +22,12 @@ export class MixedBoards {
 	/** All boards begin with the release. @param level the cluster level that they form */
 	static async start(
 		boards: number,
-		main: (kit: Kit, id: number) => unknown,
+		main: (kit: Kit, id: number, release?: Release) => unknown,
 		options: Partial<BoardsOptions> = {},
 		level = LAST_RELEASE.level,
 	): Promise<MixedBoards> {
 		const start = (build?: Release, own = {}) =>
-			startBoards(build, (imports, id) => main(kitOf(imports), id), { boards, ...options, ...own });
+			startBoards(build, (imports, id) => main(kitOf(imports), id, build), { boards, ...options, ...own });
 		const wire = (board: Board) => {
 			board.chip.config["clusterLevel"] = `${level}`;
 			options.wire?.(board);

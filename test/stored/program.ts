@@ -8,7 +8,7 @@ import type { Texts } from "./samples";
 /** The client board whose wakings fail, because they take longer than `AWAKE_MS`. */
 export const FAILING = 103;
 export const AWAKE_MS = 20_000;
-export const EXACT = { seconds: 3, exact: true };
+export const EXACT = { seconds: 3 };
 
 /** The boards of the program "unattended". */
 export const UNATTENDED = {

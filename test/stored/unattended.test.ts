@@ -7,7 +7,7 @@ import { Golden } from "./golden";
 import { AWAKE_MS, EXACT, FAILING, loadBoards, UNATTENDED } from "./program";
 import { answerTo, overhear, type SpareFrames, spareFrames, startSpare } from "./spare-frames";
 
-/** Without `exact`, a lease lasts at least two election timeouts. */
+/** Unless it is exact, a lease lasts at least two election timeouts. */
 const FLOOR_MS = 4800;
 
 /** Boots members 2 and 3. Member 1, which held the job, stays off. */

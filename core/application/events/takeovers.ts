@@ -26,9 +26,9 @@ export class Takeovers {
 			sinceMs.push(nowMs);
 		}
 		for (let at = jobs.length - 1; at >= 0; at--) {
-			const { isOpen, key, name, startedMs, token } = jobs[at];
+			const { heldToken, isOpen, key, name, startedMs } = jobs[at];
 			if (isOpen && (startedMs === 0 || nowMs < startedMs + MOMENT_MS)) continue;
-			if (token > 0 && startedMs >= sinceMs[at] + MOMENT_MS && !isSharing(key))
+			if (heldToken > 0 && startedMs >= sinceMs[at] + MOMENT_MS && !isSharing(key))
 				notices.add(TAKEOVER, textOf(name), "", startedMs);
 			jobs.splice(at, 1);
 			sinceMs.splice(at, 1);

@@ -35,7 +35,7 @@ interface Guess {
 interface JobOutput extends Habit {
 	readonly pin: number;
 	readonly isOn: boolean;
-	readonly outputs: { readonly owner: { readonly token: number; readonly isOpen: boolean } };
+	readonly outputs: { readonly owner: { readonly heldToken: number; readonly isOpen: boolean } };
 	isWanted: boolean;
 	want(isOn: boolean): void;
 }
@@ -127,7 +127,7 @@ class Guesses implements Activity {
 		if (this.judgedMs < Infinity && this.stands(claim)) return true;
 		this.claims.push(claim);
 		// A holder can lose its copy for a moment. Only an output that needs no majority starts on a guess.
-		return this.judgedMs === Infinity && (output.isWanted || output.outputs.owner.token === 0);
+		return this.judgedMs === Infinity && (output.isWanted || output.outputs.owner.heldToken === 0);
 	}
 
 	/** @returns true if the output had a claim */

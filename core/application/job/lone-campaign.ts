@@ -55,7 +55,7 @@ export class LoneCampaign extends Campaign {
 	}
 
 	override addProblems(found: readonly Finding[]): readonly Finding[] {
-		if (!this.isAlone || this.startedMs === 0 || this.token > 0) return super.addProblems(found);
+		if (!this.isAlone || this.startedMs === 0 || this.heldToken > 0) return super.addProblems(found);
 		const text = "other boards may run the job too";
 		return super.addProblems(plus(found, { code: "JOB_WITHOUT_MAJORITY", name: textOf(this.name), text }));
 	}

@@ -81,8 +81,10 @@ const WATCHDOG_MS_MIN = 1000;
 /** The job whose pins these are, or its stand-in for a pin of this board (own-output.ts). */
 export interface Owner {
 	readonly options: { readonly onStart?: unknown; readonly allowManyHoldersAfterMs?: number };
-	readonly token: number;
+	readonly heldToken: number;
 	readonly isOpen: boolean;
+	/** Is called when a pin has been opened whose deadline an interrupt keeps. */
+	noteInterrupt?(): void;
 }
 
 export class JobOutput extends Habit implements Output {
@@ -362,7 +364,7 @@ export class Outputs {
 		const others = this.runtime.activities as (Activity & { readonly outputs?: Outputs })[];
 		const user = others.find((one) => one.usesPin?.(pin));
 		if (user) throw new Error(`pin ${pin} is ${useOf(user)}`);
-		this.driver.open(pin, offLevel);
+		if (this.driver.open(pin, offLevel)) this.owner.noteInterrupt?.();
 		const Kind = restMs > 0 ? RestingOutput : JobOutput;
 		const output = record?.makeOutput(this, pin, offLevel, restMs) ?? new Kind(this, pin, offLevel, restMs);
 		if (watchdogMs !== undefined) {

@@ -37,7 +37,7 @@ class OwnOutput implements Activity, Owner {
 		return NO_OPTIONS;
 	}
 
-	get token(): number {
+	get heldToken(): number {
 		return 0;
 	}
 

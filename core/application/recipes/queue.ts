@@ -79,7 +79,7 @@ export interface QueueOptions {
 	/**
 	 * How long it takes until the item of a dead board returns to the queue: 3 to 300, by default 5.
 	 *
-	 * Even with 3 or 4, the item returns after 4.8 s at the earliest.
+	 * Even with 3 or 4, the item may take 4.8 s to return.
 	 */
 	readonly seconds?: number;
 	/**

@@ -80,7 +80,7 @@ class Recorder implements Activity, OutputMaker {
 	get state(): OutputState {
 		const { output, runtime } = this;
 		if (output?.isOn) return "on";
-		if (output && (output.outputs.owner.token || this.lease)) return output.aim === "resting" ? "resting" : "off";
+		if (output && (output.outputs.owner.heldToken || this.lease)) return output.aim === "resting" ? "resting" : "off";
 		if (this.isOver || !runtime.calls.link.hasLeader || output?.isFirst) return "unknown";
 		return this.storedState;
 	}

@@ -8,7 +8,6 @@
  *
  * The leader stays in these cases:
  *
- * - Its jobs have leases that are shorter than the default, but not exact (`Lease.holdsJob`).
  * - No free voter has its priority and a good link.
  * - A voter of a higher priority is about to lead (core/raft/hand-over.ts).
  * - The others are no majority without it, so that nobody could take its job over anyway.

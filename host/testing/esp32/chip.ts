@@ -342,7 +342,10 @@ export class Chip {
 			},
 			timeReceive: (packet) => timeServer.receive(packet),
 			resetReason: () => resetReason,
-			outputOpen: (pin, offLevel) => this.outputs?.open(pin, offLevel),
+			outputOpen: (pin, offLevel) => {
+				this.outputs?.open(pin, offLevel);
+				return true;
+			},
 			outputDrive: (pin, untilMs) => this.outputs?.drive(pin, untilMs) ?? false,
 			outputsRestartAt: (atMs) => {
 				// A script that has been held up for too long runs on ahead of the network's time, but cannot undo the restart.

@@ -4,7 +4,7 @@ import type { Output, OutputOptions, Outputs } from "../../../core/application/j
 import type { Usage } from "./usage";
 
 /** Replaces a method of one object. Its prototype is frozen, as on a chip, so an assignment would throw. */
-function override<Target extends object, Name extends keyof Target>(
+export function override<Target extends object, Name extends keyof Target>(
 	target: Target,
 	name: Name,
 	value: Target[Name],

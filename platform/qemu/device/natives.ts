@@ -112,8 +112,9 @@ export function callbackCount(): number {
 	return wiring.callbackCount;
 }
 
-export function outputOpen(pin: number, offLevel: number): void {
+export function outputOpen(pin: number, offLevel: number): boolean {
 	wiring.openForJob(pin, offLevel);
+	return true;
 }
 
 export function timeSend(server: string, packet: DataView): void {

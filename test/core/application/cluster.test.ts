@@ -85,7 +85,7 @@ describe("Cluster", () => {
 		await assert.rejects(cluster.propose("x"), /only with the option machine/);
 		assert.throws(() => cluster.watch("k", undefined as never), /needs a function/);
 		assert.throws(() => cluster.lead("k", { onStart() {} } as never), /needs the options onStart and onStop/);
-		assert.throws(() => cluster.lead("k", { ...lead, seconds: 0.5 }), /seconds must be a whole number from 3 to 300/);
+		assert.throws(() => cluster.lead("k", { ...lead, seconds: 0.5 }), /seconds must be a whole number from 2 to 300/);
 		assert.throws(() => cluster.lead("k".repeat(51), lead), /at most 50 bytes/);
 	});
 

@@ -7,9 +7,10 @@ import { NO_CALL } from "../../../core/raft/data/proposals";
 import { CANDIDATE, LEADER, PRE_CANDIDATE } from "../../../core/raft/data/role";
 import { LOG_FULL } from "../../../core/reasons";
 import { OPERATION_TRANSFER } from "../../../core/wire/client-messages";
+import { withPins } from "./pins";
 import { elected, type Plant, type Station } from "./plant";
 
-const EXACT = { seconds: 3, exact: true };
+const EXACT = { seconds: 3 };
 
 const leads = ({ isRunning, member }: Station) => isRunning && member.raft.role === LEADER;
 const termOf = ({ stations }: Plant) => Math.max(...stations.map(({ member }) => member.raft.term));
@@ -68,8 +69,7 @@ describe("an exact lease", () => {
 
 	for (const [title, options, expectedMs] of [
 		["lasts its seconds and the drift", EXACT, 3060],
-		["may last two seconds", { seconds: 2, exact: true }, 2040],
-		["is not given to a program that does not ask", { seconds: 3 }, 4800],
+		["may last two seconds", { seconds: 2 }, 2040],
 	] as const)
 		it(title, async () => {
 			const { assertMovesAfter, dieAfterRenewal } = await pumps(options);
@@ -77,21 +77,36 @@ describe("an exact lease", () => {
 			await assertMovesAfter(expectedMs);
 		});
 
-	it("is the only kind that may last two seconds, and none is shorter", async () => {
+	it("is never shorter than two seconds", async () => {
 		const { cluster } = (await elected()).leader;
-		for (const exact of [{}, { exact: false }])
-			assert.throws(() => cluster.lead("pump", { seconds: 2, ...exact }), /or 2 together with exact: true/);
-		assert.throws(() => cluster.lead("pump", { seconds: 1, exact: true }), /from 2 to 300/);
+		assert.throws(() => cluster.lead("pump", { seconds: 1 }), /from 2 to 300/);
 	});
 
-	it("costs one entry more than another lease, however often it is renewed", async () => {
+	it("has no floor under long election timeouts either", async () => {
+		const { assertMovesAfter, dieAfterRenewal, plant } = await pumps({});
+		await change(plant, (next) => (next.electionMsMax = 4000));
+		await dieAfterRenewal();
+		await assertMovesAfter(5100);
+	});
+
+	it("keeps five seconds and the whole margin for outputs whose deadline no interrupt keeps", async () => {
+		const { leader, plant, second } = await elected();
+		const isOn = withPins(plant, second);
+		second.cluster.lead("pump").output(4).write(1);
+		await plant.until(() => isOn(4));
+		assert.deepEqual([...leader.member.store.leases.seconds].filter(Boolean), [5]);
+		plant.passes = ({ from }) => from !== second.id;
+		await plant.until(() => !isOn(4), 4000);
+	});
+
+	it("costs one entry if it is shorter than the floor, however often it is renewed", async () => {
 		const entriesOf = async (options: Partial<LeadOptions>) => {
 			const { leader, plant } = await pumps(options);
 			await plant.advance(7000);
 			return leader.member.raft.log.lastIndex;
 		};
 		// The holder and the waiter have a lease each.
-		assert.equal(await entriesOf(EXACT), (await entriesOf({ seconds: 3 })) + 2);
+		assert.equal(await entriesOf(EXACT), (await entriesOf({})) + 2);
 	});
 
 	it("gets its whole time from a new leader, and no floor", async () => {
@@ -100,13 +115,6 @@ describe("an exact lease", () => {
 		await plant.advance(2000);
 		await transfer(plant, waiter);
 		await assertMovesAfter(3060);
-	});
-
-	it("is not shared with a job that keeps the floor", async () => {
-		const { holder, leader, plant } = await pumps(EXACT);
-		await hold(plant, holder, { seconds: 3 });
-		await plant.advance(1000);
-		assert.equal(leader.member.store.leases.count, 3);
 	});
 
 	it("is renewed although the log has no room for its checkpoint", async () => {
@@ -155,11 +163,9 @@ describe("a Raft leader that holds a job", () => {
 		await plant.until(() => leads(third));
 	});
 
-	it("stays with a short lease, unless that is exact", async () => {
+	it("hands over with a short lease too", async () => {
 		const { leader, plant } = await elected();
-		await hold(plant, leader, { seconds: 4 });
-		await assertStays(plant, leader);
-		await hold(plant, leader, EXACT, "pump");
+		await hold(plant, leader, EXACT);
 		await plant.until(() => !leads(leader), 3000);
 	});
 

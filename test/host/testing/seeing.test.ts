@@ -148,13 +148,7 @@ describe("a test", () => {
 		[PUMP, { build: { SPARE_PATH: "1" } }, /has build.SPARE_PATH/],
 		[PUMP, { config: { target: "esp32/esp32c6" } }, /"balsa": { "target": "esp32\/esp32c6" }/],
 		[PUMP, { config: { sparePump: "1", path: 1, target: "21", clusterLevel: "3" } }, /^$/],
-		[`${START} cluster.lead("pump", { seconds: 3 });`, {}, /the job pump has seconds: 3, .* add exact: true$/],
-		[
-			`import { share } from "balsa/recipes"; share(new Cluster(), "a", { total: 2, amount: 1, seconds: 4 });`,
-			{},
-			/exact/,
-		],
-		[`${START} cluster.lead("pump", { seconds: 3, exact: true });`, {}, /^$/],
+		[`${START} cluster.lead("pump", { seconds: 3 });`, {}, /^$/],
 	] as const)
 		it(`passes strictly with the note ${note} for ${JSON.stringify(manifest)}`, async () => {
 			const report = await tried(code, { faults: 0, strict: true, seeds: 2 }, manifest);

@@ -1,7 +1,7 @@
 /** job-outputs.c over model/gpio.c, on a chip that has restarted with a pump at pin 4 and a PWM at pin 5. Pin 7 holds its power. */
 import { outputDrive, outputOpen, outputsRestartAt } from "../../../platform/moddable/natives";
 import { print } from "../../../platform/qemu/board";
-import { jumpTo, openLoads, runTask, runUntil, shutDown, stateOf, wasLow } from "./model/gpio";
+import { hasTick, jumpTo, openLoads, runTask, runUntil, shutDown, stateOf, wasLow } from "./model/gpio";
 
 function expect(what: string, found: unknown, wanted: unknown): void {
 	if (`${found}` !== `${wanted}`) print(`${what}: ${found}, and not ${wanted}`);
@@ -22,7 +22,7 @@ export default function main(): void {
 	expect("the boot", loads(), "released,released");
 	expect("pins of the flash, and of no chip", [4, 14, 22, 2 ** 32 + 4].map(opens), "true,false,false,false");
 	expect("a pin that the manifest keeps", [stateOf(7), opens(7)], "high,false");
-	outputOpen(5, 1);
+	expect("whether an interrupt keeps the deadline", outputOpen(5, 1), hasTick());
 	expect("opening", [...loads(), wasLow(5)], "low,high,false");
 	expect("the job", drive(3000), "true,true,high,low");
 	drive(4001);

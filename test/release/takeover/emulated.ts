@@ -40,11 +40,12 @@ async function killHolders(launcher: Program, folder: string, deaths: number): P
 }
 
 /** @returns for each death of the holder, the milliseconds until the next board's pin is on */
-export async function emulatedTakeovers(terms: Terms, deaths: number): Promise<number[]> {
+export async function emulatedTakeovers({ hasOnStop, seconds }: Terms, deaths: number): Promise<number[]> {
 	const folder = mkdtempSync(join(tmpdir(), "bt-"));
 	const main = join(folder, "main.js");
 	const pump = readFileSync(join(ROOT, "examples/pump/main.js"), "utf8");
-	writeFileSync(main, pump.replace('lead("pump")', `lead("pump", ${JSON.stringify(terms)})`));
+	const options = `{ seconds: ${seconds}${hasOnStop ? ", onStop() {}" : ""} }`;
+	writeFileSync(main, pump.replace('lead("pump")', `lead("pump", ${options})`));
 	const words = ["--import", "tsx", "scripts/start/start.ts", "--folder", folder, "--app", main];
 	const launcher = new Program(process.execPath, words);
 	try {

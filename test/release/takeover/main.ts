@@ -1,8 +1,9 @@
 /** `npm run check -- takeover`. It is in this folder because it runs the previous release beside today's code. */
 import { npmCommand } from "../../../host/terminal/npm-command";
+import { LAST_RELEASE } from "../../stored/releases";
 import { emulatedTakeovers } from "./emulated";
 import { tryExclusion } from "./safety";
-import { badHours, electionMs, type Loss, lossyHours, survivesDeath, takeoverMs } from "./simulated";
+import { badHours, electionMs, type Loss, lossyHours, survivesDeath, survivesSilence, takeoverMs } from "./simulated";
 import { LEASES, medianAndWorst, nameOf, type Terms } from "./site";
 
 const options = npmCommand(
@@ -11,11 +12,13 @@ const options = npmCommand(
 )
 	.option("--seeds <count>", "how many seeds, or deaths of emulated boards", Number, 30)
 	.option("--seed <number>", "the first one", Number, 1)
-	.option("--seconds <number>", "measure only the leases of this length", Number)
-	.option("--exact", "measure only the exact leases")
+	.option("--lease <name>", `measure only one of: ${LEASES.map(nameOf).join("; ")}`)
+	.option("--previous", "measure the simulated boards with the previous release")
 	.option("--times", "measure only how soon the job moves")
 	.option("--stops <hours>", "only count the stops on lossy Wi-Fi, in so many hours instead of ten minutes", Number)
-	.option("--loss <percent>", "count the stops only at this loss, without bursts", Number)
+	.option("--loss <percent>", "count the stops only at this loss", Number)
+	.option("--bursts <ms>", "let that loss come in bursts of this mean length", Number, 0)
+	.option("--silence <ms>", "count how often the job stops when its board is cut off for this long", Number)
 	.option("--boards <count>", "count the stops only with so many boards", Number)
 	.option("--elections", "measure an election without leases and with sixteen, also over the spare path")
 	.option("--emulated", "measure on five emulated boards")
@@ -26,12 +29,14 @@ const options = npmCommand(
 	.opts<{
 		seeds: number;
 		seed: number;
-		seconds?: number;
+		lease?: string;
+		bursts: number;
+		silence?: number;
 		hours?: number;
 		stops?: number;
 		loss?: number;
 		boards?: number;
-		exact?: true;
+		previous?: true;
 		times?: true;
 		elections?: true;
 		emulated?: true;
@@ -39,6 +44,7 @@ const options = npmCommand(
 		safety?: true;
 	}>();
 
+const release = options.previous && LAST_RELEASE;
 const LOSSES: readonly Loss[] = [...[5, 10, 20, 30].map((percent) => ({ percent })), { percent: 5, burstMs: 200 }];
 
 async function eachSeed<Result>(run: (seed: number) => Promise<Result>): Promise<Result[]> {
@@ -64,7 +70,7 @@ async function sweep(): Promise<void> {
 async function* times(terms: Terms) {
 	for (const boards of [3, 5])
 		for (const isBusy of [false, true]) {
-			const all = await eachSeed((seed) => takeoverMs({ boards, isBusy, seed, terms }));
+			const all = await eachSeed((seed) => takeoverMs({ boards, isBusy, release, seed, terms }));
 			yield `${boards} boards${isBusy ? ", each with a job" : ""}: ${medianAndWorst(all)}`;
 		}
 }
@@ -72,19 +78,26 @@ async function* times(terms: Terms) {
 async function* deaths(terms: Terms) {
 	for (const boards of [3, 5])
 		for (const isBadSite of [false, true]) {
-			const all = await eachSeed((seed) => survivesDeath({ boards, seed, terms }, isBadSite));
+			const all = await eachSeed((seed) => survivesDeath({ boards, release, seed, terms }, isBadSite));
 			const stops = all.filter((hasSurvived) => !hasSurvived).length;
 			yield `${boards} boards${isBadSite ? ", 5 % loss" : ""}: ${stops} stops in ${all.length} deaths`;
 		}
 }
 
+async function* silences(terms: Terms, silenceMs: number) {
+	for (const boards of [3, 5]) {
+		const all = await eachSeed((seed) => survivesSilence({ boards, release, seed, terms }, silenceMs));
+		yield `${boards} boards: ${all.filter((hasSurvived) => !hasSurvived).length} stops in ${all.length} silences`;
+	}
+}
+
 async function* stops(terms: Terms) {
 	const { loss: percent, seed, stops: hours = 1 / 6 } = options;
 	for (const boards of options.boards ? [options.boards] : [3, 5])
-		for (const loss of percent === undefined ? LOSSES : [{ percent }]) {
-			const counted = await lossyHours({ boards, seed, terms }, loss, hours);
+		for (const loss of percent === undefined ? LOSSES : [{ percent, burstMs: options.bursts }]) {
+			const counted = await lossyHours({ boards, release, seed, terms }, loss, hours);
 			const site = `${boards} boards, ${loss.percent} % loss${loss.burstMs ? ` in bursts of ${loss.burstMs} ms` : ""}`;
-			yield `${site}: ${counted.stops} stops and ${counted.terms} changes of leader in ${Math.round(60 * hours)} minutes`;
+			yield `${site}: ${counted.stops} stops, ${counted.slowWrites} slow writes and ${counted.terms} changes of leader in ${Math.round(60 * hours)} minutes`;
 		}
 }
 
@@ -100,9 +113,10 @@ async function* measure(terms: Terms) {
 	const { hours, seed, seeds } = options;
 	if (options.emulated) yield `5 emulated boards: ${medianAndWorst(await emulatedTakeovers(terms, seeds))}`;
 	else if (hours) {
-		const { elections, stops } = await badHours({ boards: 3, seed, terms }, hours);
+		const { elections, stops } = await badHours({ boards: 3, release, seed, terms }, hours);
 		yield `3 boards: ${stops} stops and ${elections} elections in ${hours} hours`;
 	} else if (options.deaths) yield* deaths(terms);
+	else if (options.silence) yield* silences(terms, options.silence);
 	else {
 		if (options.stops === undefined) yield* times(terms);
 		if (!options.times) yield* stops(terms);
@@ -113,7 +127,6 @@ if (options.safety) await sweep();
 else if (options.elections) await elections();
 else
 	for (const terms of LEASES) {
-		if ((options.seconds ?? terms.seconds) !== terms.seconds) continue;
-		if (options.exact && !terms.exact) continue;
-		for await (const line of measure(terms)) console.log(`${nameOf(terms).padEnd(12)}${line}`);
+		if ((options.lease ?? nameOf(terms)) !== nameOf(terms)) continue;
+		for await (const line of measure(terms)) console.log(`${nameOf(terms).padEnd(17)}${line}`);
 	}

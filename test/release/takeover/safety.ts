@@ -8,12 +8,12 @@ import { BASE_LEVEL } from "../../../core/level";
 import { NO_CALL } from "../../../core/raft/data/proposals";
 import type { Board } from "../../../host/exports/testing";
 import { Random } from "../../../sim/random";
-import { LAST_RELEASE } from "../../stored/releases";
+import { LAST_RELEASE, type Release } from "../../stored/releases";
 import { MixedBoards } from "../mixed-boards";
 import type { Kit } from "../site";
-import { LEASES, leads, nameOf } from "./site";
+import { LEASES, leads, nameOf, optionsOf, type Terms } from "./site";
 
-/** Every fourth seed begins here, where the previous release ignores `exact` and today's code does not. */
+/** Every fourth seed begins here, where the previous release makes no lease exact, and today's code does. */
 const LOW_LEVEL = 3;
 const FIRST_PIN = 5;
 /** The longest block that the guarantee of `onStop` allows. Outputs must survive any. */
@@ -23,6 +23,9 @@ class Trial {
 	starts = 0;
 	readonly #random: Random;
 	readonly #ids: readonly number[];
+	readonly #leases: readonly Terms[];
+	/** By job: the id of its last holder. */
+	readonly #lastHolders: number[] = [];
 	#boards!: MixedBoards;
 	/** The board whose program is blocked for so long that only its outputs count. */
 	#hanging = 0;
@@ -30,15 +33,18 @@ class Trial {
 	constructor(seed: number) {
 		this.#random = new Random(seed);
 		this.#ids = seed % 4 === 0 ? [1, 2, 3, 4, 5] : [1, 2, 3];
+		// Beside a job with `onStop`, the default lease is not shortened.
+		const isShortened = (seed + (seed >> 2)) % 2 === 0;
+		this.#leases = LEASES.filter(({ hasOnStop, seconds }) => !(isShortened && hasOnStop && !seconds));
 	}
 
 	async run(seed: number): Promise<void> {
 		const random = this.#random;
 		const wire = ({ chip }: Board) =>
 			(chip.clockRate = 1 + (random.chance(500) ? DRIFT_PER_MILLE : -DRIFT_PER_MILLE) / 1000);
-		const options = { seed, wire, expectedErrors: /moves later|cluster level/ };
+		const options = { seed, wire, expectedErrors: /cluster level/ };
 		const level = seed % 4 === 1 ? LOW_LEVEL : LAST_RELEASE.level;
-		const boards = await MixedBoards.start(this.#ids.length, (kit, id) => this.#main(kit, id), options, level);
+		const boards = await MixedBoards.start(this.#ids.length, this.#main.bind(this), options, level);
 		this.#boards = boards;
 		boards.rule = () => this.#checkExclusion();
 		await boards.until(() => this.#all.every(({ chip }) => chip.nvs.has("identity")));
@@ -55,28 +61,34 @@ class Trial {
 	}
 
 	/** Three boards compete for each job, because profile A has too few leases for five. */
-	#main({ cluster }: Kit, id: number): void {
-		for (const [at, terms] of LEASES.entries()) {
+	#main({ cluster }: Kit, id: number, release?: Release): void {
+		for (const [at, terms] of this.#leases.entries()) {
 			if ((id + at) % this.#ids.length >= 3) continue;
-			const job = cluster.lead(`${at}`, { ...terms, onStart: () => this.starts++, onStop() {} });
-			job.output(FIRST_PIN + at).write(1);
+			cluster
+				.lead(`${at}`, optionsOf(terms, release))
+				.output(FIRST_PIN + at)
+				.write(1);
 		}
 	}
 
 	#holders(job: number, all = this.#all) {
-		return all.filter(
-			(board) => board.pin(FIRST_PIN + job) === 1 || (board.id !== this.#hanging && board.jobs.has(`${job}`)),
-		);
+		const awaitsStop = (board: Board) =>
+			this.#leases[job].hasOnStop && board.id !== this.#hanging && board.jobs.has(`${job}`);
+		return all.filter((board) => board.pin(FIRST_PIN + job) === 1 || awaitsStop(board));
 	}
 
 	#checkExclusion(): void {
 		const all = this.#all;
-		for (const [at, terms] of LEASES.entries())
-			if (this.#holders(at, all).length > 1) assert.fail(`two boards hold the job with a lease of ${nameOf(terms)}`);
+		for (const [at, terms] of this.#leases.entries()) {
+			const [holder, other] = this.#holders(at, all);
+			if (other) assert.fail(`two boards hold the job with the lease "${nameOf(terms)}"`);
+			if (holder && holder.id !== this.#lastHolders[at]) this.starts++;
+			this.#lastHolders[at] = holder?.id;
+		}
 	}
 
 	async #suffer(faults: number): Promise<void> {
-		const areHeld = () => LEASES.every((_, at) => this.#holders(at).length === 1);
+		const areHeld = () => this.#leases.every((_, at) => this.#holders(at).length === 1);
 		await this.#boards.until(areHeld);
 		for (let fault = 0; fault < faults; fault++) {
 			await this.#boards.advance(this.#random.below(2500));
@@ -88,7 +100,7 @@ class Trial {
 	/** Cuts a holder off or lets it hang, while the leader may change. */
 	async #strike(): Promise<void> {
 		const [boards, random] = [this.#boards, this.#random];
-		const [holder = boards.board(1)] = this.#holders(random.below(LEASES.length));
+		const [holder = boards.board(1)] = this.#holders(random.below(this.#leases.length));
 		const [earlyMs, lateMs] = [random.below(3000), random.between(1500, 5500)];
 		boards.lossPerMille = random.chance(500) ? random.between(50, 300) : 0;
 		boards.duplicates = random.chance(500);

@@ -2,10 +2,13 @@
 import type { Board, Boards } from "../../../host/exports/testing";
 import { addressNumber } from "../../../platform/node/drivers/network";
 import { Random } from "../../../sim/random";
+import type { Release } from "../../stored/releases";
 import { startBoards } from "../site";
-import { leads, type Terms } from "./site";
+import { leads, optionsOf, type Terms } from "./site";
 
 const SETTLE_MS = 5000;
+const PIN = 5;
+const SLOW_WRITE_MS = 1000;
 
 export interface Setup {
 	readonly terms: Terms;
@@ -13,28 +16,34 @@ export interface Setup {
 	readonly seed: number;
 	/** Each board also holds a job of its own. */
 	readonly isBusy?: boolean;
+	/** Its code runs in place of today's. */
+	readonly release?: Release | undefined;
 }
 
-const holds = (board: Board) => board.jobs.has("pump");
+const holds = (board: Board) => board.pin(PIN) === 1;
 
-/** @returns boards whose pump runs, at a random time between two renewals. `notes.stops` counts the calls of `onStop` */
-async function settled({ boards: count, isBusy, seed, terms }: Setup): Promise<Boards> {
-	const boards: Boards = await startBoards(
-		undefined,
+/** @returns boards whose pump runs, at a random time between two renewals. `notes.stops` counts how often it goes off */
+async function settled({ boards: count, isBusy, release, seed, terms }: Setup): Promise<Boards> {
+	let [running, stops] = [0, 0];
+	const rule = ({ all, notes }: Boards) => {
+		const now = all.filter(holds).length;
+		if (now < running) stops++;
+		[running, notes["stops"]] = [now, stops];
+		return now <= 1;
+	};
+	const boards = await startBoards(
+		release,
 		({ Cluster }, id) => {
 			const cluster = new Cluster();
-			const options = { ...terms, onStart() {}, onStop: () => boards.notes["stops"]++ };
-			for (const name of isBusy ? ["pump", `own${id}`] : ["pump"]) cluster.lead(name, options);
+			for (const [at, name] of (isBusy ? ["pump", `own${id}`] : ["pump"]).entries())
+				cluster
+					.lead(name, optionsOf(terms, release))
+					.output(PIN + at)
+					.write(1);
 		},
-		{
-			boards: count,
-			seed,
-			rule: ({ all }) => all.filter(holds).length <= 1,
-			// The note about a short lease would come in each run.
-			expectedErrors: /moves later/,
-		},
+		// A board of the previous release needs a build value for its highest level.
+		{ boards: count, seed, rule, wire: ({ chip }) => release && (chip.config["clusterLevel"] = `${release.level}`) },
 	);
-	boards.notes["stops"] = 0;
 	await boards.until(({ all }) => all.some(holds));
 	await boards.advance(SETTLE_MS + new Random(seed).below(3000));
 	return boards;
@@ -47,6 +56,17 @@ export async function takeoverMs(setup: Setup): Promise<number> {
 	boards.all.find(holds)?.cutPower();
 	await boards.until(({ all }) => all.some(holds));
 	return boards.nowMs - startMs;
+}
+
+/** @returns true if the job runs on although its board is cut off for this long */
+export async function survivesSilence(setup: Setup, silenceMs: number): Promise<boolean> {
+	const boards = await settled(setup);
+	const holder = boards.all.find(holds) as Board;
+	holder.setLink({ isDeaf: true, isMute: true });
+	await boards.advance(silenceMs);
+	boards.heal();
+	await boards.advance(SETTLE_MS);
+	return boards.notes["stops"] === 0;
 }
 
 /** Loses 5 % of the datagrams, and makes each erase take 400 ms. */
@@ -102,27 +122,34 @@ function bursts(random: Random, percent: number, burstMs: number): (nowMs: numbe
 function lose({ all, network }: Boards, seed: number, { burstMs, percent }: Loss): void {
 	const random = new Random(seed);
 	const send = network.send.bind(network);
-	// A datagram crosses the links of two boards.
+	// A datagram crosses the links of two boards. Each link draws by itself, so a seed gives every release the same bursts.
 	const links = new Map(
-		all.map(({ chip }) => [addressNumber(chip.address), bursts(random, percent / 2, burstMs ?? 0)]),
+		all.map(({ chip }) => [addressNumber(chip.address), bursts(new Random(random.next()), percent / 2, burstMs ?? 0)]),
 	);
-	const isDown = (address: number) => links.get(address)?.(network.nowMs);
+	const startMs = network.nowMs;
+	const isDown = (address: number) => links.get(address)?.(network.nowMs - startMs);
 	network.send = (datagram) => {
 		if (!(burstMs ? isDown(datagram.from) || isDown(datagram.to) : random.chance(10 * percent))) send(datagram);
 	};
 }
 
 /** Runs the job on lossy Wi-Fi, with a chip's usual flash times and one write a second. No board fails. */
-export async function lossyHours(setup: Setup, loss: Loss, hours: number): Promise<{ stops: number; terms: number }> {
+export async function lossyHours(setup: Setup, loss: Loss, hours: number) {
 	const boards = await settled(setup);
 	const term = () => Math.max(...boards.all.map((board) => board.member?.raft.term ?? 0));
 	const firstTerm = term();
+	let slowWrites = 0;
 	lose(boards, setup.seed, loss);
 	for (let write = 0; write < 3600 * hours; write++) {
-		boards.all[write % setup.boards].cluster.put("reading", String(write)).catch(() => {});
-		await boards.advance(1000);
+		let isDone = false;
+		boards.all[write % setup.boards].cluster.put("reading", String(write)).then(
+			() => (isDone = true),
+			() => {},
+		);
+		await boards.advance(SLOW_WRITE_MS);
+		if (!isDone) slowWrites++;
 	}
-	return { stops: boards.notes["stops"], terms: term() - firstTerm };
+	return { stops: boards.notes["stops"] as number, terms: term() - firstTerm, slowWrites };
 }
 
 /**
@@ -139,7 +166,7 @@ export async function electionMs(seed: number, leasesEach: number, hasRouter: bo
 	const leader = boards.all.find(leads) as Board;
 	// Jobs with one name cannot share a lease.
 	for (const board of boards.all.filter((one) => one !== leader))
-		for (let at = 0; at < leasesEach; at++) board.cluster.lead(`own${board.id}`, { seconds: 3, exact: true });
+		for (let at = 0; at < leasesEach; at++) board.cluster.lead(`own${board.id}`, { seconds: 3 });
 	await boards.until(() => leader.member?.store.leases.count === 4 * leasesEach);
 	await boards.advance(2000 + new Random(seed).below(1000));
 	const startMs = boards.nowMs;

@@ -2,19 +2,30 @@
 import type { LeadOptions } from "../../../core/application/job/campaign";
 import { LEADER } from "../../../core/raft/data/role";
 import type { Board } from "../../../host/exports/testing";
+import type { Release } from "../../stored/releases";
 
-export type Terms = Pick<LeadOptions, "seconds" | "exact">;
+/** A job has one output. Without `onStop`, it has the small margin. */
+export interface Terms {
+	readonly seconds?: number;
+	readonly hasOnStop?: boolean;
+}
 
 export const LEASES: readonly Terms[] = [
-	{ seconds: 5 },
-	{ seconds: 4, exact: true },
-	{ seconds: 3, exact: true },
-	{ seconds: 2, exact: true },
+	{},
+	{ hasOnStop: true },
 	{ seconds: 3 },
+	{ seconds: 2 },
+	{ seconds: 2, hasOnStop: true },
 ];
 
-export function nameOf({ exact, seconds }: Terms): string {
-	return `${seconds} s${exact ? ", exact" : ""}`;
+export function nameOf({ hasOnStop, seconds }: Terms): string {
+	return `${seconds ? `${seconds} s` : "default"}${hasOnStop ? ", onStop" : ""}`;
+}
+
+/** @returns the options of `lead`. The previous release needs `exact` for a short lease */
+export function optionsOf({ hasOnStop, seconds }: Terms, release?: Release): Partial<LeadOptions> {
+	const length = seconds && { seconds, ...(release && { exact: true }) };
+	return { ...length, ...(hasOnStop && { onStart() {}, onStop() {} }) };
 }
 
 export function leads(board: Board): boolean {

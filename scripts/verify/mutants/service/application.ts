@@ -20,7 +20,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board leads until it hears that its lease is over",
 		oracle: "S5",
 		why: "a board that is cut off hears nothing",
-		edits: [{ in: "Place.firstUntilMs", find: "this.lease.untilMs", replace: "Infinity" }],
+		edits: [{ in: "Place.firstUntilMs", find: "this.lease.untilMs + this.graceMs", replace: "Infinity" }],
 	},
 	{
 		id: "330c",
@@ -30,8 +30,8 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "Lease.ended",
-				find: "this.untilMs = this.renewsUntilMs = call.sentMs + this.reliedMs;",
-				replace: "this.untilMs = this.renewsUntilMs = this.runtime.nowMs + this.reliedMs;",
+				find: "this.untilMs = call.sentMs + this.reliedMs;",
+				replace: "this.untilMs = this.runtime.nowMs + this.reliedMs;",
 			},
 		],
 	},
@@ -40,7 +40,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
 		name: "a board relies on its lease to the last millisecond",
 		oracle: "S5",
 		why: "an erase delays its turn, and `onStop` with it",
-		edits: [{ in: "Lease.reliedMs", find: "this.seconds * 1000 - MARGIN_MS", replace: "this.seconds * 1000" }],
+		edits: [{ in: "Lease.reliedMs", find: "MARGIN_MS", replace: "0" }],
 	},
 	{
 		id: "330e",

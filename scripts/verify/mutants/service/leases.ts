@@ -107,7 +107,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
 		name: "a keep-alive leaves the noted remaining time in the log",
 		oracle: "S4",
 		why: "the next leader goes on from the note and ends the lease too early",
-		edits: [{ in: "LeaseClock.keepAlive", find: "this.leases.remaining[slot] !== checkpoint", replace: "false" }],
+		edits: [{ in: "LeaseClock.keepAlive", find: "noted !== checkpoint", replace: "false" }],
 	},
 	{
 		id: "130k",

@@ -6,7 +6,7 @@ import entities from "entities";
 
 export default function main() {
 	const cluster = new Cluster();
-	const pump = cluster.lead("pump", { seconds: 3, exact: true }).output(4);
+	const pump = cluster.lead("pump", { seconds: 3 }).output(4);
 	const drive = () => pump.write(cluster.get("pump/mode") !== "off");
 	cluster.watch("pump/", drive);
 	drive();

@@ -90,6 +90,8 @@ void xs_model_stateOf(xsMachine *the)
 
 void xs_model_wasLow(xsMachine *the) { xsmcSetBoolean(xsResult, pins[xsmcToInteger(xsArg(0))].falls > 0); }
 
+void xs_model_hasTick(xsMachine *the) { xsmcSetBoolean(xsResult, onTick != NULL); }
+
 /* The worst case of each build. In light sleep there is no tick, and while Wi-Fi computes no timer's task runs. */
 void xs_model_runUntil(xsMachine *the)
 {

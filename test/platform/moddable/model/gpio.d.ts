@@ -3,6 +3,8 @@
 export function stateOf(pin: number): string;
 /** @returns true if the pin has been driven low since the boot, however briefly */
 export function wasLow(pin: number): boolean;
+/** @returns true if a hook of the tick's interrupt is registered */
+export function hasTick(): boolean;
 /** Lets time pass, in which only the timer runs. */
 export function runUntil(milliseconds: number): void;
 /** Lets time pass in which not even the timer runs, as during an erase. */
