@@ -1,13 +1,13 @@
 /**
  * What a node does when a timer expires. The leader's heartbeat is its main loop: all its periodic duties start there.
- * Followers and candidates have the election timeout.
+ * Followers and candidates have the election timeout, and followers probe a silent leader before it ends.
  */
 import { NOBODY } from "../configuration";
 import { ENTRY_HEADER_BYTES } from "../entry";
 import { EVENT_LOG_FULL, EVENT_QUORUM_LOST, EVENT_USED_UP } from "../events";
 import { NOT_LEADER, OUTCOME_UNKNOWN } from "../reasons";
 import { COUNTER_RESENDS } from "./data/counters";
-import { INDEX_MAX, TERM_MAX } from "./data/messages";
+import { ASKS_HEARTBEAT, INDEX_MAX, TERM_MAX } from "./data/messages";
 import { NO_PEER } from "./data/peer-slots";
 import { PROBE, REPLICATE, SNAPSHOT } from "./data/progress";
 import { NO_CALL } from "./data/proposals";
@@ -26,10 +26,10 @@ import { endPathRound, judgePath } from "./rules/paths";
 import { considerQuiescence } from "./rules/quiescence";
 import { openReadRound, watchReads } from "./rules/read-index";
 import { lastToSend, sendEmptyAppend, sendEntries } from "./rules/replicate";
-import { sendAppend } from "./rules/send";
+import { askLeader, sendAppend } from "./rules/send";
 import { askForOffset, awaitsHash, sendChunk } from "./rules/snapshot";
 import { mayCampaign } from "./rules/successors";
-import { restartElectionTimer, watchQuorum } from "./rules/timers";
+import { PROBE_MS, restartElectionTimer, watchQuorum } from "./rules/timers";
 import { answerTransfer, transferLeadership, watchTransfer } from "./rules/transfer";
 import type { RaftState } from "./state";
 
@@ -146,6 +146,12 @@ export function checkQuorum(node: RaftState): void {
 	node.trace.event(EVENT_QUORUM_LOST, node.term, node.quorumRound, 0);
 	stepDown(node, STEP_DOWN_QUORUM);
 	becomeFollower(node, NOBODY);
+}
+
+/** Asks a silent leader for a heartbeat, so that lost datagrams do not look like its death (rules/timers.ts). */
+export function probeLeader(node: RaftState): void {
+	node.probeDeadlineMs = node.nowMs + PROBE_MS;
+	if (node.leader !== NOBODY && node.persistence.afterTerm() === 0) askLeader(node, ASKS_HEARTBEAT);
 }
 
 /**

@@ -19,7 +19,7 @@ export type TimeoutsName = keyof typeof TIMEOUTS;
 /** @param more the end of its help */
 export function timeoutsOption(more: string): Option {
 	const { boards, hosts } = TIMEOUTS;
-	const help = `election timeout: the followers replace a silent leader after ${boards.electionMsMin} ms (boards) or ${hosts.electionMsMin} ms (hosts)`;
+	const help = `heartbeat and election timeout: ${boards.heartbeatMs} and ${boards.electionMsMin} ms (boards), or ${hosts.heartbeatMs} and ${hosts.electionMsMin} ms (hosts)`;
 	return new Option("--timeouts <kind>", `${help}; ${more}`).choices(Object.keys(TIMEOUTS));
 }
 

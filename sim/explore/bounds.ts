@@ -21,6 +21,8 @@ export interface Bounds {
 	readonly timeouts: number;
 	/** Times that a leader's timer fires, for heartbeats or for check-quorum. */
 	readonly heartbeats: number;
+	/** True if a follower's probe may take the place of such a timer. */
+	readonly probes?: boolean;
 	/** Times that a leader is asked to hand over leadership, to any other node. */
 	readonly transfers: number;
 	/** Times that a leader is asked to change to one of the setting's configurations. */
@@ -86,6 +88,7 @@ export const SCOPES: readonly Scope[] = Object.freeze([
 	{ name: "terms", bounds: { ...LEAST, terms: 3, timeouts: 3, entries: 1, messages: 1 } },
 	{ name: "transfers", bounds: { ...LEAST, timeouts: 1, entries: 1, transfers: 1 } },
 	{ name: "aborts", bounds: { ...LEAST, timeouts: 1, heartbeats: 1, transfers: 1, messages: 1 } },
+	{ name: "probes", bounds: { ...LEAST, heartbeats: 1, probes: true, entries: 1, messages: 1 } },
 	changing("member-add", { members: "vvl", changes: ["vvv"] }),
 	changing("member-remove", { members: "vvv", changes: ["vv-"] }),
 	changing("member-resign", { members: "vvv", changes: ["-vv"] }),

@@ -94,6 +94,7 @@ function clocks(raft: Raft): void {
 	raft.nowMs = 0;
 	if (raft.electionTimeoutMs !== Infinity) raft.electionTimeoutMs = configuration.electionMsMax - 1;
 	if (raft.electionDeadlineMs !== Infinity) raft.electionDeadlineMs = raft.electionTimeoutMs;
+	raft.probeDeadlineMs = Infinity;
 	if (raft.heartbeatDeadlineMs !== Infinity) raft.heartbeatDeadlineMs = configuration.heartbeatMs;
 	if (raft.quorumDeadlineMs !== Infinity) raft.quorumDeadlineMs = configuration.electionMsMin;
 	if (raft.incoming.heardMs !== -Infinity) raft.incoming.heardMs = 0;

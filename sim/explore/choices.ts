@@ -7,7 +7,7 @@ import { NO_CALL } from "../../core/raft/data/proposals";
 import { LEADER } from "../../core/raft/data/role";
 import { changeConfiguration } from "../../core/raft/rules/change";
 import { transferLeadership } from "../../core/raft/rules/transfer";
-import { heartbeat } from "../../core/raft/tick";
+import { heartbeat, probeLeader } from "../../core/raft/tick";
 import { DONE } from "../../core/reasons";
 import type { Bounds, Spendable } from "./bounds";
 import { asked, restarted } from "./happenings";
@@ -96,6 +96,13 @@ export const CHOICES: readonly Choice[] = Object.freeze<Choice[]>([
 		isPossible: leads,
 		isBeyond: never,
 		act: ({ raft }) => raft.tick(raft.quorumDeadlineMs),
+	},
+	{
+		words: "probes its leader",
+		spends: "heartbeats",
+		isPossible: (state) => state.hearsLeader,
+		isBeyond: (_, bounds) => !bounds.probes,
+		act: ({ raft }) => probeLeader(raft),
 	},
 	handOver(1, "after it"),
 	handOver(2, "after the next"),

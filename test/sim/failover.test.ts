@@ -1,18 +1,19 @@
 import assert from "node:assert/strict";
 import { Configuration } from "../../core/configuration";
+import { PROBES_LEVEL } from "../../core/level";
 import { cases } from "../cases";
 import { Site } from "./failover";
 
-const { electionMsMin } = new Configuration(1);
+const { stallMs } = new Configuration(1);
 
 const seeds = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
 
 describe("boards whose leader dies", () => {
 	for (const nodes of [3, 5])
-		it(`acknowledge the next write after a median of 1.3 shortest election timeouts at most, as ${nodes} members`, () => {
-			const runs = seeds(15).map((seed) => new Site(seed, nodes).failOver());
+		it(`acknowledge the next write after a median of 0.8 s at most, as ${nodes} members`, () => {
+			const runs = seeds(30).map((seed) => new Site(seed, nodes).failOver());
 			const times = runs.map(({ writeMs }) => writeMs).sort((one, other) => one - other);
-			assert.ok(times[7] <= 1.3 * electionMsMin, String(times));
+			assert.ok(times[15] <= 800, String(times));
 			for (const { elections, leaderMs, requests, writeMs } of runs) {
 				assert.equal(elections, 1);
 				// The client needs a pause and a few round trips, and asks about six times a second.
@@ -34,5 +35,21 @@ describe("boards whose leader dies", () => {
 describe("boards whose leader lives", () => {
 	it("keep it although a fifth of all datagrams is lost, and each erase stalls them for the longest time", () => {
 		for (const seed of seeds(cases(10))) assert.equal(new Site(seed, 3, 2).endure(200, 60_000).elections, 0);
+	});
+
+	it("do not doubt it if it stalls for the longest time just before a heartbeat, but do after a longer stall", () => {
+		for (const nodes of [3, 5]) assert.equal(new Site(1, nodes).stallLeader(stallMs), 0);
+		assert.notEqual(new Site(1, 3).stallLeader(stallMs + 100), 0);
+	});
+
+	it("have fewer slow writes with probes than without, if links fail in bursts", () => {
+		const slow = (level: number) => new Site(1, 3, 1, level).slowSeconds(1, 1000, 400);
+		const [without, probing] = [slow(PROBES_LEVEL - 1), slow(PROBES_LEVEL)];
+		assert.ok(probing < without, `${probing} and ${without}`);
+	});
+
+	it("send no probe on a good network", () => {
+		const datagrams = (level: number) => new Site(1, 3, 1, level).idleDatagrams();
+		assert.equal(datagrams(PROBES_LEVEL), datagrams(PROBES_LEVEL - 1));
 	});
 });

@@ -4,6 +4,7 @@ import { EVENT_CANDIDATE, EVENT_LEADER, EVENT_PRE_VOTE } from "../../core/events
 import { BUILD } from "../../core/raft/data/levels";
 import { DONE } from "../../core/reasons";
 import { CALM } from "../../sim/options/links";
+import { Random } from "../../sim/random";
 import { World } from "../../sim/world/world";
 import { SimulatedClient } from "../core/client/simulated-client";
 import { ask, leaderOf, OPTIONS, started } from "../core/replica/asked-world";
@@ -21,8 +22,8 @@ export class Site {
 	/** Datagrams of members since then. */
 	#ofMembers = 0;
 
-	constructor(seed: number, nodes: number, clients = 1) {
-		const w = started(new World({ ...OPTIONS, seed, nodes, level: BUILD.highest, network: NETWORK }));
+	constructor(seed: number, nodes: number, clients = 1, level = BUILD.highest) {
+		const w = started(new World({ ...OPTIONS, seed, nodes, level, network: NETWORK }));
 		this.w = w;
 		for (const { flash } of w.nodes) Object.assign(flash, { programMs: PROGRAM_MS, eraseMs: ERASE_MS });
 		this.clients = Array.from({ length: clients }, (_, at) => new SimulatedClient(w, at + 1, seed));
@@ -71,5 +72,59 @@ export class Site {
 		for (const client of this.clients) write(client);
 		w.run(w.nowMs + ms);
 		return { preVotes: this.timesOf(EVENT_PRE_VOTE).length, elections: this.timesOf(EVENT_CANDIDATE).length };
+	}
+
+	/** Stalls the leader just before each of several heartbeats, as an erase does. @returns the pre-votes */
+	stallLeader(ms: number): number {
+		const { w } = this;
+		const leader = leaderOf(w);
+		const { raft } = leader.replica!.member!;
+		for (let stall = 0; stall < 10 && w.leader() === leader; stall++) {
+			w.run(w.nowMs + raft.heartbeatDeadlineMs - leader.clock.milliseconds() - 1);
+			w.pause(leader, ms);
+			w.run(w.nowMs + 1000);
+		}
+		return this.timesOf(EVENT_PRE_VOTE).length;
+	}
+
+	/**
+	 * A client begins a write each second, or as soon as the last one has ended. Meanwhile each member's link loses
+	 * everything in bursts of a random length, which take a twentieth of the time.
+	 * @returns the seconds in which a write took longer than one
+	 */
+	slowSeconds(seed: number, meanBurstMs: number, seconds: number): number {
+		const { clients, w } = this;
+		const random = new Random(seed);
+		const drawMs = (meanMs: number) => -meanMs * Math.log((random.next() + 1) / 2 ** 32);
+		const links = w.nodes.map(({ address }) => ({
+			address,
+			isDown: false,
+			untilMs: w.nowMs + drawMs(19 * meanBurstMs),
+		}));
+		const isDown = (end: number) => links.some((link) => link.address === end && link.isDown);
+		const carry = w.links.carry.bind(w.links);
+		w.links.carry = (from, to, ...rest) => {
+			for (const link of links)
+				while (w.nowMs >= link.untilMs) {
+					link.isDown = !link.isDown;
+					link.untilMs += drawMs(link.isDown ? meanBurstMs : 19 * meanBurstMs);
+				}
+			if (!isDown(from) && !isDown(to)) carry(from, to, ...rest);
+		};
+		let [isWriting, slow] = [false, 0];
+		for (let second = 0; second < seconds; second++) {
+			if (!isWriting) clients[0].put("key", "", () => (isWriting = false));
+			isWriting = true;
+			w.run(w.nowMs + 1000);
+			if (isWriting) slow++;
+		}
+		return slow;
+	}
+
+	/** @returns the datagrams that the members send in ten seconds without a call */
+	idleDatagrams(): number {
+		const before = this.#ofMembers;
+		this.w.run(this.w.nowMs + 10_000);
+		return this.#ofMembers - before;
 	}
 }

@@ -106,6 +106,8 @@ export class Progress {
 	listeners = 0;
 	/** A bit by slot: listeners that have not been sent the latest commit index. */
 	untold = 0;
+	/** A bit by slot: the peers that have asked for a heartbeat in this turn (rules/timers.ts). */
+	probers = 0;
 	/** A bit by slot: peers that have asked to listen in this check-quorum period. */
 	askedToListen = 0;
 

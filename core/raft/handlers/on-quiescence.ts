@@ -22,8 +22,8 @@ export function onQuietRequest(node: RaftState, message: Message): void {
 	node.isQuiesced = true;
 	// The heartbeat of this round may arrive after this request. It must start no timer.
 	node.answeredRound = round;
-	node.electionTimeoutMs = Infinity;
-	node.electionDeadlineMs = Infinity;
+	node.electionTimeoutMs = node.probeTimeoutMs = Infinity;
+	node.electionDeadlineMs = node.probeDeadlineMs = Infinity;
 	respondToQuiescence(node, message.sender, round);
 }
 

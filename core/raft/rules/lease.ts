@@ -17,8 +17,9 @@
  *     answered a later round. After that, only rounds after the TimeoutNow count for the lease: a voter that answers
  *     one of them knows that the TimeoutNow is void (pitfall 39; rules/transfer.ts). A voter that has restarted forgot
  *     which ones are void, so it follows none for `electionMsMin`.
- *   - A voter that does not know yet that leases are in force, and restarts. So only responses of voters that hold the
- *     configuration count.
+ *   - A voter that does not know that leases are in force, and restarts or probes (rules/timers.ts). So only responses
+ *     of voters that hold the configuration count. They must also hold an entry of this term, or else their log may end
+ *     with an earlier leader's configuration without leases.
  *
  * There is no lease while the configuration in force is not committed, because others may elect by the one before it.
  * Once it is committed, a candidate without it is refused by a voter of any quorum, because its log is too short. A
@@ -75,8 +76,9 @@ export function heldSinceMs(node: RaftState): number {
 function heldRound(node: RaftState): number {
 	const { configuration, progress } = node;
 	const { answered } = node.lease;
+	const needed = Math.max(configuration.index, node.termStartIndex);
 	for (let slot = 0; slot < configuration.count; slot++) {
-		answered[slot] = progress.match[slot] >= configuration.index ? progress.round[slot] : 0;
+		answered[slot] = progress.match[slot] >= needed ? progress.round[slot] : 0;
 	}
 	answered[node.self] = node.round;
 	return quorumValue(answered, node.voters, 0);

@@ -21,6 +21,7 @@ import { copy, NO_ROOM } from "../../bytes";
 import { NOBODY } from "../../configuration";
 import type { Journal } from "../../journal/journal";
 import type { Entropy, Network } from "../../ports";
+import { COUNTER_ELECTIONS } from "../../raft/data/counters";
 import {
 	HELLO,
 	HELLO_ADDRESS_BYTES,
@@ -86,6 +87,8 @@ export class Hello {
 	readonly boots: Boots;
 	/** Datagrams since boot that had a valid tag but were for another receiver. */
 	forOthers = 0;
+	/** How often the node had stood for election at the last upkeep. A lost election may be over before the next. */
+	private elections = 0;
 	private readonly member: HelloParts;
 	private readonly addresses: Addresses;
 	private readonly raft: Raft;
@@ -371,7 +374,9 @@ export class Hello {
 		const asksStates = this.member.comparison.upkeep();
 		// A follower may not know where another one has moved. The target of a transfer then lacks that vote each time, and
 		// is never without a leader for long enough to search. The answers of the others bring the address.
-		const lacksVotes = raft.role === CANDIDATE;
+		const elections = raft.counters[COUNTER_ELECTIONS];
+		const lacksVotes = elections !== this.elections && raft.role !== LEADER;
+		this.elections = elections;
 		for (let slot = 0; slot < slots.count; slot++) {
 			if (slot === raft.self || slots.ids[slot] === 0) continue;
 			// Ask a member that has not answered since this boot, because it may know of a later boot. Also ask one without

@@ -96,6 +96,7 @@ export class Cluster {
 		}
 		assert.ok(this.configuration.isSound());
 		for (let slot = 0; slot < count; slot++) this.members.push(new Member(slot, slot + 1, 1, this.configuration));
+		for (const member of this.members) member.build = { ...member.build, highest: this.configuration.level };
 		this.invariants.checkSnapshot(this.members[0].snapshot);
 		for (const member of this.members) this.start(member);
 	}

@@ -5,11 +5,15 @@ import { LeaseStorm } from "./lease-storm";
 const SEEDS = cases(200);
 
 describe("leases under late orders and quick restarts", () => {
-	for (const quietAfterMs of [0, 300]) {
-		it(`serve no stale read, ${quietAfterMs > 0 ? "with quiescence, " : ""}${SEEDS} seeds`, () => {
+	for (const [kind, quietAfterMs, hasProbes] of [
+		["", 0, false],
+		["with quiescence, ", 300, false],
+		["in turns with probes, ", 0, true],
+	] as const) {
+		it(`serve no stale read, ${kind}${SEEDS} seeds`, () => {
 			const sum = { leaseReads: 0, reads: 0, writes: 0, orders: 0 };
 			for (let seed = 1; seed <= SEEDS; seed++) {
-				const storm = new LeaseStorm(seed, quietAfterMs);
+				const storm = new LeaseStorm(seed, quietAfterMs, hasProbes);
 				try {
 					storm.run();
 				} catch (error) {

@@ -4,12 +4,14 @@
  * err by as much as the configuration allows. No read may miss a completed write.
  */
 import assert from "node:assert/strict";
+import { PROBES_LEVEL } from "../../../core/level";
 import { APPEND_REQUEST, TIMEOUT_NOW, TRANSFER_VOTE_REQUEST } from "../../../core/raft/data/messages";
 import type { Raft } from "../../../core/raft/raft";
 import { paused } from "../../../core/raft/rules/timers";
 import { transferLeadership } from "../../../core/raft/rules/transfer";
 import { Random } from "../../../sim/random";
 import { Cluster } from "./cluster";
+import { configurationOf } from "./configurations";
 import type { Member } from "./member";
 import type { Packet } from "./watcher";
 
@@ -27,16 +29,20 @@ export class LeaseStorm {
 	private readonly random: Random;
 	private readonly cluster: Cluster;
 	private readonly cut: boolean[][];
+	private readonly hasProbes: boolean;
 	private kept: Packet[] = [];
 	private doneIndex = 0;
 	private nextCall = 1;
 	private isAsking = false;
 
-	constructor(seed: number, quietAfterMs: number) {
+	/** @param hasProbes leaders switch the leases off and on, so that some followers probe and vote soon */
+	constructor(seed: number, quietAfterMs: number, hasProbes: boolean) {
+		this.hasProbes = hasProbes;
 		this.random = new Random(seed ^ 0x2c1b3c6d);
 		const count = seed % 3 === 0 ? 5 : 3;
 		const limits = { proposals: 12, reads: 8, termRuns: 64 };
-		this.cluster = new Cluster(count, 0, limits, seed, {}, { leaseMs: LEASE_MS, quietAfterMs });
+		const level = hasProbes ? PROBES_LEVEL : 1;
+		this.cluster = new Cluster(count, 0, limits, seed, {}, { leaseMs: LEASE_MS, level, quietAfterMs });
 		for (let slot = 0; slot < count; slot++) this.cluster.rates[slot] = 1 + (this.random.below(21) - 10) / 1000;
 		this.cut = this.cluster.members.map(() => this.cluster.members.map(() => false));
 	}
@@ -57,6 +63,7 @@ export class LeaseStorm {
 		const { random } = this;
 		const leader = this.cluster.leaders()[0];
 		const some = this.cluster.members[random.below(this.cluster.members.length)];
+		if (this.hasProbes && leader !== undefined && random.chance(50)) this.switchLeases(leader);
 		switch (random.below(14)) {
 			case 0:
 				return this.askLeaders();
@@ -90,6 +97,17 @@ export class LeaseStorm {
 				this.pass(random.below(160));
 				return this.settle(40);
 		}
+	}
+
+	private switchLeases(leader: Member): void {
+		const { configuration } = leader.raft;
+		const next = configurationOf(
+			this.cluster.members.map(({ id }) => String(id)),
+			configuration,
+		);
+		next.leaseMs = LEASE_MS - configuration.leaseMs;
+		this.cluster.change(leader, this.nextCall++, next, configuration.index);
+		this.cluster.work(leader);
 	}
 
 	/** A leader orders a member to stand for election. The order arrives much later, and nodes restart in between. */

@@ -4,7 +4,7 @@
  *
  * The commands, with nodes by id and time in milliseconds:
  *
- *   cluster N [learners=N] [witnesses=N] [lease=MS] [quiet=MS] [limit=value …]  begin; by default N voters
+ *   cluster N [learners=N] [witnesses=N] [lease=MS] [quiet=MS] [level=L] [limit=value …]  begin; by default N voters
  *   elect N                      time passes until N campaigns; then all datagrams are delivered
  *   propose N TEXT …             proposes each text at N in one turn (x*700 is 700 times x)
  *   read N                       a linearizable read at N
@@ -195,7 +195,8 @@ export class Scenario {
 		const leaseMs = Number(options.get("lease") ?? 0);
 		const witnesses = Number(options.get("witnesses") ?? 0);
 		const quietAfterMs = Number(options.get("quiet") ?? 0);
-		for (const name of ["learners", "witnesses", "lease", "quiet"]) options.delete(name);
+		const level = Number(options.get("level") ?? 1);
+		for (const name of ["learners", "witnesses", "lease", "quiet", "level"]) options.delete(name);
 		const limits: Record<string, number> = {};
 		for (const [name, value] of options) limits[name] = Number(value);
 		const watcher: Watcher = {
@@ -205,7 +206,7 @@ export class Scenario {
 				this.lines.push(`${member.slot + 1} answers call ${call}: ${reasonName(reason)}${at}`);
 			},
 		};
-		const numbers = { leaseMs, quietAfterMs };
+		const numbers = { leaseMs, level, quietAfterMs };
 		this.cluster = new Cluster(Number(words[0]), learners, limits as Partial<Limits>, 1, watcher, numbers, witnesses);
 	}
 

@@ -6,6 +6,7 @@ import {
 	APPEND_FULL,
 	APPEND_REQUEST,
 	APPEND_RESPONSE,
+	ASKS_HEARTBEAT,
 	LEVELS,
 	PRE_VOTE_REQUEST,
 	PRE_VOTE_RESPONSE,
@@ -69,6 +70,7 @@ export function packetText(packet: Packet): string {
 			return `${ends} after ${a}/${b} commit ${c} round ${d} [${shown}]`;
 		}
 		case APPEND_RESPONSE: {
+			if (a === 0 && c === 0 && d === ASKS_HEARTBEAT) return `${ends} probes`;
 			const index = b === APPEND_ACCEPTED ? ` ${c}` : b === APPEND_CONFLICT ? ` hint ${c}/${d}` : "";
 			return `${ends} round ${a} ${STATUSES[b]}${b === APPEND_FULL ? "" : index}`;
 		}

@@ -100,9 +100,8 @@ describe("the router gives boards each other's addresses", () => {
 		world.assertAllFollow("with board 2 elsewhere");
 		for (const node of world.nodes.slice(2)) world.crash(node);
 		const { addresses } = world.nodes[0].replica?.member ?? assert.fail();
-		const { moves } = addresses;
 		world.runUntil(() => false, world.nowMs + 30_000);
-		assert.equal(addresses.moves, moves);
+		assert.equal(addresses.moves, 1);
 	});
 
 	it("gives a learned address up when it falls silent, for the configured one", () => {

@@ -265,7 +265,8 @@ describe("core/replica/lsm", () => {
 		const turn = replica.turn.bind(replica);
 		let waitingTurns = 0;
 		replica.turn = () => {
-			if (treeOf(follower).isLent && treeOf(follower).isUrgent) waitingTurns++;
+			const probes = follower.clock.milliseconds() >= raft.probeDeadlineMs;
+			if (treeOf(follower).isLent && treeOf(follower).isUrgent && !probes) waitingTurns++;
 			return turn();
 		};
 		world.wake(follower, 0);

@@ -84,6 +84,13 @@ export const PROMISE_MUTANTS: readonly Mutant[] = [
 		edits: [{ in: "heartbeat", find: "node.nowMs > node.heartbeatDeadlineMs + stallMs", replace: "false" }],
 	},
 	{
+		id: "40e",
+		name: "followers probe although there are leases",
+		oracle: "S5",
+		why: "they elect another leader after half of the time that the lease relies on",
+		edits: [{ in: "loyalMs", find: "level < PROBES_LEVEL || leaseMs > 0", replace: "level < PROBES_LEVEL" }],
+	},
+	{
 		id: "41c",
 		name: "a node that restarts follows orders to campaign at once",
 		oracle: "S5",
@@ -111,9 +118,18 @@ export const PROMISE_MUTANTS: readonly Mutant[] = [
 		edits: [
 			{
 				in: "heldRound",
-				find: "progress.match[place] >= configuration.index ? progress.round[place] : 0",
+				find: "progress.match[place] >= needed ? progress.round[place] : 0",
 				replace: "progress.round[place]",
 			},
+		],
+	},
+	{
+		id: "42d",
+		name: "a lease counts a voter whose log ends with an earlier leader's configuration",
+		oracle: "S5",
+		why: "if that configuration has no leases, the voter probes and votes soon",
+		edits: [
+			{ in: "heldRound", find: "Math.max(configuration.index, node.termStartIndex)", replace: "configuration.index" },
 		],
 	},
 	{
@@ -129,7 +145,7 @@ export const PROMISE_MUTANTS: readonly Mutant[] = [
 			},
 			{
 				in: "heldRound",
-				find: "progress.match[place] >= configuration.index ? progress.round[place] : 0",
+				find: "progress.match[place] >= needed ? progress.round[place] : 0",
 				replace: "progress.round[place]",
 			},
 		],
