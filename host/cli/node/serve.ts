@@ -1,8 +1,10 @@
 /** The command serve: this process becomes a member of a cluster. */
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
+import type { Trace } from "../../../core/ports";
+import type { Replica } from "../../../core/replica/replica";
 import { unusableAddress } from "../../../core/text/address-check";
-import { ConsoleTrace } from "../../../firmware/shared/events";
+import { eventText } from "../../../core/text/event-text";
 import type { ClusterId } from "../../../platform/node/drivers/cluster-id";
 import { hasAddress } from "../../../platform/node/drivers/names";
 import { addressNumber } from "../../../platform/node/drivers/network";
@@ -71,20 +73,23 @@ async function serve(options: ServeOptions, output: Output): Promise<void> {
 	void asked.then(() => (isAsked = true));
 	let closed = () => {};
 	const isClosed = new Promise<void>((resolve) => (closed = resolve));
-	const trace = new ConsoleTrace((line) => output.out(`${line}\n`));
+	let replica: Replica | undefined;
+	// A member that returns in its next incarnation has other slots.
+	const event: Trace["event"] = (...numbers) =>
+		output.out(`${eventText(...numbers, replica?.member?.raft.slots.ids ?? null)}\n`);
 	const failed = new Promise<never>((_resolve, reject) => {
 		open({
 			id: options.id,
 			peers,
 			data: options.data,
 			...(options.clusterId === undefined ? {} : { clusterId: options.clusterId }),
-			trace,
+			trace: { event },
 			integrityOnly: options.integrityOnly,
 			waitsToReturn: () => !isAsked,
 			failed: reject,
 			warn: (text) => output.error(`balsa: warning: ${text}`),
 		}).then((member) => {
-			trace.ids = member.running.raft.slots.ids;
+			replica = member.replica;
 			const { bootEpoch, id, incarnation, lastIndex, term } = member.running.journal;
 			output.out(
 				`member ${id}.${incarnation} listens at port ${member.port}: boot ${bootEpoch}, term ${term}, log to ${lastIndex}\n`,

@@ -24,7 +24,7 @@ import { SimulatedJobs } from "./simulated-jobs";
 const STEP_MS = 10;
 const ADVICE = "for other modules, write a program for Node.js that imports balsa (docs/application.md)";
 
-type Served = Pick<BalsaMember, "running" | "port" | "resign" | "close">;
+type Served = Pick<BalsaMember, "replica" | "running" | "port" | "resign" | "close">;
 type Options = MemberOptions & Required<Pick<MemberOptions, "failed">>;
 
 /** A crash ends the process, as does a program that ends without a `Cluster`. So does a restart, and there is no setting. */
@@ -166,8 +166,8 @@ export function opener(file: string, output: Output): (options: Options) => Prom
 		const application = new Application(options, output);
 		try {
 			const host = await application.start(program);
-			const { port, running } = await host.opened;
-			return { port, running, resign: () => host.resign(), close: () => application.close() };
+			const { port, replica, running } = await host.opened;
+			return { port, replica, running, resign: () => host.resign(), close: () => application.close() };
 		} catch (error) {
 			application.close();
 			throw error;

@@ -1,6 +1,5 @@
 /** Where a member on Node.js reaches the others, if its options say so. They may differ from the configuration. */
 import { NOBODY } from "../../../core/configuration";
-import type { Member } from "../../../core/replica/member";
 import type { Replica } from "../../../core/replica/replica";
 import { checkType } from "../arguments";
 import { Refusal } from "../refusal";
@@ -42,7 +41,7 @@ export class Peers {
 	}
 
 	/** Gives a node the addresses, and each new address of a name, until `close`. */
-	follow(replica: Replica, { raft }: Member): void {
+	follow(replica: Replica): void {
 		this.#apply = (peer) => {
 			if (hasAddress(peer)) replica.setAddress(peer.id, addressNumber(peer.address), peer.port);
 		};
@@ -51,7 +50,8 @@ export class Peers {
 		this.#names = names;
 		if (this.#all.every(({ host }) => host === undefined)) return;
 		this.#timer = setInterval(() => {
-			for (const { id } of this.#all) names.doubt(id, raft.leader === NOBODY ? 0 : LOOKUP_MS);
+			const leader = replica.member?.raft.leader ?? NOBODY;
+			for (const { id } of this.#all) names.doubt(id, leader === NOBODY ? 0 : LOOKUP_MS);
 		}, LOOK_MS).unref();
 	}
 

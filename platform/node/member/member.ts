@@ -82,8 +82,6 @@ export function flashPath(data: string, id: number): string {
 
 export class BalsaMember {
 	readonly replica: Replica;
-	/** The member that the replica runs. */
-	readonly running: Member;
 	/** UDP port at which the member listens. */
 	readonly port: number;
 	readonly #flash: NodeFlash;
@@ -95,6 +93,7 @@ export class BalsaMember {
 	#isScheduled = false;
 	#isOpen = true;
 	readonly #peers: Peers;
+	#running: Member;
 
 	private constructor(
 		replica: Replica,
@@ -105,9 +104,9 @@ export class BalsaMember {
 	) {
 		this.#guest = guest;
 		this.#peers = peers;
-		peers.follow(replica, running);
+		peers.follow(replica);
 		this.replica = replica;
-		this.running = running;
+		this.#running = running;
 		this.#flash = flash;
 		this.#network = network;
 		this.#clock = clock;
@@ -165,6 +164,11 @@ export class BalsaMember {
 			flash.close();
 			throw error;
 		}
+	}
+
+	/** The member that the replica runs, or ran last. It is another one after a return in the next incarnation. */
+	get running(): Member {
+		return (this.#running = this.replica.member ?? this.#running);
 	}
 
 	/**

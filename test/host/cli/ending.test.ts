@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
 import { BalsaClient } from "../../../platform/node/client/client";
+import { until } from "../emulator/wait";
+import { runCommand } from "./in-process";
 import { Processes } from "./processes";
 
 /**
@@ -77,5 +80,32 @@ describe("a member that is told to stop", () => {
 		assert.equal(code, 0);
 		assert.match(said, /refuses to lead/);
 		assert.doesNotMatch(said, GIVES_UP);
+	});
+
+	it("names its leader, and hands over, also after it has returned in its next incarnation", async () => {
+		const ids = await start(3);
+		const members = cluster as Processes;
+		const hasLead = async (id: number) => {
+			if ((await leaderOf(ids)) === id) return true;
+			await runCommand(["transfer", `${id}`, ...members.at(ids), "--timeout", "1000"]);
+			return false;
+		};
+		await until("member 1 leads", () => hasLead(1));
+		const old = readFileSync(members.flash(2));
+		// The others learn of a later boot, so member 2 will find that its flash is old.
+		await members.end(2, "SIGKILL");
+		await members.serve(2);
+		await until("member 2 leads", () => hasLead(2));
+		await until("member 1 leads again", () => hasLead(1));
+		await members.end(2, "SIGKILL");
+		writeFileSync(members.flash(2), old);
+		let log = "";
+		const served = members.serve(2);
+		members.children.get(2)?.stdout?.on("data", (data) => (log += data));
+		await served;
+		await until("it follows again", () => /returns as 2\.2.*follows node \d/s.test(log));
+		assert.doesNotMatch(log, /follows node 2/);
+		await until("member 2.2 leads", () => hasLead(2));
+		assert.match((await end(2, "SIGTERM")).said, /refuses to lead/);
 	});
 });
