@@ -1,6 +1,8 @@
 # An image with the `balsa` command. First make the package: npm run package
 FROM node:22-slim
-COPY build/balsa-*.tgz /tmp/balsa.tgz
-RUN npm install --global --omit=optional /tmp/balsa.tgz && rm /tmp/balsa.tgz && mkdir /data && chown node /data
+# build/ may also have the packages of earlier releases.
+COPY package.json build/balsa-*.tgz /tmp/balsa/
+RUN npm install --global --omit=optional /tmp/balsa/balsa-$(node -p 'require("/tmp/balsa/package.json").version').tgz
+RUN rm -r /tmp/balsa && mkdir /data && chown node /data
 USER node
 ENTRYPOINT ["balsa"]

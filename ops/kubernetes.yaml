@@ -125,7 +125,16 @@ kind: Service
 metadata: { name: balsa-gateway }
 spec:
   selector: { app: balsa-gateway }
-  ports: [{ name: etcd, port: 2379 }, { name: metrics, port: 2381 }]
+  ports: [{ name: etcd, port: 2379 }]
+---
+# Without a majority no gateway is ready, and that is when the alerts need the metrics.
+apiVersion: v1
+kind: Service
+metadata: { name: balsa-metrics }
+spec:
+  selector: { app: balsa-gateway }
+  publishNotReadyAddresses: true
+  ports: [{ name: metrics, port: 2381 }]
 ---
 # The gateway has no TLS, so only pods with this label may use it. Every pod may read the metrics.
 apiVersion: networking.k8s.io/v1

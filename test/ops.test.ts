@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -165,6 +165,35 @@ describe("ops/", () => {
 		const [, gateway] = pods;
 		assert.deepEqual(gateway.volumes, [{ name: "key", secret: { secretName: "balsa-gateway-key" } }]);
 		assert.deepEqual(gateway.containers[0].env[0], { name: "BALSA_SECRET_FILE", value: "/keys/gateway.key" });
+	});
+
+	it("keeps the metrics reachable while no gateway is ready, and looks at its rules as often as it scrapes", () => {
+		const services = parseAllDocuments(read("kubernetes.yaml"))
+			.map((document) => document.toJS())
+			.filter(({ kind, spec }) => kind === "Service" && spec.ports.some(({ port }: { port: number }) => port === 2381));
+		assert.deepEqual(
+			services.map(({ spec }) => [spec.selector.app, spec.publishNotReadyAddresses]),
+			[["balsa-gateway", true]],
+		);
+		const { global, scrape_configs } = parse(read("prometheus.yml"));
+		assert.equal(global?.evaluation_interval, scrape_configs[0].scrape_interval);
+	});
+
+	it("installs the package of this release, also beside an earlier and a later one", () => {
+		const folder = mkdtempSync(join(tmpdir(), "balsa-"));
+		mkdirSync(join(folder, "build"));
+		writeFileSync(join(folder, "package.json"), '{ "version": "0.9.0" }');
+		for (const version of ["0.8.0", "0.9.0", "0.9.1"])
+			writeFileSync(join(folder, `build/balsa-${version}.tgz`), version);
+		// A shell stands in for the engine, up to the installation. It prints what npm would get.
+		const steps =
+			read("Dockerfile")
+				.replaceAll("/tmp/", `${folder}/`)
+				.match(/^(COPY .*|RUN npm [^&\n]*)/gm) ?? [];
+		const engine = ['COPY() { for last; do :; done; mkdir -p "$last"; cp "$@"; }', 'RUN() { shift 4; cat "$@"; }'];
+		const { stdout } = spawnSync("sh", ["-ec", [...engine, ...steps].join("\n")], { cwd: folder, encoding: "utf8" });
+		rmSync(folder, { recursive: true });
+		assert.equal(stdout, "0.9.0");
 	});
 
 	withSystemd("has units in which systemd finds no fault", () => {
