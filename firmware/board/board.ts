@@ -462,9 +462,9 @@ export class Board implements Actions {
 		return "the journal is blank; next: `format` or `join`";
 	}
 
-	format(cluster: string, node: string, members: string): Slices<string> {
+	format(cluster: string, node: string, members: string, waits: boolean): Slices<string> {
 		checkNew(this);
-		return formatMember(this, cluster === "new" ? drawCluster(random32) : cluster, node, members, []);
+		return formatMember(this, cluster === "new" ? drawCluster(random32) : cluster, node, members, [], waits);
 	}
 
 	join(cluster: string, node: string, port: string): Slices<string> {
@@ -475,6 +475,7 @@ export class Board implements Actions {
 		this.settings.checkVersion();
 		if (isFromAnotherVersion(this.journalStatus)) throw new Error(statusWords(this.journalStatus));
 		writeKey(this.flash, parseKey(key));
+		this.settings.endWait();
 		return `${keysLine(this.flash)}; restart to use it`;
 	}
 

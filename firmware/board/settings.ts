@@ -49,6 +49,8 @@ export const OTHER_IDENTITY = 5;
 export const PREPARING = 6;
 /** `balsa adopt` has formatted this board, but perhaps not the others. */
 export const PREPARED = 7;
+/** The console has formatted this board, and its node waits for `key`. So it has promised nothing. */
+export const NO_KEY = 8;
 
 const NAMES: readonly string[] = Object.freeze([
 	"ADMITTED",
@@ -59,6 +61,7 @@ const NAMES: readonly string[] = Object.freeze([
 	"OTHER_IDENTITY",
 	"PREPARING",
 	"PREPARED",
+	"NO_KEY",
 ]);
 
 export function admissionName(admission: number): string {
@@ -202,7 +205,7 @@ export class Settings {
 		this.write(SPARE, channel === 0 ? "" : String(channel));
 	}
 
-	/** PREPARING or PREPARED until `balsa adopt` commits (adoption.ts); else null. */
+	/** PREPARING or PREPARED until `balsa adopt` commits (adoption.ts), NO_KEY until `endWait`; else null. */
 	get adoption(): number | null {
 		const name = this.store.read(ADOPTION);
 		return name === "" ? null : NAMES.indexOf(name);
@@ -210,6 +213,11 @@ export class Settings {
 
 	setAdoption(adoption: number | null): void {
 		this.write(ADOPTION, adoption === null ? "" : NAMES[adoption]);
+	}
+
+	/** Lets a node start that has waited for its key. */
+	endWait(): void {
+		if (this.adoption === NO_KEY) this.setAdoption(null);
 	}
 
 	/** Removes the bond of a node that never ran. Call it when the journal is blank again. */

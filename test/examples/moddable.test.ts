@@ -55,7 +55,7 @@ describe("the examples for Moddable", () => {
 		for (const [at, chip] of bench.chips.entries()) {
 			chip.start = (modules) => new (application(modules, {})["default"] as new () => object)();
 			chip.boot();
-			assert.match(bench.type(chip, `format ${CLUSTER} ${at + 1} ${MEMBERS}`, 4000), /restart to begin/);
+			assert.match(bench.type(chip, `format ${CLUSTER} ${at + 1} ${MEMBERS} --no-key`, 4000), /restart to begin/);
 		}
 		const pins = flash(bench, "examples/moddable/led");
 		const lit = () => bench.chips.filter((chip) => chip.isOn && pins.get(chip)?.[2] === 1);

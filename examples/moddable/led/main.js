@@ -4,8 +4,8 @@
  * library; examples/pump does the same with the module `balsa`. Prefer that, because the modules of the client are
  * internal, and may change with each release.
  *
- * 1. Flash examples/pump, which has profile A. Type `format` on each console (docs/esp32-console.md), but not `key`: a
- *    client on a `SharedNetwork` cannot have one.
+ * 1. Flash examples/pump, which has profile A. Type `format` with `--no-key` on each console
+ *    (docs/esp32-console.md): a client on a `SharedNetwork` cannot have a key.
  * 2. Flash this program without erasing the flash: `mcconfig -m -p esp32 ssid=NAME password=WORD`.
  */
 import Digital from "embedded:io/digital";

@@ -23,6 +23,22 @@ describe("the firmware of an ESP32", () => {
 		assert.deepEqual(new Bench(3).form().roles().sort(), ["leads", "leads", "this leader"]);
 	});
 
+	it("starts no member without a key, unless `format` was told so", () => {
+		const format = `format ${CLUSTER} 1 1=192.168.1.11`;
+		const ways = { [`key ${KEY}`]: /key 1, check/, [`${format} --no-key`]: /; no key: anyone/ };
+		for (const [way, keys] of Object.entries(ways)) {
+			const bench = new Bench(1);
+			const [chip] = bench.chips;
+			assert.match(bench.type(chip, `wifi barn "correct horse"\r${format}\rrestart`, 10_000), /type `key`/);
+			assert.match(bench.type(chip, "bind 1\rkey 12\rrestart", 10_000), /does not start: NO_KEY/);
+			assert.deepEqual(bench.roles(), ["no node"]);
+			assert.match(bench.type(chip, `join ${CLUSTER} 2`), /refused: the journal is not blank/);
+			assert.match(bench.type(chip, `${way}\rrestart`, 10_000), keys);
+			assert.deepEqual(bench.roles(), ["this leader"]);
+			assert.match(bench.type(chip, format), /refused: the journal is not blank/);
+		}
+	});
+
 	it("takes the network of its build only while it has none", () => {
 		const bench = new Bench(1, { ssid: "barn", password: "correct horse" });
 		const [chip] = bench.chips;

@@ -252,7 +252,7 @@ describe("the console's command spare", () => {
 
 	it("is refused without a key and with integrityOnly, where a stored setting does nothing either", () => {
 		const keyless = new Bench(1, { ssid: "barn" });
-		keyless.type(keyless.chips[0], `format ${CLUSTER} 1 1=10.0.0.1 2=10.0.0.2\rrestart`, 5000);
+		keyless.type(keyless.chips[0], `format ${CLUSTER} 1 1=10.0.0.1 2=10.0.0.2 --no-key\rrestart`, 5000);
 		for (const [bench, reason] of [
 			[keyless, "it needs a cluster key"],
 			[new Bench(2, { integrityOnly: "1" }).form(), "with integrityOnly"],

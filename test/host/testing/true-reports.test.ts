@@ -283,7 +283,7 @@ describe("boards that wait to be adopted", () => {
 			modules: { behaviour: () => (kit: Kit & { sendAlerts: typeof sendAlerts }) => kit.sendAlerts(kit.cluster) },
 			wire({ chip, id }) {
 				const { cluster, members, node, ...rest } = chip.config;
-				if (cluster) formats.set(id, `format ${cluster} ${node} ${members}`);
+				if (cluster) formats.set(id, `format ${cluster} ${node} ${members} --no-key`);
 				chip.config = rest;
 			},
 		});
