@@ -1,11 +1,13 @@
 /** The command gateway: etcd's API for the cluster. */
+import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import { setFlagsFromString } from "node:v8";
 import { type Command, InvalidArgumentError } from "commander";
-import type { ClientSecret } from "../../platform/node/files/secret-file";
+import { type ClientSecret, readClientFile } from "../../platform/node/files/secret-file";
 import { addConnectionOptions, type ConnectionOptions } from "../connect/connection";
 import { awaitTarget, targetOf } from "../connect/target";
 import type { GatewayOptions } from "../gateway/gateway";
+import { hostOf, isLoopback } from "../gateway/json/browsers";
 import { refused, usage } from "../terminal/exit";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
@@ -13,6 +15,8 @@ import { pastedUrl } from "../terminal/parse";
 
 interface GatewayCommandOptions extends ConnectionOptions {
 	keepTrying?: boolean;
+	/** False after --no-key. */
+	key: boolean;
 	listen: string;
 	listenMetrics: string;
 	advertiseClientUrls?: string;
@@ -49,6 +53,22 @@ function tlsOf({ certFile, keyFile, trustedCaFile }: GatewayCommandOptions): Pic
 	throw usage("TLS needs both --cert-file and --key-file");
 }
 
+/** Strangers must not get all rights, which the cluster's key gives, and so does a cluster without one. */
+async function checkReach({ key, listen, secretFile, trustedCaFile }: GatewayCommandOptions): Promise<void> {
+	if (!key || trustedCaFile !== undefined || (secretFile !== undefined && readClientFile(secretFile).user)) return;
+	const addresses = await lookup(hostOf(listen), { all: true }).catch(failToListen);
+	if (addresses.every(({ address }) => isLoopback(address))) return;
+	throw refused(
+		`NO_KEY: anyone who reaches ${listen} could change everything, even the members. Give the gateway a client's key with --secret-file (\`balsa user add\`), or demand client certificates with --trusted-ca-file, or accept that with --no-key`,
+	);
+}
+
+function failToListen(error: Error): never {
+	throw refused(
+		`NO_GATEWAY: ${error.message}; if an address is in use, give others with --listen and --listen-metrics`,
+	);
+}
+
 /** @returns a line about whose rights the callers get; none if the cluster has no key, and so no rights */
 function rightsLine(key: ClientSecret | undefined, { secretFile, trustedCaFile }: GatewayCommandOptions): string {
 	if (key === undefined) return "";
@@ -59,11 +79,12 @@ function rightsLine(key: ClientSecret | undefined, { secretFile, trustedCaFile }
 
 /** Runs the gateway until the process is told to end. */
 async function run(options: GatewayCommandOptions, output: Output): Promise<void> {
+	const tls = tlsOf(options);
+	await checkReach(options);
 	const ending = new AbortController();
 	const asked = once(ending.signal, "abort");
 	for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => ending.abort());
 	const { advertiseClientUrls, listen, listenMetrics, otlpEndpoint } = options;
-	const tls = tlsOf(options);
 	const target = await (options.keepTrying ? awaitTarget : targetOf)(options, ending.signal);
 	if (target === undefined) return;
 	const cluster = { ...target, timeoutMs: options.timeout };
@@ -78,11 +99,7 @@ async function run(options: GatewayCommandOptions, output: Output): Promise<void
 		otlpEndpoint,
 		...tls,
 		...(advertiseClientUrls === undefined ? {} : { clientUrl: advertiseClientUrls }),
-	}).catch((error: Error) => {
-		throw refused(
-			`NO_GATEWAY: ${error.message}; if an address is in use, give others with --listen and --listen-metrics`,
-		);
-	});
+	}).catch(failToListen);
 	const ports = `etcd's API at port ${gateway.port}, metrics and health at port ${gateway.metricsPort}\n`;
 	output.out(`${ports}${rightsLine(cluster.key, options)}`);
 	await asked;
@@ -96,10 +113,11 @@ export function addGatewayCommand(balsa: Command, output: Output): void {
 		)
 		.option(
 			"--listen <host:port>",
-			"where it listens; by default only programs of this machine reach it",
+			"where it listens. An address that other machines reach needs a client's key, --trusted-ca-file or --no-key",
 			listenAddress,
 			LISTEN,
 		)
+		.option("--no-key", "let anyone who reaches --listen change everything, without a client's key or a certificate")
 		.option(
 			"--listen-metrics <host:port>",
 			"where /metrics, /health and /ready are, over HTTP",
@@ -119,6 +137,9 @@ export function addGatewayCommand(balsa: Command, output: Output): void {
 			"--trusted-ca-file <path>",
 			"CA certificate for client certificates; with this option, every client needs a certificate",
 		)
-		.addHelpText("after", `${example("gateway", "gateway --listen 0.0.0.0:2379")}\n  etcdctl put colour blue`)
+		.addHelpText(
+			"after",
+			`${example("gateway", "gateway --listen 0.0.0.0:2379 --secret-file gateway.key")}\n  etcdctl put colour blue`,
+		)
 		.action((options: GatewayCommandOptions) => run(options, output));
 }

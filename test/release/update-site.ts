@@ -110,7 +110,7 @@ export class UpdateSite {
 		const settings = await this.balsa("adopt", ...this.members.map(serialPortOf), ...ssid);
 		for (const [, variable, value] of settings.matchAll(/^export (BALSA_CLUSTER\w*)=(.*)/gm))
 			this.#computer.environment[variable] = value;
-		await this.balsa("adopt", serialPortOf(this.client), ...ssid, "--client", "sensor");
+		await this.balsa("adopt", serialPortOf(this.client), ...ssid, "--client", "sensor", "--prefix", "");
 	}
 
 	/** The image that each member runs. */

@@ -62,6 +62,11 @@ function channelOrOff(text: string): string {
 	}
 }
 
+/** @returns the name of a file that holds in every folder, as `-` for the standard input does */
+function fromAnywhere(path: string): string {
+	return path === "-" ? path : resolve(path);
+}
+
 function memberOf({ address, id, mac, path, port }: BoardState): Adopted["members"][number] {
 	return { id, address, port, mac, path };
 }
@@ -72,7 +77,7 @@ async function makeCluster(ports: string[], { rehearsal, secretFile }: AdoptOpti
 	const ids = ports.map((_, at) => at + 1);
 	const beforeFormat = () => rehearsal && checkIds(rehearsal, ids);
 	const boards = await adopt({ ...setUp, ports, secretFile, beforeFormat });
-	return { cluster: boards[0].cluster, secretFile: resolve(secretFile), members: boards.map(memberOf) };
+	return { cluster: boards[0].cluster, secretFile: fromAnywhere(secretFile), members: boards.map(memberOf) };
 }
 
 async function runningCluster({ cluster, clusterId, rehearsal, searchMs }: AdoptOptions): Promise<Target> {
@@ -89,6 +94,8 @@ async function addClient(ports: string[], name: string, options: AdoptOptions, s
 	const { prefix = "", rights = MAY_READ | MAY_WRITE } = options;
 	if (ports.length > 1) throw usage("--client takes one board at a time, because each gets a key of its own");
 	if ((rights & MAY_ADMINISTER) !== 0) throw usage("a board needs no right admin; give --rights read,write");
+	if ((rights & MAY_WRITE) !== 0 && options.prefix === undefined)
+		throw usage('say which keys the board may write, as in --prefix sensors/, or give it all with --prefix ""');
 	const [target, secret] = [await runningCluster(options), readSecretFile(options.secretFile)];
 	const { cluster, id, mac, path } = await adoptClient({
 		...setUp,
@@ -116,7 +123,7 @@ async function addBoard(ports: string[], member: MemberName, options: AdoptOptio
 	const board = await adoptNewcomer({ ...setUp, port: ports[0], target, secret, member, replaces });
 	const members = [...target.members.filter(({ id }) => id !== board.id), memberOf(board)];
 	members.sort((one, other) => one.id - other.id);
-	return { cluster: board.cluster, secretFile: secret === undefined ? null : resolve(secretFile), members };
+	return { cluster: board.cluster, secretFile: secret === undefined ? null : fromAnywhere(secretFile), members };
 }
 
 function printForShell({ cluster, members, secretFile }: Adopted, output: Output, rehearsal?: Rehearsal): void {
@@ -189,7 +196,10 @@ export function addAdoptCommand(balsa: Command, output: Output): void {
 			integer(1, ID_MAX),
 		)
 		.option("--rights <rights>", "with --client: read or write; by default both", rightsOf)
-		.option("--prefix <text>", "with --client: the board may use only keys that begin with it")
+		.option(
+			"--prefix <text>",
+			'with --client: the board may use only keys that begin with it. A board that writes needs one; "" gives all keys',
+		)
 		.option("--ssid <name>", "the Wi-Fi network; without it, the boards keep the one that they have")
 		.addOption(
 			new Option(

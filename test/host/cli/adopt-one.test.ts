@@ -90,7 +90,11 @@ function sense(cluster: Cluster): void {
 
 	it("gives a client a key of its own, with which it writes; a second run after a reset gives another", async () => {
 		const cable = desk.cables[CHIPS - 1];
-		assert.match((await adoptOne(4, "--client", "cellar")).error, /NOT_A_CLIENT: .*manifest-client.json/);
+		assert.match((await adoptOne(CHIPS, "--client", "cellar")).error, /which keys the board may write/);
+		assert.match(
+			(await adoptOne(4, "--client", "cellar", "--rights=read")).error,
+			/NOT_A_CLIENT: .*manifest-client.json/,
+		);
 		assert.equal((await adoptOne(CHIPS, "--prefix", "sensors/")).code, 2);
 		for (const prefix of ["sensors/", "sensors/c"]) {
 			await balsa("delete", "sensors/cellar");
@@ -115,8 +119,8 @@ function sense(cluster: Cluster): void {
 		])
 			assert.equal((await balsa("user", ...words)).code, 0);
 		cable.plug();
-		assert.match((await adoptOne(CHIPS, "--client", "barn")).error, /USER_EXISTS: .* give --id 2/);
-		assert.match((await adoptOne(CHIPS, "--client", "attic", "--id", "2")).error, /USER_EXISTS: .* the id 2/);
+		assert.match((await adoptOne(CHIPS, "--client", "barn", "--prefix=")).error, /USER_EXISTS: .* give --id 2/);
+		assert.match((await adoptOne(CHIPS, "--client=attic", "--id=2", "--prefix=")).error, /USER_EXISTS: .* the id 2/);
 		assert.equal((await adoptOne(CHIPS, "--id", "2")).code, 2);
 		const { error, out } = await adoptClient("--id 2", { cellar: "barn" });
 		assert.match(out, /^# client 2 is the board /, error);

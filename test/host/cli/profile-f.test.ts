@@ -50,7 +50,7 @@ function backupOf(keys: number, leased: number): Backup {
 		SHARED_NUMBERS.map((name) => [name, defaults[name]]),
 	) as Backup["configuration"];
 	const head = { cluster: CLUSTER_ID, taken: new Date().toISOString(), members: ["1=127.0.0.1:7000"], configuration };
-	return { ...head, revision: keys, pairs, leases: [{ lease: LEASE, seconds: 600 }] };
+	return { ...head, hasKey: false, revision: keys, pairs, leases: [{ lease: LEASE, seconds: 600 }] };
 }
 
 function imageOf({ limits, partitionBytes }: typeof F): Uint8Array {

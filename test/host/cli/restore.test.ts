@@ -102,8 +102,9 @@ describe("a new cluster from old data", () => {
 	it("names what a backup of the first release does not say, and an unknown profile", async () => {
 		const old = readBackup(golden.bytes("rotated.balsa"), "");
 		const changed = (change: Partial<Backup>) => restore(scratch.write("backup", backupText({ ...old, ...change })));
-		const { error } = made(await runCommand(changed({ pairs: old.pairs.filter((pair) => !isUser(pair)) })));
-		assert.match(error, /whether its cluster had a key.*\n.*the profile of its cluster/);
+		const withoutUsers = changed({ pairs: old.pairs.filter((pair) => !isUser(pair)) });
+		assert.match((await runCommand(withoutUsers)).error, /NO_KEY: .* may be of a cluster with a key/);
+		assert.match(made(await runCommand([...withoutUsers, "--no-key"])).error, /the profile of its cluster/);
 		assert.match((await runCommand(changed({ profile: "X" }))).error, /OTHER_PROFILE: .* take a newer Balsa/);
 	});
 

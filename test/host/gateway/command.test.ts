@@ -6,6 +6,8 @@ import { join } from "node:path";
 import { ROOT } from "../../../host/paths";
 import { EtcdClient } from "../../../scripts/harness/etcd-client";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
+import { runCommand } from "../cli/in-process";
+import { balsa } from "../cli/processes";
 
 describe("balsa gateway", () => {
 	let cluster: HostCluster;
@@ -81,10 +83,38 @@ describe("balsa gateway", () => {
 		assert.match(await (await fetch(`${pages}/metrics`)).text(), /^balsa_boots\{.*\} 1$/m);
 	});
 
+	it("opens to a network only with a client's key, client certificates or --no-key", async () => {
+		writeFileSync(file("client.key"), `1 user 7 ${"5a".repeat(32)}`);
+		// The missing --cluster ends a gateway that may start, so none listens.
+		const at = (listen: string) => ["gateway", "--cluster-id", CLUSTER_ID, "--listen", listen];
+		const all = ["--secret-file", file("cluster.key")];
+		const tls = [...all, "--cert-file", "cert.pem", "--key-file", "key.pem"];
+		for (const listen of ["0.0.0.0:2379", "[::]:2379", "0:2379"])
+			for (const words of [[], all, tls])
+				assert.match(
+					(await runCommand([...at(listen), ...words])).error,
+					/NO_KEY: .*--secret-file.*--trusted-ca-file.*--no-key/,
+				);
+		for (const words of [
+			[...at("0.0.0.0:2379"), "--secret-file", file("client.key")],
+			[...at("0.0.0.0:2379"), ...tls, "--trusted-ca-file", "ca.pem"],
+			[...at("0.0.0.0:2379"), ...all, "--no-key"],
+			at("localhost:2379"),
+		])
+			assert.match((await balsa(words)).error, /--cluster-id needs --cluster/);
+	});
+
 	it("says what to do if the port is taken", async () => {
 		const port = await start("cluster.key", "--listen", "127.0.0.1:0");
 		const first = child;
 		await assert.rejects(start("cluster.key", "--listen", `127.0.0.1:${port}`), /NO_GATEWAY: .*--listen/);
 		first?.kill("SIGKILL");
+	});
+
+	it("gives the alerts their metrics without a leader, also with a client's key and after a start in the outage", async () => {
+		cluster.crash(1);
+		await start("gateway.key", "--listen", "127.0.0.1:0");
+		const pages = `http://127.0.0.1:${/health at port (\d+)/.exec(output)?.[1]}`;
+		assert.match(await (await fetch(`${pages}/metrics`)).text(), /^balsa_up\{.*\} 0$/m);
 	});
 });
