@@ -38,6 +38,11 @@ interface BuildOptions {
 	print?: boolean;
 }
 
+interface FlashOptions {
+	erase?: boolean;
+	force?: boolean;
+}
+
 function projectTarget(): string {
 	const named = targetIn(process.cwd());
 	if (named !== undefined) return named.target;
@@ -78,7 +83,8 @@ async function build(words: string[], options: BuildOptions, output: Output): Pr
 	}
 }
 
-function flash(ports: readonly string[], options: { erase?: boolean }, output: Output): void {
+function flash(ports: readonly string[], { erase = false, force = false }: FlashOptions, output: Output): void {
+	if (force && (!erase || ports.length > 1)) throw usage("--force goes with --erase, and takes one port at a time");
 	const image = readJson<Image>(NOTE, "the note of a build");
 	if (!Array.isArray(image?.files))
 		throw refused(
@@ -90,7 +96,7 @@ function flash(ports: readonly string[], options: { erase?: boolean }, output: O
 	const flashing = { image, folder: FOLDER, env: flashTools() };
 	for (const port of ports) {
 		output.error(`writing the image to ${port}`);
-		flashBoard(flashing, port, options.erase === true);
+		flashBoard(flashing, port, erase, force);
 		output.out(`${port} has the image\n`);
 	}
 }
@@ -116,13 +122,14 @@ export function addEsp32Commands(balsa: Command, output: Output): void {
 	esp32
 		.command("flash")
 		.argument("<ports...>", "the boards' serial ports")
+		.option("--erase", "for a board that had another firmware: erase the whole flash first. It refuses a member")
 		.option(
-			"--erase",
-			"for a board that had another firmware, or whose journal would move. A member loses its data, cluster key and Wi-Fi settings, so save them with `python -m esptool read-flash 0 ALL board.bin` before you let this option erase the whole flash",
+			"--force",
+			"with --erase and one port: erase a member too. It loses its data, cluster key and Wi-Fi settings, so first save them with `python -m esptool read-flash 0 ALL board.bin`",
 		)
 		.description("Write the last build to boards, one after the other. A member keeps its journal, key and network.")
 		.addHelpText("after", `\n${PORTS}.\nThe rate is ${FLASH_BAUD} baud, unless $ESPTOOL_BAUD names another.`)
 		.addHelpText("after", example("esp32 flash /dev/ttyUSB*", "esp32 flash /dev/ttyUSB3 --erase"))
-		.action((ports: string[], options: { erase?: boolean }) => flash(ports, options, output));
+		.action((ports: string[], options: FlashOptions) => flash(ports, options, output));
 	addMemoryCommand(esp32, output);
 }

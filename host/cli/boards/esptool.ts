@@ -1,4 +1,4 @@
-/** Writes an image to a board with esptool, and protects the board's journal from another partition table. */
+/** Writes an image to a board with esptool, and protects the board's journal from another partition table and from an erase. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,6 +14,9 @@ const BOOT_FILE = "bootloader.bin";
 const FLASH_SIZE_AT = 3;
 /** Every chip that Balsa supports has this much flash. */
 const MEGABYTES_MIN = 4;
+/** The two sectors of a journal's superblock. They are blank until the board is formatted. */
+const JOURNAL_HEAD_BYTES = 0x2000;
+const UNTOUCHED = "Nothing was written to it, and the ports after this one were not tried";
 
 export interface Flashing {
 	readonly image: Pick<Image, "chip" | "files">;
@@ -50,7 +53,7 @@ function checkSize(flashing: Flashing, port: string): void {
 	if (found >= wanted) return;
 	release(flashing, port);
 	throw refused(
-		`FLASH_TOO_SMALL: ${port}: the board has ${found} MB of flash, and the image needs ${wanted} MB. Nothing was written to it, and the ports after this one were not tried. Build again with --flash 4, or without --flash (docs/esp32.md#layouts-of-the-flash)`,
+		`FLASH_TOO_SMALL: ${port}: the board has ${found} MB of flash, and the image needs ${wanted} MB. ${UNTOUCHED}. Build again with --flash 4, or without --flash (docs/esp32.md#layouts-of-the-flash)`,
 	);
 }
 
@@ -60,11 +63,11 @@ function release(flashing: Flashing, port: string): void {
 }
 
 /** The board stays in its boot loader, because a person may have brought it there with its buttons. */
-function readTable(flashing: Flashing, port: string, offset: string): Buffer {
-	const scratch = mkdtempSync(join(tmpdir(), "balsa-table-"));
+function readFlash(flashing: Flashing, port: string, offset: string, bytes: number): Buffer {
+	const scratch = mkdtempSync(join(tmpdir(), "balsa-flash-"));
 	try {
-		const file = join(scratch, TABLE_FILE);
-		esptool(flashing, port, ["--after", "no-reset", "read-flash", offset, `${TABLE_BYTES}`, file]);
+		const file = join(scratch, "read.bin");
+		esptool(flashing, port, ["--after", "no-reset", "read-flash", offset, `${bytes}`, file]);
 		return readFileSync(file);
 	} finally {
 		rmSync(scratch, { recursive: true, force: true });
@@ -72,21 +75,34 @@ function readTable(flashing: Flashing, port: string, offset: string): Buffer {
 }
 
 /** A member does not find a journal that has moved. It finds one that has only another size, and says why it cannot open it. */
-function checkJournal(flashing: Flashing, port: string): void {
-	const { files } = flashing.image;
-	if (!files.includes(TABLE_FILE)) return;
-	const wanted = journalPlace(readFileSync(join(flashing.folder, TABLE_FILE))) ?? "no offset";
-	const found = journalPlace(readTable(flashing, port, files[files.indexOf(TABLE_FILE) - 1]));
-	if (found === undefined || found === wanted) return;
-	release(flashing, port);
-	throw refused(
-		`OTHER_LAYOUT: ${port}: the board has its journal at ${found}, and the image at ${wanted}. Nothing was written to it, and the ports after this one were not tried. To keep the journal, build with the --flash of the board's firmware. To change the layout, save the keys with \`balsa backup\`, and then replace the members one at a time with \`balsa esp32 flash --erase\` and \`balsa adopt --replace\` (docs/esp32.md#change-the-layout)`,
-	);
+function layoutObjection({ folder }: Flashing, port: string, found: string): string {
+	const wanted = journalPlace(readFileSync(join(folder, TABLE_FILE))) ?? "no offset";
+	if (found === wanted) return "";
+	return `OTHER_LAYOUT: ${port}: the board has its journal at ${found}, and the image at ${wanted}. ${UNTOUCHED}. To keep the journal, build with the --flash of the board's firmware. To change the layout, save the keys with \`balsa backup\`, and then replace the members one at a time with \`balsa esp32 flash --erase --force\` and \`balsa adopt --replace\` (docs/esp32.md#change-the-layout)`;
 }
 
-/** @throws CommandFailure NOT_FLASHED, FLASH_TOO_SMALL, or OTHER_LAYOUT unless the board is to be erased */
-export function flashBoard(flashing: Flashing, port: string, erases: boolean): void {
+/** A journal that is damaged, or of another version, may be worth as much as a whole one. */
+function eraseObjection(flashing: Flashing, port: string, found: string): string {
+	if (readFlash(flashing, port, found, JOURNAL_HEAD_BYTES).every((byte) => byte === 0xff)) return "";
+	return `NOT_BLANK: ${port}: the board has a journal, so it may be a member of a cluster. ${UNTOUCHED}. Leave out --erase, and it keeps its data, cluster key and Wi-Fi settings. To lose them, name this port alone, with --erase --force`;
+}
+
+function checkJournal(flashing: Flashing, port: string, erases: boolean): void {
+	const { files } = flashing.image;
+	if (!files.includes(TABLE_FILE)) return;
+	const found = journalPlace(readFlash(flashing, port, files[files.indexOf(TABLE_FILE) - 1], TABLE_BYTES));
+	const objection = found && (erases ? eraseObjection : layoutObjection)(flashing, port, found);
+	if (!objection) return;
+	release(flashing, port);
+	throw refused(objection);
+}
+
+/**
+ * @param isForced true if the board's journal may be lost
+ * @throws CommandFailure NOT_FLASHED, FLASH_TOO_SMALL, OTHER_LAYOUT, NOT_BLANK
+ */
+export function flashBoard(flashing: Flashing, port: string, erases: boolean, isForced = false): void {
 	checkSize(flashing, port);
-	if (!erases) checkJournal(flashing, port);
+	if (!isForced) checkJournal(flashing, port, erases);
 	esptool(flashing, port, ["write-flash", ...(erases ? ["--erase-all"] : []), ...flashing.image.files]);
 }

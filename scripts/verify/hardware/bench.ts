@@ -69,7 +69,8 @@ export function realBench(target: string, folder: string): Bench {
 			const { environment, sdk } = buildTools(ROOT, true);
 			const order = { environment, manifest: join(PROGRAM, "manifest.json"), target, values: [], warn: console.error };
 			const image = await inScratch((scratch) => buildImage(sdk, scratch, folder, order));
-			for (const port of ports) flashBoard({ env, folder, image }, port, erases);
+			// The check has asked each board, and its own --erase is the consent to lose a member.
+			for (const port of ports) flashBoard({ env, folder, image }, port, erases, erases);
 			return image.lines.map((line) => line.replace(/ +/g, " ")).join("; ");
 		},
 		target(boards, secretFile) {

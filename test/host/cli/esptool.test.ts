@@ -5,6 +5,8 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { flashBoard } from "../../../host/cli/boards/esptool";
 import { ROOT } from "../../../host/paths";
+import { FIRST_RELEASE } from "../../stored/golden";
+import { runCommand } from "./in-process";
 
 /**
  * As in esptool 5: the common options come before the command, `read-flash` takes an address, a size and a file, and a
@@ -27,6 +29,7 @@ esac
 echo $state > "$port.state"
 `;
 const TABLE_AT = 0x8000;
+const FLASH_BYTES = 0x400000;
 const [ONE_SLOT, SMALL, LARGE, TREE] = ["", "-ota-4mb", "-ota", "-f"].map((name) =>
 	readFileSync(join(ROOT, `platform/moddable/partitions${name}.csv`), "utf8"),
 );
@@ -54,10 +57,10 @@ describe("flashing a board", () => {
 	});
 	afterEach(() => rmSync(folder, { recursive: true }));
 
-	/** @returns "written", or the error of a board that is unchanged */
-	function flash(old: Buffer, csv: string, erases = false, imageMegabytes = 4): string {
+	/** @param old its flash from the table on @returns "written", or the error of a board that is unchanged */
+	function flash(old: Buffer, csv: string, erases = false, imageMegabytes = 4, isForced = false): string {
 		const port = join(folder, "port");
-		const before = Buffer.alloc(TABLE_AT + 0x1000, 0xff);
+		const before = Buffer.alloc(FLASH_BYTES, 0xff);
 		before.set(old, TABLE_AT);
 		writeFileSync(port, before);
 		writeFileSync(`${port}.state`, "runs\n");
@@ -65,7 +68,7 @@ describe("flashing a board", () => {
 		writeFileSync(join(folder, "bootloader.bin"), Uint8Array.of(0xe9, 3, 2, Math.log2(imageMegabytes) << 4));
 		const image = { chip: "esp32c6", files: ["0x0", "bootloader.bin", "0x8000", "partition-table.bin"] };
 		try {
-			flashBoard({ image, folder, env: { PATH: folder + delimiter + process.env["PATH"] } }, port, erases);
+			flashBoard({ image, folder, env: { PATH: folder + delimiter + process.env["PATH"] } }, port, erases, isForced);
 		} catch (error) {
 			assert.ok(readFileSync(port).equals(before));
 			return (error as Error).message;
@@ -88,10 +91,26 @@ describe("flashing a board", () => {
 		assert.equal(flash(tableOf(ONE_SLOT), SMALL, true), "written");
 	});
 
+	it("erases a member only by force, in each layout, and also if its journal is damaged", () => {
+		const member = FIRST_RELEASE.bytes("rotated.flash.gz").subarray(0, 0x2000);
+		for (const [csv, place] of [[LARGE, 0x300000] as const, [SMALL, 0x390000] as const])
+			for (const journal of [member, Buffer.from(member).fill(0xff, 0, 0x1000), Buffer.alloc(1)]) {
+				const old = Buffer.concat([tableOf(csv), Buffer.alloc(place - TABLE_AT - 0xc00, 0xff), journal]);
+				assert.match(flash(old, LARGE, true), /^NOT_BLANK: .*Leave out --erase.*--erase --force/);
+				assert.equal(flash(old, csv), "written");
+				assert.equal(flash(old, LARGE, true, 4, true), "written");
+			}
+	});
+
+	it("takes that force for one board at a time", async () => {
+		for (const words of ["one two --erase --force", "one --force"])
+			assert.match((await runCommand(["esp32", "flash", ...words.split(" ")])).error, /one port at a time/);
+	});
+
 	it("takes one that is blank, or has another firmware or no table", () => {
 		const foreign = tableOf(ONE_SLOT.replace("balsa, ", "balsa2, ").replace("factory, ", "balsa, "));
 		for (const old of [Buffer.alloc(0), foreign, Buffer.alloc(0xc00), Buffer.alloc(0xc00, "aa50", "hex")])
-			assert.equal(flash(old, SMALL), "written");
+			for (const erases of [false, true]) assert.equal(flash(old, SMALL, erases), "written");
 	});
 
 	it("refuses an image for more flash than it has, even if it is to be erased", () => {
@@ -104,6 +123,6 @@ describe("flashing a board", () => {
 
 	it("writes nothing if its table cannot be read", () => {
 		writeFileSync(join(folder, "port.deaf"), "");
-		assert.match(flash(tableOf(SMALL), SMALL), /^NOT_FLASHED/);
+		for (const erases of [false, true]) assert.match(flash(tableOf(SMALL), SMALL, erases), /^NOT_FLASHED/);
 	});
 });
