@@ -16,10 +16,11 @@ import type { Endpoint } from "../../platform/node/drivers/network";
 import type { ClientSecret } from "../../platform/node/files/secret-file";
 import { keyOf } from "../emulator/cluster-key";
 import { awaitsAdoption } from "../emulator/identity";
-import { currentFolder } from "../emulator/project";
+import { adoptedAround, currentFolder } from "../emulator/project";
 import { type ClusterState, isAlive, type MemberRecord, START, statePath } from "../emulator/state";
 import { readJson } from "../system/text-file";
 import { EXIT_USAGE, refused, usage } from "../terminal/exit";
+import { quoted } from "../terminal/help";
 import type { MemberAddress } from "../terminal/parse";
 import { Absent } from "./absent";
 import { identified } from "./identify";
@@ -75,6 +76,15 @@ export function localTarget(path = localStatePath()): Target {
 	};
 }
 
+/** Where real boards were adopted, the user may mean either cluster, and neither may get what was meant for the other. */
+function checkUnambiguous(): void {
+	const settings = process.env[STATE_PATH_VARIABLE] === undefined ? adoptedAround(".") : undefined;
+	if (settings === undefined) return;
+	throw usage(
+		`say which boards you mean: \`source ${quoted(settings)}\` for the real ones, or \`export ${STATE_PATH_VARIABLE}=${quoted(localStatePath())}\` for the emulated ones`,
+	);
+}
+
 export interface TargetOptions {
 	cluster?: MemberAddress[] | "mdns";
 	clusterId?: ClusterId;
@@ -120,6 +130,7 @@ export async function targetOf(options: TargetOptions, signal?: AbortSignal): Pr
 	const goesOn = within(options.searchMs, signal);
 	if (options.cluster === undefined) {
 		if (options.clusterId !== undefined) throw usage("--cluster-id needs --cluster");
+		checkUnambiguous();
 		const local = localTarget();
 		if (awaitsAdoption(local))
 			throw new Absent(

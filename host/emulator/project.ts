@@ -49,6 +49,19 @@ export function projectAround(folder: string): Project | undefined {
 	return dirname(root) === root ? undefined : projectAround(dirname(root));
 }
 
+/** @returns the cluster.env in this folder, or above it in its project, if it names real boards */
+export function adoptedAround(folder: string): string | undefined {
+	const path = join(folder, "cluster.env");
+	if (/^\s*(export )?BALSA_CLUSTER=/m.test(textOf(path))) return path;
+	try {
+		const parent = join(folder, "..");
+		return resolve(parent) === resolve(folder) || !projectAround(parent) ? undefined : adoptedAround(parent);
+	} catch {
+		// The working directory has been removed.
+		return undefined;
+	}
+}
+
 /** @returns true if a cluster has been started in this folder */
 export function hasCluster(folder: string): boolean {
 	return existsSync(join(folder, "identity.json"));

@@ -1,6 +1,6 @@
 /** Which local cluster a command means. test/boards/install.test.ts starts that of a project. */
 import assert from "node:assert/strict";
-import { execFileSync, spawn } from "node:child_process";
+import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -36,6 +36,27 @@ describe("a project", () => {
 			write("manifest.json", text);
 			assert.deepEqual(projectAround(root), { folder: join(root, "build/cluster"), profile });
 		}
+	});
+
+	it("does not take emulated boards for the real ones of its cluster.env", () => {
+		write("manifest.json", '{ "include": ["./node_modules/balsa/manifest-application.json"] }');
+		write("build/cluster/identity.json", "{}");
+		write("parts/main.js", "");
+		const put = (cwd: string, BALSA_STATE = "") =>
+			spawnSync(process.execPath, [join(ROOT, "host/cli/balsa.mjs"), "put", "pump/mode", "off"], {
+				cwd: join(root, cwd),
+				env: { ...process.env, BALSA_STATE },
+				encoding: "utf8",
+			}).stderr;
+		write("cluster.env", "unset BALSA_CLUSTER BALSA_CLUSTER_ID\nexport BALSA_STATE=rehearsal/state.json\n");
+		assert.match(put("."), /no cluster runs here/);
+		write("cluster.env", "# node 1\nexport BALSA_CLUSTER=1=127.0.0.1:9\n");
+		assert.match(
+			put("."),
+			/`source 'cluster.env'` for the real ones, or `export BALSA_STATE=.*build.cluster.state.json/,
+		);
+		assert.match(put("parts"), /`source '..\/cluster.env'`/);
+		assert.match(put(".", "build/cluster/state.json"), /no cluster runs here/);
 	});
 
 	it("is neither Balsa's checkout nor a folder with another kind of manifest", () => {
