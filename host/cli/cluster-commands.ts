@@ -9,6 +9,7 @@ import { usage } from "../terminal/exit";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
 import { integer, memberId } from "../terminal/parse";
+import { printFrames } from "./print-frames";
 
 const percent = integer(0, 100);
 const milliseconds = integer(0, 60_000);
@@ -199,10 +200,12 @@ export function addNetCommands(balsa: Command, output: Output): void {
 		);
 	net
 		.command("record")
-		.argument("<file>", "file for the frames, for Wireshark (pcap)")
+		.argument("<file>", "file for the frames, for Wireshark (pcap); - prints them until Ctrl-C")
 		.description("Record all frames in a file until stop-recording.")
 		.addHelpText("after", example("net record /tmp/frames.pcap"))
-		.action((file: string) => run(output, { command: "net", action: "record", path: resolve(file) }));
+		.action((file: string) =>
+			file === "-" ? printFrames(output) : run(output, { command: "net", action: "record", path: resolve(file) }),
+		);
 	for (const [action, description] of WHOLE_NET_ACTIONS)
 		net
 			.command(action)

@@ -1,5 +1,4 @@
 /** The command secret: gives a running cluster another key. */
-import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import { URLS } from "../../core/application/alerts/records";
@@ -9,7 +8,7 @@ import { CONFLICT, DONE, FORBIDDEN, NO_SPACE } from "../../core/reasons";
 import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../core/wire/client-messages";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { bytesWriter, writeWhole } from "../../platform/node/files/durable-file";
-import { makeSecretFile, readSecretFile, secretText } from "../../platform/node/files/secret-file";
+import { ensureSecretFile, secretText } from "../../platform/node/files/secret-file";
 import { addConnectionOptions, type ConnectionOptions, meetMembers, withClient } from "../connect/connection";
 import { targetOf } from "../connect/target";
 import { type CommandFailure, explanationOf, failureOf, refused, usage } from "../terminal/exit";
@@ -92,7 +91,7 @@ async function rotate(client: BalsaClient, path: string, options: RotateOptions,
 	if (ids.length === 0) throw usage("--without names all members; at least one member must take the new key");
 	const { current, other } = await keysOf(client, ids[0]);
 	const nextId = (current % KEY_IDS) + 1;
-	let secret = existsSync(path) ? readSecretFile(path) : makeSecretFile(path, nextId);
+	let secret = ensureSecretFile(path, nextId);
 	if (secret.id === current && other === 0) {
 		// Only a member can tell whether it is the same key: the caller may have that of an administrator.
 		const { reason } = await client.changeKeys(ids[0], KEYS_ADD, secret, MEMBER_MS);

@@ -6,7 +6,7 @@ import { MAY_ADMINISTER, MAY_READ, SALT_BYTES } from "../../core/replica/kv/user
 import { keyOfUser } from "../../core/secure/keys";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
-import { writeSecretFile } from "../../platform/node/files/secret-file";
+import { secretText, writeSecretFile } from "../../platform/node/files/secret-file";
 import { checkLengths, encode, freeId, ID_MAX, keyOf, type User, usersOf } from "../admin/user-records";
 import { addConnectionOptions, type ConnectionOptions, type JsonOptions, withClient } from "../connect/connection";
 import { targetOf } from "../connect/target";
@@ -31,15 +31,16 @@ async function userNamed(client: BalsaClient, name: string, timeout: number): Pr
 	return found;
 }
 
-/** Writes the client into the store, and its key into a file. */
-async function save(client: BalsaClient, user: User, path: string, options: ConnectionOptions): Promise<void> {
+/** Writes the client into the store, and its key into a file, or for `-` to the output. */
+async function save(client: BalsaClient, user: User, path: string, options: ConnectionOptions, output: Output) {
 	const target = await targetOf(options);
 	const { key } = target;
 	if (key === undefined || key.user !== undefined)
 		throw refused("NO_KEY: keys of clients are made with the cluster's key; give its file with --secret-file");
-	const bytes = keyOfUser(NODE_CIPHER, target, key, user.id, user.salt);
+	const secret = { id: key.id, user: user.id, bytes: keyOfUser(NODE_CIPHER, target, key, user.id, user.salt) };
 	// First the file: without it, nobody would have the key.
-	writeSecretFile(path, { id: key.id, user: user.id, bytes });
+	if (path === "-") output.out(secretText(secret));
+	else writeSecretFile(path, secret);
 	const { reason } = await client.compareAndPut(keyOf(user.id), user.revision, encode(user), options.timeout);
 	if (reason !== DONE)
 		throw failureOf(
@@ -48,7 +49,13 @@ async function save(client: BalsaClient, user: User, path: string, options: Conn
 		);
 }
 
-async function add(client: BalsaClient, name: string, path: string, options: AddOptions): Promise<void> {
+/** The output of `-` has nothing but the key. */
+function report(path: string, text: string, output: Output): void {
+	if (path === "-") output.error(text);
+	else output.out(`${path}: ${text}\n`);
+}
+
+async function add(client: BalsaClient, name: string, path: string, options: AddOptions, output: Output) {
 	const prefix = Buffer.from(options.prefix);
 	checkLengths(name, prefix);
 	const users = await usersOf(client, options.timeout);
@@ -56,7 +63,7 @@ async function add(client: BalsaClient, name: string, path: string, options: Add
 		throw refused(`USER_EXISTS: "${name}" has a key already; \`balsa user rotate\` gives it another one`);
 	const id = await freeId(client, options.timeout, options.id);
 	const { rights } = options;
-	await save(client, { id, name, rights, prefix, salt: randomBytes(SALT_BYTES), revision: 0 }, path, options);
+	await save(client, { id, name, rights, prefix, salt: randomBytes(SALT_BYTES), revision: 0 }, path, options, output);
 }
 
 function lineOf({ id, name, prefix, rights }: User, { json }: JsonOptions, { isTerminal }: Output): string {
@@ -70,7 +77,7 @@ export function addUserCommands(balsa: Command, output: Output): void {
 	const user = balsa.command("user").description("Give clients keys of their own, with the rights that they need.");
 	addConnectionOptions(user.command("add"), TIMEOUT_MS)
 		.argument("<name>", "a name for the client")
-		.argument("<file>", "file for its key, which must not exist")
+		.argument("<file>", "file for its key, which must not exist; - prints the key")
 		.addOption(
 			new Option("--rights <rights>", "read, write, admin or local (get --local without a leader), separated by commas")
 				.argParser(rightsOf)
@@ -90,8 +97,8 @@ export function addUserCommands(balsa: Command, output: Output): void {
 		.action(async (name: string, path: string, options: AddOptions) => {
 			if ((options.rights & MAY_ADMINISTER) !== 0 && options.prefix !== "")
 				throw usage("an administrator may use all keys: leave out --prefix, or give --rights read,write");
-			await withClient(options, (client) => add(client, name, path, options));
-			output.out(`${path}: "${name}" may ${rightsText(options.rights)}\n`);
+			await withClient(options, (client) => add(client, name, path, options, output));
+			report(path, `"${name}" may ${rightsText(options.rights)}`, output);
 		});
 	addConnectionOptions(user.command("list"), TIMEOUT_MS)
 		.option("--json", "one line of JSON for each client")
@@ -113,13 +120,13 @@ export function addUserCommands(balsa: Command, output: Output): void {
 		});
 	addConnectionOptions(user.command("rotate"), TIMEOUT_MS)
 		.argument("<name>", "the name of the client")
-		.argument("<file>", "file for its new key, which must not exist")
+		.argument("<file>", "file for its new key, which must not exist; - prints the key")
 		.description("Give a client a new key. Its old key stops working at once.")
 		.action(async (name: string, path: string, options: ConnectionOptions) => {
 			await withClient(options, async (client) => {
 				const found = await userNamed(client, name, options.timeout);
-				await save(client, { ...found, salt: randomBytes(SALT_BYTES) }, path, options);
+				await save(client, { ...found, salt: randomBytes(SALT_BYTES) }, path, options, output);
 			});
-			output.out(`${path}: the new key of "${name}"\n`);
+			report(path, `the new key of "${name}"`, output);
 		});
 }

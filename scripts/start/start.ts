@@ -20,7 +20,7 @@ const typedIn = (process.env["npm_lifecycle_event"] === "start" && process.env["
 await addStartOptions(command)
 	.action(async (options: StartOptions) => {
 		const files = (["app", "client", "restore"] as const).flatMap((name) =>
-			options[name] === undefined ? [] : [[name, resolve(typedIn, options[name])]],
+			options[name] === undefined || options[name] === "-" ? [] : [[name, resolve(typedIn, options[name])]],
 		);
 		const { launch } = await loadLauncher();
 		return launch("npm start", { ...options, ...Object.fromEntries(files) }, typedIn);

@@ -1,5 +1,4 @@
 /** The commands flash inspect and flash verify: they show and check the image of a flash, and never write to it. */
-import { closeSync, constants } from "node:fs";
 import type { Command } from "commander";
 import { Medium } from "../../../core/journal/medium/medium";
 import { READY } from "../../../core/journal/status";
@@ -11,7 +10,7 @@ import { refused } from "../../terminal/exit";
 import { example } from "../../terminal/help";
 import type { Output } from "../../terminal/output";
 import { existingClusterId } from "../../terminal/parse";
-import { openFlash } from "./flash/open";
+import { readFlash } from "./flash/open";
 import { type FlashReport, reportOf } from "./flash/report";
 import { reportText } from "./flash/text";
 
@@ -23,8 +22,7 @@ interface FlashOptions {
 
 /** @throws CommandFailure if the file is too short for a flash, or belongs to another cluster */
 function inspect(path: string, { clusterId }: FlashOptions): FlashReport {
-	const { bytes, file } = openFlash(path, constants.O_RDONLY, "stop it first, or copy the file and look at the copy");
-	closeSync(file);
+	const bytes = readFlash(path);
 	const profile = profileOf(bytes);
 	const superblock = new Superblock();
 	const isKnown = superblock.load(new Medium(new ImageFlash(bytes, bytes.length), SUPERBLOCK_BYTES)) === READY;
@@ -51,7 +49,7 @@ export function addFlashCommands(balsa: Command, output: Output): void {
 	const command = (name: string) =>
 		flash
 			.command(name)
-			.argument("<file>", "the flash; it is not written to")
+			.argument("<file>", "the flash, or - for the standard input; it is not written to")
 			.option("--cluster-id <hex>", "refuse the flash of another cluster", existingClusterId);
 	command("inspect")
 		.description("Show what a flash holds, and what the next boot would decide.")

@@ -7,7 +7,7 @@ import { isFromAnotherVersion, READY, statusName } from "../../../core/journal/s
 import { Superblock } from "../../../core/journal/superblock";
 import { openSurvivor } from "../../../core/replica/recover";
 import { NodeFlash } from "../../../platform/node/drivers/flash";
-import { makeSecretFile, readSecretFile } from "../../../platform/node/files/secret-file";
+import { ensureSecretFile } from "../../../platform/node/files/secret-file";
 import { ImageFlash } from "../../../platform/node/member/image";
 import { adviceAbout } from "../../../platform/node/member/later-format";
 import { profileOfFile } from "../../../platform/node/member/profile";
@@ -48,7 +48,7 @@ function provision(paths: readonly string[], secretFile: string, output: Output)
 	const flashes = new Map<string, NodeFlash>();
 	try {
 		for (const path of new Set(paths)) flashes.set(path, open(path));
-		const secret = existsSync(secretFile) ? readSecretFile(secretFile) : makeSecretFile(secretFile, 1);
+		const secret = ensureSecretFile(secretFile, 1);
 		for (const [path, flash] of flashes) output.out(`${path}: ${writeKey(path, flash, secret)} has key ${secret.id}\n`);
 	} finally {
 		for (const flash of flashes.values()) flash.close();

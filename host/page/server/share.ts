@@ -17,6 +17,7 @@ const VIRTUAL = /^(docker|br-|veth|virbr|vmnet|vbox|lx[cd]|cni|podman|hassio|bri
 /** @returns the tokens of the file, which it creates if it is missing @throws CommandFailure */
 export function tokensIn(path: string): Tokens {
 	try {
+		if (path === "-") throw new Error("a stream cannot keep the links");
 		const found = readJson<Tokens>(path, "a file of links");
 		if (found === undefined) {
 			const tokens = { read: newToken(), write: newToken() };

@@ -127,6 +127,7 @@ export function openWorkingFile(path: string, flags = constants.O_CREAT): number
  * @throws Refusal NOT_A_FILE, NO_FOLDER
  */
 export function replacedBy(path: string): Stats | undefined {
+	if (path === "-") throw new Refusal("NOT_A_FILE", "- is the standard stream; nothing was written: name a file");
 	const found = statSync(path, { throwIfNoEntry: false });
 	if (found?.isFile() === false)
 		throw new Refusal("NOT_A_FILE", `${path} is a folder, a device or a pipe; nothing was written: name a file`);

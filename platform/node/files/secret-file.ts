@@ -7,6 +7,7 @@
  *   balsa-key 2 …       a later version of the file
  */
 import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
 import { keyFileVersion, SECRET_BYTES, type Secret } from "../../../core/journal/secret";
 import { Refusal } from "../refusal";
 import { bytesWriter, writeWhole } from "./durable-file";
@@ -51,9 +52,13 @@ function wordsOf(bytes: Uint8Array): string {
 		.trim();
 }
 
+/** A command may ask for its key several times, but a stream gives it only once. */
+let standardInput: Uint8Array | undefined;
+
 function readBytes(path: string): Uint8Array {
+	const read = () => readLimited(path, FILE_BYTES_MAX, "a key file");
 	try {
-		return readLimited(path, FILE_BYTES_MAX, "a key file");
+		return path === "-" ? (standardInput ??= read()) : read();
 	} catch (error) {
 		if (error instanceof Refusal) throw error;
 		throw new Refusal("NO_KEY", `the secret file cannot be read: ${(error as Error).message}`);
@@ -96,4 +101,9 @@ export function readSecretFile(path: string): Secret {
 	if (secret.user !== undefined)
 		throw new Refusal("NO_KEY", `${path} holds the key of a client; this needs the key of the cluster`);
 	return secret;
+}
+
+/** As `readSecretFile`, but it makes a missing file. @param id of a new key */
+export function ensureSecretFile(path: string, id: number): Secret {
+	return path === "-" || existsSync(path) ? readSecretFile(path) : makeSecretFile(path, id);
 }

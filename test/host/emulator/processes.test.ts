@@ -1,9 +1,10 @@
 /** `balsa start --processes`, with a PATH that has only Node.js. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readState, statePath } from "../../../host/emulator/state";
+import { checkNewFolder } from "../../../host/launcher/new-folder";
 import { pathWithoutLinux } from "../../../scripts/verify/test/other-system";
 import { Program } from "../../boards/program";
 import { isAlive, until } from "./wait";
@@ -45,6 +46,28 @@ describe("balsa start --processes", () => {
 		assert.equal(await balsa("put hello world"), "revision 1\n");
 		assert.match(await balsa("node start 2"), /^board 2 runs/);
 		await launcher.until(/ 2 boots; its flash knows term/);
+	});
+
+	it("prints its frames for the file -, until Ctrl-C", async () => {
+		const recorder = run("net", "record", "-");
+		await balsa("put recorded yes");
+		await until("frames are printed", () => recorder.output.length > 100);
+		recorder.child.kill("SIGINT");
+		assert.equal(await recorder.ended(), 0);
+		assert.match(recorder.output, /the recording is closed/);
+	});
+
+	it("begins no cluster in a folder whose files it would replace", async () => {
+		for (const name of ["console", "state.json"]) {
+			const own = mkdtempSync(join(folder, "own-"));
+			writeFileSync(join(own, name), "{}");
+			assert.match(await balsa(`start --processes --folder ${own}`), /a new cluster would replace /);
+			assert.deepEqual(readdirSync(own), [name]);
+		}
+		const keys = mkdtempSync(join(folder, "keys-"));
+		writeFileSync(join(keys, "cluster.key"), "ab".repeat(32));
+		checkNewFolder(keys, false);
+		assert.throws(() => checkNewFolder(keys, true), /would replace .*cluster.key/);
 	});
 
 	it("refuses by name what only boards can do", async () => {

@@ -28,4 +28,8 @@ describe("a link that lasts", () => {
 		}
 		rmSync(folder, { recursive: true });
 	});
+
+	it("is kept neither in a stream nor in a file named -", () => {
+		assert.throws(() => tokensIn("-"), /a stream cannot keep the links/);
+	});
 });

@@ -3,11 +3,10 @@
  * decision: if one of them is committed, all were prepared, and a later run only commits the rest. If none is, no node has
  * run, and a later run begins again with another cluster id.
  */
-import { existsSync } from "node:fs";
 import type { Secret } from "../../../../core/journal/secret";
 import { keyName } from "../../../../firmware/board/key";
 import { clusterIdText, randomClusterId } from "../../../../platform/node/drivers/cluster-id";
-import { makeSecretFile, readSecretFile } from "../../../../platform/node/files/secret-file";
+import { ensureSecretFile, readSecretFile } from "../../../../platform/node/files/secret-file";
 import { refused } from "../../../terminal/exit";
 import { hexOf } from "../../../terminal/parse";
 import { BoardLine, type BoardState, type Patience } from "./board-line";
@@ -31,7 +30,7 @@ export interface Adoption extends SetUp {
 }
 
 /** A board in these states has promised nothing. */
-export const FREE = ["NEW_BOARD", "PREPARING", "PREPARED"];
+export const FREE = ["NEW_BOARD", "PREPARING", "PREPARED", "NO_KEY"];
 
 /** Every country allows the channels up to this one. */
 const MEETING_CHANNEL_MAX = 11;
@@ -66,7 +65,7 @@ function checkMembers(boards: readonly BoardState[], cluster: string, secretFile
 }
 
 export const ERASE =
-	"Erasing loses the board's journal, key and settings, or another firmware's data. `python -m esptool read-flash 0 ALL board.bin` saves them. Then run `balsa esp32 flash --erase`, and this command again (docs/esp32.md)";
+	"Erasing loses the board's journal, key and settings, or another firmware's data. `python -m esptool read-flash 0 ALL board.bin` saves them. Then run `balsa esp32 flash --erase --force`, and this command again (docs/esp32.md)";
 
 const ONE_BY_ONE =
 	"That is expected until most members have power and this network, so go on with the other boards (docs/network.md#a-new-router-or-password)";
@@ -166,7 +165,7 @@ async function prepare(
 ): Promise<string> {
 	const { beforeFormat, report, secretFile } = adoption;
 	beforeFormat?.();
-	const secret = existsSync(secretFile) ? readSecretFile(secretFile) : makeSecretFile(secretFile, 1);
+	const secret = ensureSecretFile(secretFile, 1);
 	const key = keyWord(secret);
 	const cluster = clusterIdText(randomClusterId());
 	const members = boards.map(({ address }, at) => `${at + 1}=${address}`).join();

@@ -1,6 +1,6 @@
 /** Reads the flash file of a member that does not run. */
 import { closeSync, constants, fstatSync } from "node:fs";
-import { readUpTo, tooLarge } from "../../../../platform/node/files/limited-file";
+import { readLimited, readUpTo, tooLarge } from "../../../../platform/node/files/limited-file";
 import { openLocked } from "../../../../platform/node/files/locked-file";
 import { Refusal } from "../../../../platform/node/refusal";
 import { refused } from "../../../terminal/exit";
@@ -32,4 +32,12 @@ export function openFlash(path: string, flags: number, advice?: string): { file:
 		closeSync(file);
 		throw error;
 	}
+}
+
+/** As `openFlash`, for a command that only looks. The path `-` is the standard input. */
+export function readFlash(path: string): Buffer {
+	if (path === "-") return readLimited(path, FLASH_BYTES_MAX, "a flash");
+	const { bytes, file } = openFlash(path, constants.O_RDONLY, "stop it first, or copy the file and look at the copy");
+	closeSync(file);
+	return bytes;
 }

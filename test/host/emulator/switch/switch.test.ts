@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { OUTSIDE } from "../../../../host/emulator/switch/addresses";
@@ -393,6 +393,20 @@ describe("switch: boards and processes of the host", () => {
 		boards[1].say(100, "right port", client.port);
 		assert.equal((await client.inbox.next()).text, "right port");
 		assert.deepEqual(ethernet.counters, { unknown: 2, unfit: 1, long: 1 });
+	});
+
+	it("records only over an empty file or an earlier recording", async () => {
+		await open();
+		const path = join(folder, "cluster.key");
+		for (const text of ["ab".repeat(32), "a"]) {
+			writeFileSync(path, text);
+			assert.throws(() => ethernet.record(path), /is no recording/);
+			assert.equal(readFileSync(path, "utf8"), text);
+		}
+		writeFileSync(path, "");
+		ethernet.record(path);
+		ethernet.record(path);
+		assert.equal(readFileSync(path).length, 24);
 	});
 
 	it("records frames as pcap, up to a size limit", async () => {
