@@ -88,7 +88,7 @@ export const SCOPES: readonly Scope[] = Object.freeze([
 	{ name: "terms", bounds: { ...LEAST, terms: 3, timeouts: 3, entries: 1, messages: 1 } },
 	{ name: "transfers", bounds: { ...LEAST, timeouts: 1, entries: 1, transfers: 1 } },
 	{ name: "aborts", bounds: { ...LEAST, timeouts: 1, heartbeats: 1, transfers: 1, messages: 1 } },
-	{ name: "probes", bounds: { ...LEAST, heartbeats: 1, probes: true, entries: 1, messages: 1 } },
+	{ name: "probes", bounds: { ...LEAST, terms: 1, timeouts: 1, heartbeats: 1, probes: true, entries: 1 } },
 	changing("member-add", { members: "vvl", changes: ["vvv"] }),
 	changing("member-remove", { members: "vvv", changes: ["vv-"] }),
 	changing("member-resign", { members: "vvv", changes: ["-vv"] }),

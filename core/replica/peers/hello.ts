@@ -42,7 +42,7 @@ import {
 	TERM,
 } from "../../raft/data/messages";
 import { NO_PEER } from "../../raft/data/peer-slots";
-import { CANDIDATE, LEADER } from "../../raft/data/role";
+import { LEADER } from "../../raft/data/role";
 import type { Raft } from "../../raft/raft";
 import { OTHER_LIMITS, OTHER_MEMBERS } from "../../reasons";
 import type { ClientMessage } from "../../wire/client-messages";
@@ -302,8 +302,8 @@ export class Hello {
 		for (let at = message.offset; at + HELLO_ADDRESS_BYTES <= end; at += HELLO_ADDRESS_BYTES) {
 			const other = raft.slots.find(view.getUint8(at), view.getUint16(at + 1));
 			if (other === NOBODY) continue;
-			// A candidate may get only this one round of answers, so a wrong rumour that came first must not hide them.
-			if (raft.role === CANDIDATE) addresses.followedMs[other] = -Infinity;
+			// The loser of an election gets only this one round of answers, so a wrong rumour that came first must not hide them.
+			addresses.followedMs[other] = -Infinity;
 			this.rumour(other, endpointOf(view.getUint32(at + 3), view.getUint16(at + 7)));
 		}
 	}
