@@ -112,7 +112,10 @@ const NATIVES: Readonly<Record<string, unknown>> = Object.freeze({
 	callbackCount: () => wiring.callbackCount,
 	lookForRejections,
 	restart: () => exit(1),
-	outputOpen: (pin: number, offLevel: number) => wiring.openForJob(pin, offLevel),
+	outputOpen(pin: number, offLevel: number) {
+		wiring.openForJob(pin, offLevel);
+		return true;
+	},
 	outputDrive(pin: number, untilMs: number) {
 		wiring.drive(pin, Number(untilMs > wiring.clock.nowMs));
 		return true;

@@ -93,6 +93,7 @@ const NATIVES: Partial<typeof Natives & typeof Page> = {
 	chipName: () => "esp32",
 	keepRadioAwake: yes,
 	restart: () => (state().alarms = []),
+	outputOpen: yes,
 	outputDrive(_pin, untilMs) {
 		state().pumpLevel = state().nowMs < untilMs ? 1 : 0;
 		return true;
