@@ -1,7 +1,7 @@
 /** The commands txn and compact. */
 import type { Command } from "commander";
 import { TIMEOUT_MS } from "../../../core/client/timing";
-import { BAD_REQUEST, COMPACTED, REQUEST_TOO_LARGE } from "../../../core/reasons";
+import { BAD_REQUEST, COMPACTED, CONFLICT, REQUEST_TOO_LARGE } from "../../../core/reasons";
 import { addConnectionOptions } from "../../connect/connection";
 import { failureOf, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
@@ -28,7 +28,7 @@ and the requests if not.
   get colour                      also with END, --prefix, --from-key, --limit=N and --keys-only
 
 A key that does not exist has version, create and mod 0. A word with spaces needs quotes; in double quotes, the escapes
-are those of \`balsa range\`. Every get shows the state after the transaction. A # begins a comment at the start of a
+are those of \`balsa range\`. A get sees the requests above it, and none below it. A # begins a comment at the start of a
 line, and behind a whole request or comparison. A line with only a comment does not end a part.
 A line with two readings is refused, such as \`del a #b\` or one with typographic quotes. Nothing is sent then.
 It prints SUCCESS if the comparisons held, else FAILURE, and then the revision. The exit code is 0 for both.`;
@@ -57,6 +57,11 @@ export function addTransactionCommands(balsa: Command, output: Output, input: In
 			const answer = await writeOnce(options, (client) => client.transact(comparisons, thens, elses));
 			if (answer.reason === BAD_REQUEST)
 				throw failureOf(BAD_REQUEST, "two requests of one part change the same key; a revision has one state of a key");
+			if (answer.reason === CONFLICT)
+				throw failureOf(
+					CONFLICT,
+					"others kept changing what the transaction reads, and nothing was applied; try again",
+				);
 			if (answer.reason === REQUEST_TOO_LARGE)
 				throw failureOf(REQUEST_TOO_LARGE, "the transaction is longer than a request; divide it");
 			checkSparesUsers(answer);

@@ -51,7 +51,8 @@ import { attempt, type Task, type TaskAnswer } from "./optimistic";
 import { countRange, type RangeOptions, rangeOptions, readPage, readRange } from "./range";
 import { RecipeDriver } from "./recipe-driver";
 import { type NodeMetrics, type Ring, type RingPosition, readMetrics, readRing } from "./records";
-import { type Comparison, type Operation, type TransactionAnswer, transact } from "./transaction";
+import type { Comparison, Operation, TransactionAnswer } from "./transaction";
+import { Transaction } from "./transaction-reads";
 import { type Revision, type WatchOptions, watchRange } from "./watch";
 
 export type {
@@ -150,8 +151,9 @@ export class BalsaClient {
 	}
 
 	/**
-	 * Applies `thens` if all comparisons hold, else `elses`: as a whole or not at all, in one revision. Reads among the
-	 * operations see the state that the transaction left.
+	 * Applies `thens` if all comparisons hold, else `elses`: as a whole or not at all, in one revision. A get sees the
+	 * operations before it, and none of those after it. If others keep changing the many keys that it reads and then
+	 * changes, the answer is CONFLICT, and nothing is applied.
 	 */
 	async transact(
 		comparisons: readonly Comparison[],
@@ -159,7 +161,7 @@ export class BalsaClient {
 		elses: readonly Operation[] = [],
 		timeoutMs?: number,
 	): Promise<TransactionAnswer> {
-		return transact(this.connection, comparisons, thens, elses, timeoutMs);
+		return new Transaction(this.connection, timeoutMs).run(comparisons, thens, elses);
 	}
 
 	/**

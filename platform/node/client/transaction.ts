@@ -15,10 +15,10 @@ import {
 } from "../../../core/program";
 import { DONE } from "../../../core/reasons";
 import { checkType, wholeOf } from "../arguments";
-import { type Answer, badRequest, EMPTY_ANSWER, type RangeAnswer, refusal } from "./answers";
+import { type Answer, badRequest, type RangeAnswer, refusal } from "./answers";
 import { type Connection, LIMITS } from "./connection";
-import { bytesOf, type Data, NO_END, nextKey } from "./data";
-import { checkedRange, type RangeOptions, readRange } from "./range";
+import { bytesOf, type Data, NO_END } from "./data";
+import { checkedRange, type RangeOptions } from "./range";
 
 const TARGETS = Object.freeze({
 	version: TARGET_VERSION,
@@ -31,7 +31,7 @@ const TARGETS = Object.freeze({
 const RELATIONS = Object.freeze({ "=": EQUAL, "!=": NOT_EQUAL, "<": LESS, ">": GREATER });
 
 /** One key, or with `to` the range from `key` up to `to`, exclusive. An empty `to` means that the range has no end. */
-interface Keys {
+export interface Keys {
 	readonly key: Data;
 	readonly to?: Data;
 }
@@ -48,7 +48,7 @@ export type Comparison = Keys & { readonly relation: keyof typeof RELATIONS } & 
 export type Operation =
 	| { readonly kind: "put"; readonly key: Data; readonly value: Data; readonly lease?: number }
 	| ({ readonly kind: "delete" } & Keys)
-	/** Reads the state after the transaction. */
+	/** Sees the operations before it, and none of those after it. */
 	| ({ readonly kind: "get" } & Keys & Omit<RangeOptions, "revision">);
 
 export interface TransactionAnswer extends Answer {
@@ -91,7 +91,7 @@ function addOperation(builder: TransactionBuilder, operation: Operation, name: s
 	const [key, end] = boundsOf(operation, name);
 	if (operation.kind === "delete") return builder.delete(key, 0, key.length, end, 0, end.length);
 	if (operation.kind === "get") {
-		// The read is made after the transaction. Check its options now, so that wrong ones prevent the write.
+		// The read is no part of the command. Check its options now, so that wrong ones prevent the write.
 		checkedRange({ ...operation, revision: 0 }, `${name}.`);
 		return DONE;
 	}
@@ -127,29 +127,19 @@ function build(
 	return reason;
 }
 
-export async function transact(
-	connection: Connection,
+/** @returns the command of a transaction, or the answer that refuses it */
+export function built(
 	comparisons: readonly Comparison[],
 	thens: readonly Operation[],
 	elses: readonly Operation[],
-	timeoutMs?: number,
-): Promise<TransactionAnswer> {
+): TransactionBuilder | Answer {
 	const builder = new TransactionBuilder(LIMITS.requestBytes);
 	try {
 		const reason = build(builder, comparisons, thens, elses);
-		if (reason !== DONE) return { ...refusal(reason), holds: false, reads: [] };
+		return reason === DONE ? builder : refusal(reason);
 	} catch (error) {
-		return { ...badRequest(error), holds: false, reads: [] };
+		return badRequest(error);
 	}
-	const answer = await commit(connection, builder, timeoutMs);
-	if (answer.reason !== DONE) return { ...answer, reads: [] };
-	const gets = (answer.holds ? thens : elses).filter((operation) => operation.kind === "get");
-	const reads = gets.map((get) => {
-		const key = bytesOf(get.key);
-		const to = get.to === undefined ? nextKey(key) : bytesOf(get.to);
-		return readAt(connection, key, to, { ...get, revision: answer.revision }, timeoutMs);
-	});
-	return { ...answer, reads: await Promise.all(reads) };
 }
 
 /** Sends the builder's transaction. */
@@ -163,16 +153,4 @@ export async function commit(
 		(client, call) => begin(client, call, builder),
 		(call) => ({ holds: call?.holds ?? false, version: 0 }),
 	);
-}
-
-/** As `readRange`, but revision 0 means the time before the first write, and not the latest revision. */
-async function readAt(
-	connection: Connection,
-	from: Uint8Array,
-	to: Uint8Array,
-	options: RangeOptions,
-	timeoutMs?: number,
-): Promise<RangeAnswer> {
-	if (options.revision === 0) return { ...EMPTY_ANSWER, pairs: [], more: false, isOneState: true };
-	return readRange(connection, from, to, options, timeoutMs);
 }

@@ -128,6 +128,22 @@ describe("balsa: ranges, revisions, transactions and leases", () => {
 		});
 	});
 
+	it("txn prints what a later request deletes", async () => {
+		await out("put", "order", "pizza");
+		assert.equal(
+			(await run(["txn"], "\nget order\ndel order\nget order\n")).out,
+			"SUCCESS\nrevision 2\n\norder\tpizza\n\n",
+		);
+	});
+
+	it("txn and batch send nothing of a text with a doubtful line", async () => {
+		for (const command of ["txn", "batch"]) {
+			const [code, error] = await refusal([command], "\nput a 1\nput pump/mode “off”\n");
+			assert.match(`${code} ${error}`, /^2 balsa: line 3: typographic quotes/);
+		}
+		assert.equal(udp.cluster.store.revision, 0);
+	});
+
 	it("txn says what is wrong, and that nothing was changed", async () => {
 		assert.match((await refusal(["txn"]))[1], /^balsa: no transaction: name a file, pipe one in/);
 		assert.deepEqual((await refusal(["txn"], "\nput a\n"))[0], 2);

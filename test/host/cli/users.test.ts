@@ -30,7 +30,7 @@ describe("keys beside the records of users", () => {
 	after(() => cluster.stop());
 
 	it("are deleted all at once, whatever their bytes, and the users stay", async () => {
-		writeFileSync(file("txn"), '\ndel --prefix ""\n');
+		writeFileSync(file("txn"), '\nget --prefix ""\ndel --prefix ""\n');
 		for (const keys of [["61"], ["0001", "007501", "0075000100", "0076", "61"]])
 			for (const line of ["delete --prefix ''", "delete --from-key --hex 0000", `txn ${file("txn")}`]) {
 				for (const key of keys) await done(`put --hex ${key} 00`);

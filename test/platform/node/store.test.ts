@@ -1,7 +1,9 @@
 import { strict as assert } from "node:assert";
+import fc from "fast-check";
 import { SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../../core/client/optimistic";
 import { PUT } from "../../../core/command";
 import {
+	BAD_REQUEST,
 	COMPACTED,
 	CONFLICT,
 	DONE,
@@ -24,10 +26,14 @@ describe("host client: the store", () => {
 	let udp: UdpCluster;
 	let client: BalsaClient;
 
+	const options = () => {
+		const members = udp.ports.map((port, i) => ({ id: i + 1, address: "127.0.0.1", port }));
+		return { clusterHigh: CLUSTER_HIGH, clusterLow: CLUSTER_LOW, members };
+	};
+
 	beforeEach(async () => {
 		udp = await UdpCluster.start(1);
-		const members = udp.ports.map((port, i) => ({ id: i + 1, address: "127.0.0.1", port }));
-		client = await BalsaClient.open({ clusterHigh: CLUSTER_HIGH, clusterLow: CLUSTER_LOW, members });
+		client = await BalsaClient.open(options());
 	});
 
 	afterEach(() => {
@@ -114,7 +120,7 @@ describe("host client: the store", () => {
 		});
 	});
 
-	it("applies a transaction, and reads the state that it left", async () => {
+	it("applies a transaction, and reads in order", async () => {
 		await client.put("a", "1");
 		const answer = await client.transact(
 			[
@@ -129,13 +135,80 @@ describe("host client: the store", () => {
 			],
 		);
 		assert.deepEqual([answer.reason, answer.holds, answer.revision], [DONE, true, 2]);
-		assert.deepEqual(answer.reads.map(keysOf), [["b"], []]);
+		assert.deepEqual(answer.reads.map(keysOf), [["a"], []]);
 		const other = await client.transact(
 			[{ key: "b", target: "version", relation: ">", than: 1 }],
 			[],
 			[{ kind: "get", key: "b" }],
 		);
 		assert.deepEqual([other.holds, keysOf(other.reads[0])], [false, ["b"]]);
+	});
+
+	it("answers the gets of any transaction as a map does that applies it step by step", async () => {
+		const key = fc.constantFrom(..."abcdef");
+		const keys = fc.record({ key, to: fc.constantFrom("", ..."cdefg") }, { requiredKeys: ["key"] });
+		const ofGet = fc.record({ limit: fc.nat(2), keysOnly: fc.boolean() });
+		const operation = fc.oneof(
+			fc.record({ kind: fc.constant("put" as const), key, value: fc.stringMatching(/^\d{3}$/) }),
+			keys.map((each) => ({ kind: "delete" as const, ...each })),
+			fc.tuple(keys, ofGet).map(([each, more]) => ({ kind: "get" as const, ...each, ...more })),
+		);
+		const model = new Map<string, string>();
+		const within = ({ key, to = `${key}\0` }: { key: string; to?: string }) =>
+			[...model.keys()].filter((each) => each >= key && (to === "" || each < to)).sort();
+		for (const [at, operations] of fc
+			.sample(fc.array(operation, { minLength: 2, maxLength: 6 }), { seed: 1, numRuns: 300 })
+			.entries()) {
+			const holds = at % 3 > 0;
+			const comparison = { key: "z", target: "version", relation: holds ? "=" : ">", than: 0 } as const;
+			const answer = await client.transact([comparison], holds ? operations : [], holds ? [] : operations);
+			// A key is changed twice.
+			if (answer.reason === BAD_REQUEST) continue;
+			const expected = operations.flatMap((step) => {
+				if (step.kind === "put") model.set(step.key, step.value);
+				if (step.kind === "delete") for (const each of within(step)) model.delete(each);
+				if (step.kind !== "get") return [];
+				const found = within(step).slice(0, step.limit || undefined);
+				const pairs = found.map((each) => `${each}=${step.keysOnly ? "" : model.get(each)}`);
+				return { pairs, more: found.length < within(step).length };
+			});
+			const reads = answer.reads.map(({ more, pairs }) => ({
+				pairs: pairs.map((pair) => `${text(pair.key)}=${text(pair.value)}`),
+				more,
+			}));
+			assert.deepEqual([answer.reason, answer.holds, reads], [DONE, holds, expected], JSON.stringify(operations));
+		}
+	});
+
+	it("hands over each key that it deletes, although the history forgets them and another client adds more", async () => {
+		const other = await BalsaClient.open(options());
+		const put = (at: number) => other.put(`order/${1000 + at}`, "x".repeat(100));
+		const [key, to] = withPrefix("order/");
+		const drain = [
+			{ kind: "get", key, to },
+			{ kind: "delete", key, to },
+		] as const;
+		const taken: string[] = [];
+		const take = async () => {
+			const { reads, reason } = await client.transact([], drain);
+			if (reason !== CONFLICT) assert.deepEqual([reason, reads[0].reason], [DONE, DONE]);
+			taken.push(...reads.flatMap(keysOf));
+		};
+		try {
+			for (let at = 0; at < 150; at++) await put(at);
+			const adding = async () => {
+				for (let at = 150; at < 155; at++) await put(at);
+			};
+			await Promise.all([take(), adding()]);
+			await take();
+			assert.equal((await client.range(key, to, { revision: 150 })).reason, COMPACTED);
+			assert.deepEqual(
+				taken,
+				Array.from({ length: 155 }, (_, at) => `order/${1000 + at}`),
+			);
+		} finally {
+			other.destroy();
+		}
 	});
 
 	it("tells whether a transaction changed a key", async () => {
