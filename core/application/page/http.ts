@@ -42,7 +42,8 @@ function withSpaces(value: string): string {
 function fieldsOf(query: string): HttpRequest["fields"] {
 	const fields: Record<string, string> = {};
 	for (const field of query.split("&", FIELDS_MAX)) {
-		const [name, value = ""] = field.split("=", 2);
+		const name = field.split("=", 1)[0];
+		const value = field.slice(name.length + 1);
 		// Accept only known field names, because XS never frees a property name, so an attacker could fill the memory with
 		// made-up names.
 		if (["token", "key", "value", "seen"].includes(name)) fields[name] = decodeURIComponent(withSpaces(value));
@@ -58,9 +59,9 @@ export function parseRequest(bytes: Uint8Array, length: number): HttpRequest | R
 	if (end < 0 || end >= length) return length < LINE_BYTES ? undefined : new Refusal(414, "The address is too long.");
 	const [method, target = "", version = ""] = (asciiOf(bytes, 0, end) ?? "").split(" ", 3);
 	if (!version.startsWith("HTTP/1.")) return malformed();
-	const [path, query = ""] = target.split("?", 2);
+	const path = target.split("?", 1)[0];
 	try {
-		return { route: `${method} ${path}`, fields: fieldsOf(query) };
+		return { route: `${method} ${path}`, fields: fieldsOf(target.slice(path.length + 1)) };
 	} catch {
 		return malformed();
 	}

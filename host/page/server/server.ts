@@ -120,8 +120,7 @@ export class ViewServer {
 	/** @returns undefined for the stream, which has no end */
 	async #route(request: IncomingMessage, response: ServerResponse): Promise<Reply | undefined> {
 		const { method, url = "" } = request;
-		const [path, search] = url.split("?");
-		const query = new URLSearchParams(search);
+		const { pathname: path, searchParams: query } = new URL(`http://localhost/${url.slice(1)}`);
 		if (method === "GET" && path === "/" && (await this.#opensOnOverview())) {
 			// The browser keeps the token, which follows "#".
 			response.setHeader("location", "overview.html");

@@ -67,13 +67,13 @@ describe("a computer in a restored cluster", () => {
 		const [item, claim] = (await client.range("q/", "q0")).pairs;
 		const server = Object.assign(await ViewServer.open(), { overview, writeToken: "writer" });
 		const edit = ({ key, modRevision }: typeof item) => {
-			const query = `token=writer&key=${Buffer.from(key).toString("hex")}&value=edited&revision=${modRevision}`;
+			const query = `token=writer&key=${Buffer.from(key).toString("hex")}&value=a?b&revision=${modRevision}`;
 			return fetch(`${server.url}value?${query}`, { method: "POST" }).then((response) => response.text());
 		};
 		try {
 			assert.equal(await edit(item), "");
 			assert.match(await edit(claim), /KEY_OF_BALSA/);
-			assert.equal(await own.read(item.key), "edited");
+			assert.equal(await own.read(item.key), "a?b");
 		} finally {
 			server.close();
 		}

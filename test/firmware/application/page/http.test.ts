@@ -20,6 +20,10 @@ describe("the requests of the boards' page", () => {
 		assert.deepEqual(parsed("GET /?fbclid=%&__proto__=1 HTTP/1.0\n"), { route: "GET /", fields: {} });
 	});
 
+	it("keeps a question mark and an equals sign in a value", () => {
+		assert.deepEqual(parsed("GET /?value=a?b=c HTTP/1.0\n"), { route: "GET /", fields: { value: "a?b=c" } });
+	});
+
 	it("waits for the end of the first line", () => {
 		for (let length = 0; length < LINE.length; length++) assert.equal(parsed(LINE.slice(0, length)), undefined);
 	});
