@@ -3,6 +3,7 @@
  * replace exactly that page (compare-and-set). If an answer was lost, or another client changed something, the next
  * page shows it, and the step is planned again.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Configuration, isVoting, ROLE_NONE } from "../../core/configuration";
 import { differences } from "../../core/raft/data/change";
 import {
@@ -277,7 +278,7 @@ export class Administration {
 	/** @throws CommandFailure when the time is over */
 	async #rest(): Promise<void> {
 		if (performance.now() < this.#endMs) {
-			await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+			await sleep(LOOK_MS);
 			return;
 		}
 		const stage = this.#stage === "" ? "" : ` (it came as far as "${this.#stage}")`;

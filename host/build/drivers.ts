@@ -1,8 +1,9 @@
 /** Finds the drivers that a project's manifest takes from the user's Moddable SDK, so that they run without a chip too. */
-import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, normalize, resolve } from "node:path";
 import { Refusal } from "../../platform/node/refusal";
 import { ROOT } from "../paths";
+import { readModule } from "../system/text-file";
 import { findSdk, whereSought } from "./moddable/installed";
 import { isBalsas, type Locator, type Manifest, type Part, readManifest } from "./moddable/manifest";
 
@@ -33,7 +34,7 @@ export function isInSdk(path: string): boolean {
 	return sdk !== undefined && OF_DRIVERS.test(path.replace(realpathSync(sdk), SDK));
 }
 
-export const needsC = (path: string): boolean => NATIVE.test(readFileSync(path, "utf8"));
+export const needsC = (path: string): boolean => NATIVE.test(readModule(path));
 
 /** Follows `parseBuild` and `resolveVariable` of the SDK's tools/mcmanifest.js. */
 class DriverLocator implements Locator {

@@ -1,6 +1,6 @@
 /** The command completion: scripts for shells, made from the commands and options that there are. */
 import { Argument, type Command } from "commander";
-import { example } from "../terminal/help";
+import { example, quoted } from "../terminal/help";
 import type { Output } from "../terminal/output";
 
 interface Word {
@@ -36,11 +36,6 @@ export function placesOf(command: Command, name = ""): Place[] {
 		takesValue: required,
 	}));
 	return [{ name, commands, options }, ...below.flatMap((each) => placesOf(each, `${name} ${each.name()}`))];
-}
-
-/** @returns the text for a shell, in single quotes */
-function quoted(text: string): string {
-	return `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
 /** @returns the names of all commands but `balsa` itself */

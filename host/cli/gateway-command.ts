@@ -11,7 +11,6 @@ import { hostOf, isLoopback } from "../gateway/json/browsers";
 import { refused, usage } from "../terminal/exit";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
-import { pastedUrl } from "../terminal/parse";
 
 interface GatewayCommandOptions extends ConnectionOptions {
 	keepTrying?: boolean;
@@ -38,11 +37,11 @@ export function listenAddress(text: string): string {
 	return text;
 }
 
-function webAddress(given: string): string {
-	const text = pastedUrl(given);
-	if (!/^https?:/.test(text) || !URL.canParse(text))
+function webAddress(text: string): string {
+	const url = URL.parse(text);
+	if (url === null || !/^https?:$/.test(url.protocol))
 		throw new InvalidArgumentError("It must be like http://127.0.0.1:4318.");
-	return text;
+	return url.href;
 }
 
 /** @returns the files for TLS, or nothing without them */
@@ -125,11 +124,7 @@ export function addGatewayCommand(balsa: Command, output: Output): void {
 			LISTEN_METRICS,
 		)
 		.option("--keep-trying", "wait for a cluster that cannot be found yet, instead of ending")
-		.option(
-			"--advertise-client-urls <url>",
-			"the gateway's URL in etcd's list of members; by default that of --listen",
-			pastedUrl,
-		)
+		.option("--advertise-client-urls <url>", "the gateway's URL in etcd's list of members; by default that of --listen")
 		.option("--otlp-endpoint <url>", "an OpenTelemetry collector that gets what `balsa trace` shows", webAddress)
 		.option("--cert-file <path>", "certificate of the gateway, for TLS")
 		.option("--key-file <path>", "private key of that certificate")

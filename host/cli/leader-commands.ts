@@ -1,4 +1,5 @@
 /** The commands transfer and drain. */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import { TIMEOUT_MS } from "../../core/client/timing";
 import { DONE, NO_TARGET, OUTCOME_UNKNOWN } from "../../core/reasons";
@@ -38,7 +39,7 @@ async function untilFollower(client: BalsaClient, id: number, timeoutMs: number)
 	let status = await look(client, id);
 	// The next leader is unknown until it has sent a message: right after a loss of leadership there is none.
 	while ((status === undefined || status.role === ROLE_LEADER || status.leader === 0) && Date.now() < endMs) {
-		await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+		await sleep(LOOK_MS);
 		status = await look(client, id);
 	}
 	return status;

@@ -8,7 +8,6 @@ import { readText } from "../system/text-file";
 import { usage } from "../terminal/exit";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
-import { pastedUrl } from "../terminal/parse";
 import { untilEnded } from "./keys/watch-command";
 
 interface MqttOptions extends ConnectionOptions {
@@ -29,7 +28,7 @@ const TIMEOUT_MS = 5000;
 
 /** The error does not repeat the text, which may hold a password. */
 function brokerOf(given: string): URL {
-	const text = pastedUrl(given);
+	const text = given.trim();
 	if (text.includes("@")) throw usage("the broker's address must have no user: give --username and --password-file");
 	if (!/^mqtts?:\/\/[^/?#]+\/?$/.test(text) || !URL.canParse(text))
 		throw usage("the broker must be like mqtt://192.168.1.5, or mqtts://HOST:PORT for TLS");

@@ -1,3 +1,5 @@
+import { setTimeout as pause } from "node:timers/promises";
+
 /** Thrown when a cluster did not do what was expected. */
 export class Unmet extends Error {
 	override readonly name = "Unmet";
@@ -35,6 +37,4 @@ export async function waitFor<Seen>(
 	}
 }
 
-export function pause(milliseconds: number): Promise<void> {
-	return new Promise((resolve) => setTimeout(resolve, milliseconds));
-}
+export { pause };

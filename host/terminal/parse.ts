@@ -134,8 +134,3 @@ export function textOf(bytes: Uint8Array): string | undefined {
 export function addId(text: string, before: readonly number[] = []): number[] {
 	return [...before, memberId(text)];
 }
-
-/** @returns a URL without the spaces and invisible characters that copying from a page or a chat puts around it */
-export function pastedUrl(text: string): string {
-	return text.replace(/^[\s\p{Cf}]+|[\s\p{Cf}]+$/gu, "");
-}

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { ROOT } from "../../paths";
+import { readModule } from "../../system/text-file";
 import { buildSite } from "../site-files";
 import { BuildFailed } from "./build";
 import { chipOf } from "./chips";
@@ -42,7 +43,7 @@ export function extrasOf(path: string, target: string, flash?: string): Extra[] 
 	const names = partsOf(path, target).map((part) => basename(part.path));
 	const included = EXTRAS.filter(({ manifest }) => names.includes(manifest));
 	const main = readManifest(path, target).modules.get("main");
-	const program = main === undefined ? "" : readFileSync(main, "utf8");
+	const program = main === undefined ? "" : readModule(main);
 	for (const extra of EXTRAS.filter((one) => !included.includes(one)))
 		if (new RegExp(`^import .*["']${extra.module}["']`, "m").test(program))
 			throw new BuildFailed(`NO_MODULE: ${lackOf(extra)}.`);

@@ -1,8 +1,9 @@
 /** Reads from a module's syntax which modules it imports, and which functions in C it needs. */
-import { readFileSync } from "node:fs";
+
 import { posix } from "node:path";
 import { parse } from "@babel/parser";
 import { isClass, isIdentifier, type Node, traverseFast } from "@babel/types";
+import { readModule } from "../../system/text-file";
 
 /** XS binds a function or a class to C with `@ "symbol"`, which no other parser reads. */
 const NATIVE = /(\)|\bclass\b[\w\s$.]*?)\s*@\s*"(\w+)"/g;
@@ -30,7 +31,7 @@ export interface Imports {
 
 /** @returns the symbols in C to which a module binds */
 export function nativesOf(path: string): string[] {
-	return Array.from(readFileSync(path, "utf8").matchAll(NATIVE), ([, , symbol]) => symbol);
+	return Array.from(readModule(path).matchAll(NATIVE), ([, , symbol]) => symbol);
 }
 
 /** @returns the expression that names a module, if the node imports one */

@@ -2,14 +2,16 @@
  * The command batch: many writes in one session, with a window of them under way
  * (docs/internals/design.md#a-window-of-writes).
  */
+
 import type { Command } from "commander";
 import { WINDOW } from "../../../core/command";
 import { DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, reasonName } from "../../../core/reasons";
 import { refusal } from "../../../platform/node/client/answers";
 import type { Answer, BalsaClient } from "../../../platform/node/client/client";
+import { STDIN } from "../../../platform/node/files/limited-file";
 import { failureOf, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
-import { type Input, readAll } from "../../terminal/input";
+import type { Input } from "../../terminal/input";
 import { line } from "../../terminal/key-output";
 import type { Output } from "../../terminal/output";
 import { addKeyOptions, type KeyOptions } from "./key-input";
@@ -27,10 +29,10 @@ Empty lines and # comments are skipped. The text has at most 64 MiB, and a mista
 After a write that fails, no more are begun, but up to ${WINDOW - 1} that were under way may still be applied. A line that is not
 printed was not sent. It is no failure to delete a key that does not exist.`;
 
-async function textFrom(file: string | undefined, input: Input): Promise<Uint8Array> {
+function textFrom(file: string | undefined, input: Input): Uint8Array {
 	if (file === undefined && input.isTerminal)
 		throw usage("no writes: name a file or pipe one in; --help has the format");
-	const text = await readAll(file, input, TEXT_BYTES_MAX);
+	const text = input.read(file ?? STDIN, TEXT_BYTES_MAX);
 	if (text === undefined) throw usage("the writes have more than 64 MiB; divide them among several batches");
 	return text;
 }
@@ -72,7 +74,7 @@ export function addBatchCommand(balsa: Command, output: Output, input: Input): v
 		.description("Make many writes, in their order and without waiting for each. Without a file, it reads stdin.")
 		.addHelpText("after", `${FORMAT}\n${example("batch settings.txt")}`)
 		.action(async (file: string | undefined, options: KeyOptions) => {
-			const text = await textFrom(file, input);
+			const text = textFrom(file, input);
 			const writes = () => parseWrites(text, options.hex === true);
 			let count = 0;
 			for (const _ of writes()) count++;

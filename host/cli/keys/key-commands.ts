@@ -32,7 +32,7 @@ export function addKeyCommands(balsa: Command, output: Output, input: Input): vo
 			`${STDIN_HELP}\n${example("put colour blue", "put picture < picture.bin", "put --hex 00ff 0102", "put leader me --lease 17", "put -- -key -value")}`,
 		)
 		.action(async (name: string, text: string | undefined, options: KeyOptions & { lease?: number }) => {
-			const [where, value] = [key(name, options), await valueFrom(text, options, input)];
+			const [where, value] = [key(name, options), valueFrom(text, options, input)];
 			const { lease } = options;
 			const answer = await writeOnce(options, (client) => client.put(where, value, undefined, lease));
 			checkReserved(where, answer);
@@ -55,7 +55,7 @@ export function addKeyCommands(balsa: Command, output: Output, input: Input): vo
 		.description("Compare and set: set a key only if it was last changed at a revision; 0 means it must not exist.")
 		.addHelpText("after", `${STDIN_HELP}\n${example("cas colour 7 green", "cas lock 0 mine")}`)
 		.action(async (name: string, expected: number, text: string | undefined, options: KeyOptions) => {
-			const [where, value] = [key(name, options), await valueFrom(text, options, input)];
+			const [where, value] = [key(name, options), valueFrom(text, options, input)];
 			const answer = await writeOnce(options, (client) => client.compareAndPut(where, expected, value));
 			checkReserved(where, answer);
 			printWrite(output, options, answer);

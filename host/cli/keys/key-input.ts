@@ -1,11 +1,13 @@
 /** Keys, values and ranges on the command line, and the options of all commands that take them. */
+
 import { type Command, Option } from "commander";
 import { TIMEOUT_MS } from "../../../core/client/timing";
 import { VALUE_TOO_LARGE } from "../../../core/reasons";
 import { nextKey, withPrefix } from "../../../platform/node/client/data";
+import { STDIN } from "../../../platform/node/files/limited-file";
 import { addConnectionOptions, type ConnectionOptions } from "../../connect/connection";
 import { failureOf, usage } from "../../terminal/exit";
-import { type Input, readAll, STDIN } from "../../terminal/input";
+import type { Input } from "../../terminal/input";
 import type { PrintOptions } from "../../terminal/key-output";
 import { bytesOf, integer } from "../../terminal/parse";
 
@@ -61,7 +63,7 @@ export function boundsOf(text: string, options: PrintOptions & BoundsOptions): [
 }
 
 /** @param text undefined or "-": the value is the content of stdin, unchanged; with --hex, its hexadecimal digits */
-export async function valueFrom(text: string | undefined, options: KeyOptions, input: Input): Promise<Uint8Array> {
+export function valueFrom(text: string | undefined, options: KeyOptions, input: Input): Uint8Array {
 	if (text !== undefined && text !== STDIN) return bytes(text, options, "value");
 	if (text === undefined && input.isTerminal)
 		throw usage("no value: give one, pipe one in, or type one after `-`, ended by Ctrl-D");
@@ -69,7 +71,7 @@ export async function valueFrom(text: string | undefined, options: KeyOptions, i
 		throw usage('no value, and stdin is /dev/null or closed: give one, pipe one in, or give "" for an empty value');
 	// Two digits for each byte; line ends between them are ignored.
 	const most = options.hex ? 4 * INPUT_BYTES_MAX : INPUT_BYTES_MAX;
-	const found = await readAll(STDIN, input, most);
+	const found = input.read(STDIN, most);
 	if (found === undefined)
 		throw failureOf(VALUE_TOO_LARGE, `stdin has more than ${most} bytes, which no cluster takes`);
 	return options.hex ? bytes(Buffer.from(found).toString("latin1").replace(/\s/g, ""), options, "value") : found;

@@ -1,11 +1,13 @@
 /** The commands txn and compact. */
+
 import type { Command } from "commander";
 import { TIMEOUT_MS } from "../../../core/client/timing";
 import { BAD_REQUEST, COMPACTED, CONFLICT, REQUEST_TOO_LARGE } from "../../../core/reasons";
+import { STDIN } from "../../../platform/node/files/limited-file";
 import { addConnectionOptions } from "../../connect/connection";
 import { failureOf, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
-import { type Input, readAll } from "../../terminal/input";
+import type { Input } from "../../terminal/input";
 import { check, printTransaction } from "../../terminal/key-output";
 import type { Output } from "../../terminal/output";
 import { addKeyOptions, type KeyOptions, positive } from "./key-input";
@@ -33,12 +35,12 @@ line, and behind a whole request or comparison. A line with only a comment does 
 A line with two readings is refused, such as \`del a #b\` or one with typographic quotes. Nothing is sent then.
 It prints SUCCESS if the comparisons held, else FAILURE, and then the revision. The exit code is 0 for both.`;
 
-async function textFrom(file: string | undefined, input: Input): Promise<Uint8Array> {
+function textFrom(file: string | undefined, input: Input): Uint8Array {
 	if (file === undefined && input.isTerminal)
 		throw usage(
 			"no transaction: name a file, pipe one in, or type one after `-`, ended by Ctrl-D; --help has the format",
 		);
-	const text = await readAll(file, input, TEXT_BYTES_MAX);
+	const text = input.read(file ?? STDIN, TEXT_BYTES_MAX);
 	if (text === undefined)
 		throw failureOf(REQUEST_TOO_LARGE, "the text has more than 64 KiB, which no transaction has; divide it");
 	return text;
@@ -52,7 +54,7 @@ export function addTransactionCommands(balsa: Command, output: Output, input: In
 			`${FORMAT}\n${example("txn swap.txt", "txn swap.txt --json")}\n  printf 'version("lock") = "0"\\n\\nput lock me\\n\\nget lock\\n' | balsa txn`,
 		)
 		.action(async (file: string | undefined, options: KeyOptions) => {
-			const text = await textFrom(file, input);
+			const text = textFrom(file, input);
 			const { comparisons, elses, thens } = parseTransaction(text, options.hex === true);
 			const answer = await writeOnce(options, (client) => client.transact(comparisons, thens, elses));
 			if (answer.reason === BAD_REQUEST)

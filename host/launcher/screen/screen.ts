@@ -1,5 +1,6 @@
 /** The screen of `npm start`: the state of each member, recent events, and commands to type next. */
 
+import { styleText } from "node:util";
 import { LEADER } from "../../../core/raft/data/role";
 import type { StatusAnswer } from "../../../platform/node/client/client";
 import type { Endpoint } from "../../../platform/node/drivers/network";
@@ -46,10 +47,8 @@ const BALSA = IS_INSTALLED ? (process.env["npm_command"] === undefined ? "balsa"
 /** Those that are neither events nor hints. */
 const OTHER_LINES = 13;
 const EVENTS_MIN = 3;
-/** Select Graphic Rendition (ECMA-48 §8.3.117). */
-const BOLD = "\u001b[1m";
-const RED = "\u001b[31m";
-const PLAIN = "\u001b[0m";
+
+type Style = "bold" | "red";
 
 /** Text instead of numbers for a member that is not asked. */
 const STATE_WORDS: { readonly [state in MemberState]: string } = Object.freeze({
@@ -130,11 +129,11 @@ export function screen(view: View, size: Size): string[] {
 	);
 	const plain = [head, ...members.map(rowOf)];
 	const table = view.hasApplication ? withApplication(plain, members) : plain;
-	const lines: [string, (string | undefined)?][] = [
-		[`Balsa: ${summary(members)}`, BOLD],
+	const lines: [string, (Style | undefined)?][] = [
+		[`Balsa: ${summary(members)}`, "bold"],
 		[""],
 		[table[0]],
-		...members.map((member, at): [string, (string | undefined)?] => [table[at + 1], styleOf(member, leader)]),
+		...members.map((member, at): [string, (Style | undefined)?] => [table[at + 1], styleOf(member, leader)]),
 		[""],
 		["What happened:"],
 		...recent.map((event): [string] => [`  ${event}`]),
@@ -145,7 +144,7 @@ export function screen(view: View, size: Size): string[] {
 	];
 	return lines.slice(0, rows - 1).map(([line, style]) => {
 		const cut = line.slice(0, columns);
-		return style === undefined || !size.hasColors ? cut : `${style}${cut}${PLAIN}`;
+		return style === undefined || !size.hasColors ? cut : styleText(style, cut, { validateStream: false });
 	});
 }
 
@@ -175,9 +174,9 @@ function withApplication(table: readonly string[], members: readonly MemberView[
 	);
 }
 
-function styleOf(member: MemberView, leader: MemberView | undefined): string | undefined {
-	if (member.answer.status === undefined) return RED;
-	return member === leader ? BOLD : undefined;
+function styleOf(member: MemberView, leader: MemberView | undefined): Style | undefined {
+	if (member.answer.status === undefined) return "red";
+	return member === leader ? "bold" : undefined;
 }
 
 /** @returns the whole cluster in one line, for output that is not a terminal */

@@ -22,7 +22,11 @@ async function buildOf(files: readonly File[]): Promise<Build> {
 		if (file === undefined) throw new Error(`${name} is missing. Choose all three files together.`);
 		return file;
 	};
-	const image = new Uint8Array(await named("xs_esp32.bin").arrayBuffer());
+	const image = new Uint8Array(
+		await named("xs_esp32.bin")
+			.slice(0, CHIP_ID_AT + 1)
+			.arrayBuffer(),
+	);
 	const build = manifest.builds.find(({ chipFamily }) => chipFamily === CHIPS[image[CHIP_ID_AT]]);
 	if (image[0] !== IMAGE_MAGIC || build === undefined)
 		throw new Error(`xs_esp32.bin is not an image for one of ${Object.values(CHIPS).join(", ")}.`);

@@ -17,6 +17,8 @@ const SALT_BYTES = 12;
 const NO_PAGE_ADVICE = "Call servePage in the program (docs/view.md).";
 const CUT_OFF_ADVICE = "The boards that have it are cut off from the others, or behind; see `balsa status`.";
 const RETRY_MS = 250;
+/** Far more than a board has RAM. Another device may have taken its address. */
+const STATE_BYTES_MAX = 1024 * 1024;
 
 export interface Links {
 	readonly write: string;
@@ -52,12 +54,21 @@ async function addressesOf(client: BalsaClient, target: Target, options: Connect
 	return client.connection.endpoints.filter(({ id }) => ids.includes(id)).map(({ address }) => address);
 }
 
+async function textOf({ body }: Response): Promise<string> {
+	let bytes = Buffer.alloc(0);
+	for await (const part of body ?? []) {
+		bytes = Buffer.concat([bytes, part]);
+		if (bytes.length > STATE_BYTES_MAX) throw new Error("the answer is too long for a board");
+	}
+	return bytes.toString();
+}
+
 /**
  * A board may need a moment to learn of a new salt.
  * @param onRefusal is called when the board has a page, but does not take the token yet
  * @throws the board's refusal as a string
  */
-async function nameAt(
+export async function nameAt(
 	address: string,
 	token: string,
 	signal: AbortSignal,
@@ -65,7 +76,7 @@ async function nameAt(
 ): Promise<{ address: string; name: string }> {
 	for (; ; await sleep(RETRY_MS)) {
 		const response = await fetch(`http://${address}/state?token=${token}`, { signal, redirect: "error" });
-		const text = await response.text();
+		const text = await textOf(response);
 		if (response.ok) return { address, name: (JSON.parse(text) as State).name };
 		if (response.status === 409) throw text;
 		if (response.status !== 403 && response.status !== 503) throw new Error(text);

@@ -1,7 +1,9 @@
 /** Runs an application under faults, once for each seed, and reports the faults that a failure needs. */
+
 import { relative } from "node:path";
 import { checkOptions, checkRange } from "../../../core/application/data";
 import { Random } from "../../../sim/random";
+import { quoted } from "../../terminal/help";
 import { BOARDS_OPTIONS, isExpected, type Programs, programsOf, STRICT_ADVICE } from "../boards";
 import { mayOnlyAssert } from "../conditions";
 import type { Costs } from "./calm";
@@ -54,8 +56,8 @@ export class RuleBroken extends Error {
 function command(): string {
 	if (process.env["npm_lifecycle_event"] === "test") return "npm test";
 	const [file = "", ...words] = process.argv.slice(1);
-	const quoted = (word: string) => (/^[\w./=:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
-	return ["node", ...process.execArgv, relative(".", file), ...words].map(quoted).join(" ");
+	const typed = (word: string) => (/^[\w./=:-]+$/.test(word) ? word : quoted(word));
+	return ["node", ...process.execArgv, relative(".", file), ...words].map(typed).join(" ");
 }
 
 type Start = Pick<RunOptions, "date" | "ticks">;

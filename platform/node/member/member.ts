@@ -6,8 +6,10 @@
  *   await member.resign(); // before a planned end
  *   member.close();
  */
+
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
+import { setTimeout as sleep } from "node:timers/promises";
 import { NOBODY } from "../../../core/configuration";
 import { EVENT_STATE_SIZE } from "../../../core/events";
 import type { Identity } from "../../../core/journal/identity";
@@ -183,7 +185,7 @@ export class BalsaMember {
 		this.#schedule();
 		// Wait until the member hears the next leader, because its election may need this member's vote.
 		while (this.#isOpen && (raft.role === LEADER || raft.leader === NOBODY) && performance.now() < endMs)
-			await new Promise((resolve) => setTimeout(resolve, RESIGN_LOOK_MS));
+			await sleep(RESIGN_LOOK_MS);
 	}
 
 	/** Asks for a turn soon. Call it after a call of `replica`. */
@@ -256,7 +258,7 @@ async function untilReturned(replica: Replica, options: MemberOptions): Promise<
 	checkIdentity(replica.returning, options);
 	while (replica.returning !== null && waitsToReturn()) {
 		replica.turn();
-		await new Promise((resolve) => setTimeout(resolve, RETURN_LOOK_MS));
+		await sleep(RETURN_LOOK_MS);
 	}
 }
 

@@ -1,4 +1,5 @@
 /** A client with many leases, which it keeps alive one after the other. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { DONE } from "../../../core/reasons";
 import { expect } from "../../../host/emulator/expect";
 import type { BalsaClient } from "../../../platform/node/client/client";
@@ -42,7 +43,7 @@ export class LeaseHolder {
 			const { reason } = await this.#client.keepAlive(this.#leases[at]);
 			expect(reason === DONE, `lease ${at} to be kept alive`, `reason ${reason}`);
 			this.kept++;
-			await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+			await sleep(PAUSE_MS);
 		}
 	}
 

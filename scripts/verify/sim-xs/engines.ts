@@ -1,6 +1,10 @@
 /** The engines that can run a simulation: this process, and XS on this machine or on an emulated processor. */
+
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
+import { createInterface } from "node:readline";
+import { PassThrough } from "node:stream";
 import type { BuildOptions } from "../../../host/build/emulated/build";
 import { type EngineMemory, WIDE_MEMORY } from "../../../host/build/toolchain/memory";
 import { BUILD, ROOT } from "../../../host/paths";
@@ -111,19 +115,18 @@ async function build(
 
 async function answerOf(target: XsTarget, path: string, told: Told): Promise<string[]> {
 	const lines: string[] = [];
-	let rest = "";
 	const take = (line: string) => {
 		if (!isProgramLine(line)) return;
 		if (line.startsWith(METER)) return told(lines[lines.length - 1], JSON.parse(line.slice(METER.length)) as Meter);
 		lines.push(line);
 	};
-	const onOutput = (text: string) => {
-		const pieces = (rest + text).split(/\r?\n/);
-		rest = pieces.pop() ?? "";
-		pieces.forEach(take);
-	};
+	const input = new PassThrough();
+	const closed = once(createInterface({ input, crlfDelay: Infinity }).on("line", take), "close");
 	try {
+		const onOutput = (text: string) => input.write(text);
 		const { code } = await run(...commandFor(target, path), { timeoutMs: TIMEOUT_MS, onOutput });
+		input.end();
+		await closed;
 		if (code !== 0) throw new EngineEnded(`ended with ${code ?? "a signal"}: ${lines.slice(-20).join("\n")}`);
 		return lines;
 	} finally {

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Readable } from "node:stream";
 import { mock } from "node:test";
 import { Client } from "../../../core/client/client";
 import * as storeCalls from "../../../core/client/store-calls";
@@ -119,7 +118,7 @@ function describeCommand(operation: number): void {
 /** @returns what `balsa` prints for a line, with an empty pipe as its input */
 async function type(cluster: HostCluster, line: string): Promise<string> {
 	const words = [...line.split(" "), "--cluster", `1=${cluster.address(1)}`, "--cluster-id", CLUSTER_ID];
-	const { error, out } = await runCommand(words, "utf8", { isTerminal: false, chunks: Readable.from([]) });
+	const { error, out } = await runCommand(words, "utf8", { isTerminal: false, read: () => new Uint8Array(0) });
 	return `${out}${error}`.trim();
 }
 

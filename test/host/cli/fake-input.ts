@@ -1,4 +1,5 @@
 import type { Input } from "../../../host/terminal/input";
+import { readAtMost, STDIN } from "../../../platform/node/files/limited-file";
 
 /** Stdin with given content. */
 export class FakeInput implements Input {
@@ -10,10 +11,9 @@ export class FakeInput implements Input {
 		this.isTerminal = isTerminal;
 	}
 
-	get chunks(): AsyncIterable<Uint8Array> {
-		const { parts } = this;
-		return (async function* () {
-			yield* parts;
-		})();
+	read(path: string, bytesMax: number): Uint8Array | undefined {
+		if (path !== STDIN) return readAtMost(path, bytesMax);
+		const bytes = Buffer.concat(this.parts);
+		return bytes.length > bytesMax ? undefined : bytes;
 	}
 }

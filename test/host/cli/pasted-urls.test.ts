@@ -16,12 +16,11 @@ describe("a pasted URL", () => {
 	});
 	after(() => cluster.stop());
 
-	it("is accepted as a broker and as a collector, so that the command gets to its next mistake", async () => {
-		for (const words of [
-			["mqtt", "\u202amqtts://127.0.0.1:1\u00a0"],
-			["gateway", "--otlp-endpoint", `\u202a${CLEAN}\u00a0`],
-		])
-			assert.match((await cluster.balsa(...words, "--cert-file", "lone.pem")).error, /--cert-file.* --key-file/);
+	it("is refused for the alerts if an invisible character would name another topic", async () => {
+		for (const pasted of [`${CLEAN}\u200b`, `\u202a${CLEAN}\u202c`, CLEAN.replace("top", "top\u00ad")]) {
+			const { code, error } = await cluster.balsa("alerts", "--url", pasted);
+			assert.match(`${code} ${error}`, /^2 balsa: --url has an invisible character/);
+		}
 	});
 
 	it("gets a warning if signs of life would use up the messages of ntfy", async () => {
@@ -32,11 +31,11 @@ describe("a pasted URL", () => {
 		assert.doesNotMatch(await said("--url"), /warning/);
 	});
 
-	it("is stored for the alerts without the spaces and marks around it", async () => {
+	it("is stored for the alerts without the spaces around it", async () => {
 		const file = join(cluster.folder, "cluster.key");
 		writeSecretFile(file, SECRET);
 		const balsa = (...words: string[]) => cluster.balsa(...words, "--secret-file", file);
-		for (const pasted of [`${CLEAN}\u00a0`, `\ufeff\u202a${CLEAN}\u202c\u200b\r\n`]) {
+		for (const pasted of [`${CLEAN}\u00a0`, ` ${CLEAN}\r\n`]) {
 			const command = balsa("alerts", "--url", pasted, "--alive-url", "off");
 			let hasEnded = false;
 			void command.then(() => (hasEnded = true));

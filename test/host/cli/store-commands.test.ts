@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { readAtMost } from "../../../platform/node/files/limited-file";
 import { CLUSTER_ID, UdpCluster } from "../../platform/node/udp-cluster";
 import { FakeInput } from "./fake-input";
 import { type Outcome, runCommand } from "./in-process";
@@ -59,15 +60,7 @@ describe("balsa: ranges, revisions, transactions and leases", () => {
 	});
 
 	it("txn, batch and put refuse an endless file or pipe", async () => {
-		const part = Buffer.alloc(1 << 20, "#\n");
-		const endless = {
-			isTerminal: false,
-			get chunks() {
-				return (async function* () {
-					for (;;) yield part;
-				})();
-			},
-		};
+		const endless = { isTerminal: false, read: (_: string, bytesMax: number) => readAtMost("/dev/zero", bytesMax) };
 		const piped = async (...words: string[]) => (await runCommand(words, "utf8", endless)).error;
 		for (const file of ["-", "/dev/zero"]) {
 			assert.match(await piped("txn", file), /^balsa: REQUEST_TOO_LARGE: the text has more than 64 KiB/);

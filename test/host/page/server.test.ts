@@ -1,4 +1,8 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { nameAt } from "../../../host/page/server/board-links";
 import { ViewServer } from "../../../host/page/server/server";
 import type { StreamEvent } from "../../../sim/stream/stream";
 
@@ -22,5 +26,18 @@ describe("the server of the page", () => {
 		const events = JSON.parse(text.slice("data: ".length));
 		assert.deepEqual(events.slice(0, 2), words);
 		assert.ok(events.length < 11_000);
+	});
+});
+
+describe("the search for a board's page", () => {
+	it("gives up on an answer that is too long for a board", async () => {
+		const server = createServer((_, response) => response.end(JSON.stringify({ name: "x".repeat(10 << 20) })));
+		await once(server.listen(0, "127.0.0.1"), "listening");
+		const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+		try {
+			await assert.rejects(nameAt(address, "", new AbortController().signal, assert.fail), /too long/);
+		} finally {
+			server.close().closeAllConnections();
+		}
 	});
 });
