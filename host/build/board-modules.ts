@@ -1,7 +1,7 @@
 /** How a user's program finds its modules, on an emulated board, in the test harness and in `balsa serve`. */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import type { BuildOptions, Plugin } from "esbuild";
+import type { BuildOptions, OnLoadResult, Plugin } from "esbuild";
 import * as recipes from "../../core/application/recipes/all";
 import { ANY_CHIP, CHIP_MODELS } from "../../platform/simulated/chips";
 import { provided } from "../../platform/simulated/provided";
@@ -60,6 +60,16 @@ export function bootOf(mainFile: string): string {
 		const { default: main } = { ...program };`;
 }
 
+/** esbuild would take a file of any size, and with any bytes. Source is left to the plugins that mark it. */
+function checked(path: string): OnLoadResult | undefined {
+	try {
+		const contents = readModule(path);
+		return path.endsWith(".json") ? { contents, loader: "json" } : undefined;
+	} catch (error) {
+		return { errors: [{ text: (error as Error).message }] };
+	}
+}
+
 function providing(exported: Exported, hardware: string, mainFile: string): Plugin {
 	const folder = dirname(mainFile);
 	const chip = targetIn(folder)?.chip;
@@ -83,11 +93,7 @@ function providing(exported: Exported, hardware: string, mainFile: string): Plug
 			builder.onLoad({ filter: /simulated.modules.chip\.ts$/ }, () => ({
 				contents: `export default ${JSON.stringify(chip ? CHIP_MODELS[chip] : ANY_CHIP)};`,
 			}));
-			builder.onLoad({ filter: /\.(json|[cm]?[jt]s)$/, namespace: "file" }, ({ path }) => {
-				// esbuild would take any size and any bytes. Source is left to the plugins that mark it.
-				const contents = readModule(path);
-				return path.endsWith(".json") ? { contents, loader: "json" } : undefined;
-			});
+			builder.onLoad({ filter: /./, namespace: "file" }, ({ path }) => checked(path));
 			builder.onLoad({ filter: /./, namespace: "devices" }, () => ({
 				contents: `import connect from ${JSON.stringify(devicesOf(mainFile))}; connect($provided["./wiring"].default);`,
 				resolveDir: folder,

@@ -65,13 +65,10 @@ function readBytes(path: string): Uint8Array {
 	}
 }
 
-function problemOf(content: Uint8Array): string {
-	if (!isText(content)) return "is not text in UTF-8, so save it with that encoding";
-	return wordsOf(content) === "" ? "is empty" : "does not read as a key";
-}
-
 /** The file may be the only copy of a key, so the advice never is to write over it. */
-function noKeyIn(path: string, problem: string): Refusal {
+function noKeyIn(path: string, content: Uint8Array): Refusal {
+	const ofText = wordsOf(content) === "" ? "is empty" : "does not read as a key";
+	const problem = isText(content) ? ofText : "is not text in UTF-8, so save it with that encoding";
 	return new Refusal(
 		"NO_KEY",
 		`${path} ${problem}. A key has ${2 * SECRET_BYTES} hexadecimal digits, perhaps after its id from 1 to 255. Check the name and the content; only for a new cluster, make another file with \`openssl rand -hex ${SECRET_BYTES}\``,
@@ -89,8 +86,7 @@ export function readClientFile(path: string): ClientSecret {
 	if (version > 1)
 		throw new Refusal("UNKNOWN_VERSION", `${path} is a key file of version ${version}: take a newer Balsa`);
 	const [, id = "1", user = "0", digits] = KEY.exec(text) ?? [];
-	if (digits === undefined || Number(id) < 1 || Number(id) > 255 || Number(user) > 0xffff)
-		throw noKeyIn(path, problemOf(content));
+	if (digits === undefined || Number(id) < 1 || Number(id) > 255 || Number(user) > 0xffff) throw noKeyIn(path, content);
 	const secret = { id: Number(id), bytes: Uint8Array.from(Buffer.from(digits, "hex")) };
 	return Number(user) === 0 ? secret : { ...secret, user: Number(user) };
 }

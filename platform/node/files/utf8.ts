@@ -7,13 +7,8 @@ export function isText(bytes: Uint8Array): boolean {
 	return isUtf8(bytes) && !bytes.includes(0);
 }
 
-/** @param name of the file @throws Refusal NOT_UTF8 */
-export function checkText(bytes: Uint8Array, name: string): void {
-	if (!isText(bytes)) throw new Refusal("NOT_UTF8", `${name} is not text in UTF-8: save it with that encoding`);
-}
-
-/** @returns the text without its byte order mark @throws as `checkText` */
+/** @param name of the file @returns the text without its byte order mark @throws Refusal NOT_UTF8 */
 export function utf8Text(bytes: Uint8Array, name: string): string {
-	checkText(bytes, name);
+	if (!isText(bytes)) throw new Refusal("NOT_UTF8", `${name} is not text in UTF-8: save it with that encoding`);
 	return new TextDecoder().decode(bytes);
 }
