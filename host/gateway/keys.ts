@@ -2,12 +2,12 @@
 import { U48_MAX } from "../../core/command";
 import type { Pair } from "../../platform/node/client/client";
 import { nextKey } from "../../platform/node/client/data";
+import { contains, isBefore, type Span } from "../../platform/node/client/spans";
 import type { KeysRequest } from "./messages";
 
-/** The keys from `from` to `to` exclusive. An empty `to` means no end. */
-export interface Keys {
-	readonly from: Uint8Array;
-	readonly to: Uint8Array;
+export { contains, isBefore };
+
+export interface Keys extends Span {
 	/** True if only the key `from` is meant. */
 	readonly isOne: boolean;
 }
@@ -29,15 +29,6 @@ export function oneKey(key: Uint8Array): Keys {
 /** @returns the keys as `BalsaClient.transact` takes them */
 export function boundsOf({ from, isOne, to }: Keys): { readonly key: Uint8Array; readonly to?: Uint8Array } {
 	return isOne ? { key: from } : { key: from, to };
-}
-
-/** @returns true if a key lies before the end of a range */
-export function isBefore(key: Uint8Array, to: Uint8Array): boolean {
-	return to.length === 0 || Buffer.compare(key, to) < 0;
-}
-
-export function contains({ from, to }: Keys, key: Uint8Array): boolean {
-	return Buffer.compare(from, key) <= 0 && isBefore(key, to);
 }
 
 export function overlap(one: Keys, other: Keys): boolean {

@@ -12,7 +12,7 @@ import {
 import { AGE_UNKNOWN } from "../../core/wire/client-messages";
 import type { Answer, CountAnswer, Pair, RangeAnswer } from "../../platform/node/client/client";
 import type { Operation, TransactionAnswer } from "../../platform/node/client/transaction";
-import { failureOf } from "./exit";
+import { CommandFailure, EXIT_UNKNOWN, failureOf } from "./exit";
 import type { Output } from "./output";
 import { hexOf, textOf } from "./parse";
 import { escaped } from "./terminal-text";
@@ -163,10 +163,11 @@ export function printTransaction(
 			if (read.reason === DONE) printRange(output, { ...options, keysOnly: gets[at].keysOnly === true }, read);
 		}
 	}
-	// Not the command's failure: the transaction is done.
+	// Otherwise a script would take the empty output for a key that does not exist.
 	if (failed !== undefined)
-		output.error(
-			`the transaction is done, but a get after it failed (${reasonName(failed.reason)}); \`balsa get\` reads the present state`,
+		throw new CommandFailure(
+			EXIT_UNKNOWN,
+			`READ_LOST: the transaction is done, but one of its gets failed (${reasonName(failed.reason)}). Do not repeat it; \`balsa get\` reads the present state`,
 		);
 }
 

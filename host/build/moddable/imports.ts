@@ -1,5 +1,4 @@
 /** Reads from a module's syntax which modules it imports, and which functions in C it needs. */
-
 import { posix } from "node:path";
 import { parse } from "@babel/parser";
 import { isClass, isIdentifier, type Node, traverseFast } from "@babel/types";

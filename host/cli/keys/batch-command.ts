@@ -2,7 +2,6 @@
  * The command batch: many writes in one session, with a window of them under way
  * (docs/internals/design.md#a-window-of-writes).
  */
-
 import type { Command } from "commander";
 import { WINDOW } from "../../../core/command";
 import { DONE, KEY_NOT_FOUND, OUTCOME_UNKNOWN, reasonName } from "../../../core/reasons";

@@ -1,5 +1,4 @@
 /** Runs an application under faults, once for each seed, and reports the faults that a failure needs. */
-
 import { relative } from "node:path";
 import { checkOptions, checkRange } from "../../../core/application/data";
 import { Random } from "../../../sim/random";

@@ -14,7 +14,8 @@ export function spanOf(keys: Keys): Span {
 	return { from, to: Buffer.compare(to, NO_END) === 0 ? new Uint8Array(0) : to };
 }
 
-function isBefore(key: Uint8Array, end: Uint8Array): boolean {
+/** @returns true if a key lies before the end of a range */
+export function isBefore(key: Uint8Array, end: Uint8Array): boolean {
 	return end.length === 0 || Buffer.compare(key, end) < 0;
 }
 

@@ -2,8 +2,8 @@
  * Transactions whose gets read in order, as in etcd. A command of the cluster reads nothing, and changes each key at most
  * once. So a get sees the state after the command, except in its "past": the keys that a later operation changes.
  *
- * The history has the past of a few keys. A larger change may be forgotten at once, so its past is read first, and the
- * command applies only if that is still the same.
+ * After the command, other writes may push that past out of the history, or the cluster may stop answering. So it is
+ * read first, and the command applies only if it is still the same.
  */
 import { COMPACTED, CONFLICT, DONE, REQUEST_TOO_LARGE, TOO_MANY_OPERATIONS } from "../../../core/reasons";
 import { EMPTY_ANSWER, type Pair, type RangeAnswer, refusal } from "./answers";
@@ -41,10 +41,13 @@ function readsOf(operations: readonly Operation[]): Read[] {
 	});
 }
 
+function hasPast(operations: readonly Operation[]): boolean {
+	return readsOf(operations).some(({ past }) => past.length > 0);
+}
+
 function mayOutgrowHistory(operations: readonly Operation[]): boolean {
 	const changes = changesOf(operations);
-	const isFew = changes.length <= FEW_KEYS && changes.every(isOneKey);
-	return !isFew && readsOf(operations).some(({ past }) => past.length > 0);
+	return hasPast(operations) && (changes.length > FEW_KEYS || !changes.every(isOneKey));
 }
 
 /** @returns comparisons that hold until a key of the span changes, comes or goes */
@@ -84,15 +87,24 @@ export class Transaction {
 		elses: readonly Operation[],
 	): Promise<TransactionAnswer> {
 		// The plain way also names a wrong argument.
-		if ("reason" in built(comparisons, thens, elses) || ![thens, elses].some(mayOutgrowHistory)) {
-			const outcome = await this.#send(comparisons, thens, elses);
-			return this.#withReads(outcome, outcome.reason === DONE ? readsOf(outcome.holds ? thens : elses) : []);
-		}
+		if ("reason" in built(comparisons, thens, elses) || ![thens, elses].some(hasPast))
+			return this.#writeFirst(comparisons, thens, elses);
 		for (let attempts = 0; attempts < ATTEMPTS_MAX; attempts++) {
 			const answer = await this.#readFirst(comparisons, thens, elses);
 			if (answer.reason !== CONFLICT && answer.reason !== COMPACTED) return answer;
 		}
-		return { ...refusal(CONFLICT), holds: false, reads: [] };
+		if ([thens, elses].some(mayOutgrowHistory)) return { ...refusal(CONFLICT), holds: false, reads: [] };
+		// A key that others write all the time must not starve the transaction.
+		return this.#writeFirst(comparisons, thens, elses);
+	}
+
+	async #writeFirst(
+		comparisons: readonly Comparison[],
+		thens: readonly Operation[],
+		elses: readonly Operation[],
+	): Promise<TransactionAnswer> {
+		const outcome = await this.#send(comparisons, thens, elses);
+		return this.#withReads(outcome, outcome.reason === DONE ? readsOf(outcome.holds ? thens : elses) : []);
 	}
 
 	/** After CONFLICT or COMPACTED, nothing has changed. */
@@ -106,6 +118,7 @@ export class Transaction {
 		const { holds, revision } = trial;
 		const operations = holds ? thens : elses;
 		const reads = readsOf(operations);
+		if (changesOf(operations).length === 0) return this.#withReads(trial, reads);
 		// Comparisons that have failed do so again as long as their keys stay the same.
 		const spans = [...reads.flatMap(({ past }) => past), ...(holds ? [] : comparisons.map(spanOf))];
 		const found = await Promise.all(spans.map((span) => this.#read(span, { revision })));

@@ -6,7 +6,6 @@
  *   await member.resign(); // before a planned end
  *   member.close();
  */
-
 import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import { setTimeout as sleep } from "node:timers/promises";

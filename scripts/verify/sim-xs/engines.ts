@@ -1,5 +1,4 @@
 /** The engines that can run a simulation: this process, and XS on this machine or on an emulated processor. */
-
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";

@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { COMPACTED } from "../../../core/reasons";
+import { OPERATION_RANGE } from "../../../core/wire/client-messages";
 import { readAtMost } from "../../../platform/node/files/limited-file";
 import { CLUSTER_ID, UdpCluster } from "../../platform/node/udp-cluster";
 import { FakeInput } from "./fake-input";
@@ -127,6 +129,12 @@ describe("balsa: ranges, revisions, transactions and leases", () => {
 			(await run(["txn"], "\nget order\ndel order\nget order\n")).out,
 			"SUCCESS\nrevision 2\n\norder\tpizza\n\n",
 		);
+	});
+
+	it("txn fails if it cannot read what it should print", async () => {
+		udp.cluster.override = (_, { operation }) => (operation === OPERATION_RANGE ? { reason: COMPACTED } : undefined);
+		const { code, error } = await run(["txn"], "\nput a 1\nget a\n");
+		assert.match(`${code} ${error}`, /^3 balsa: READ_LOST: the transaction is done/);
 	});
 
 	it("txn and batch send nothing of a text with a doubtful line", async () => {

@@ -211,6 +211,30 @@ describe("host client: the store", () => {
 		}
 	});
 
+	/** Lets every read fail while the store is at a revision, as if others had overrun the history. */
+	function forgetAt(revision: number): void {
+		udp.cluster.override = (_, { operation }) =>
+			operation === OPERATION_RANGE && udp.cluster.store.revision === revision ? { reason: COMPACTED } : undefined;
+	}
+
+	const taking = (keys: { key: string; to?: string }) =>
+		(["get", "delete"] as const).map((kind) => ({ kind, ...keys }));
+
+	it("hands over a key that it deletes, although nothing can be read afterwards", async () => {
+		await client.put("order", "pizza");
+		forgetAt(2);
+		const { reads, revision } = await client.transact([], taking({ key: "order" }));
+		assert.deepEqual([revision, text(reads[0].pairs[0]?.value)], [2, "pizza"]);
+	});
+
+	it("takes a key that is never at rest, but deletes no such range unread", async () => {
+		await client.put("order", "pizza");
+		forgetAt(1);
+		assert.equal((await client.transact([], taking({ key: "a", to: "z" }))).reason, CONFLICT);
+		const { reads, revision } = await client.transact([], taking({ key: "order" }));
+		assert.deepEqual([revision, text(reads[0].pairs[0]?.value)], [2, "pizza"]);
+	});
+
 	it("tells whether a transaction changed a key", async () => {
 		await client.put("a", "1");
 		const deletion = [{ kind: "delete", key: "a" }] as const;
