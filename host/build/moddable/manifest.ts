@@ -45,6 +45,7 @@ export interface Part {
 /** A module of TypeScript depends on a file whose path has the module's name, and then the path of its source. */
 const RULE = /^\$\(MODULES_DIR\)\/(\S+)\.xsb: (?:\$\(TMP_DIR\)\/tsc\/\1(\S+)\.js|(\S+))/gm;
 const MODULE = /^(?!manifest.*\.json$).*(?<!\.d)\.(m?js|ts|json)$/;
+const SIZES = ["initial", "incremental", "stack", "nativeStack"];
 
 export const isBalsas = (path: string): boolean =>
 	/^(core|firmware|platform)\//.test(relative(realpathSync(ROOT), path));
@@ -77,6 +78,13 @@ function pathsIn(list: List<unknown>): string[] {
 	return [list].flat().filter((each) => typeof each === "string");
 }
 
+/** mcconfig also takes the size of a pool in quotes, but sums of such sizes would be wrong here. */
+function asSize(name: string, value: unknown): unknown {
+	if (!SIZES.includes(name)) return value;
+	if (/^\s*\d+\s*$/.test(String(value))) return Number(value);
+	throw new Error(`"${name}" under "creation" must be a whole number`);
+}
+
 /**
  * The one reader of a manifest's file. It refuses what mcconfig cannot read, so a test fails where a build would.
  * @throws Refusal BAD_MANIFEST, TOO_LARGE, NOT_UTF8
@@ -92,9 +100,12 @@ export function manifestFields(path: string): Readonly<Record<string, unknown>> 
 			`${path} begins with a byte order mark, which the SDK's mcconfig does not read: save it as UTF-8 without one`,
 		);
 	try {
-		return Object(JSON.parse(text));
+		return Object(
+			JSON.parse(text, (name, value) => (name === "creation" ? JSON.parse(JSON.stringify(value), asSize) : value)),
+		);
 	} catch (error) {
-		throw new Refusal("BAD_MANIFEST", `${path} is not a manifest in JSON: ${(error as Error).message}`);
+		const cause = (error as Error).message.replace(/\s+/g, " ");
+		throw new Refusal("BAD_MANIFEST", `${path} is not a manifest in JSON: ${cause}`);
 	}
 }
 

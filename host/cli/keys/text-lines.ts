@@ -11,7 +11,10 @@ const LINE_LENGTH_MAX = 65_536;
 
 /** @param isHex keys and values are hexadecimal digits @throws CommandFailure if the bytes are no such text */
 export function* linesOf(bytes: Uint8Array, isHex: boolean): Generator<Line> {
-	if (!isText(bytes)) throw usage("the text is not UTF-8; save it so, and write other bytes as \\xHH in double quotes");
+	if (!isText(bytes))
+		throw usage(
+			"the text is not UTF-8, or has a zero byte; save it as UTF-8, and write other bytes as \\xHH in double quotes",
+		);
 	const decoder = new TextDecoder();
 	let rest = "";
 	let number = 1;

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, truncateSync } from "node:fs";
 import { readBackup } from "../../../host/admin/backup/file";
+import { readManifest } from "../../../host/build/moddable/manifest";
 import { targetIn } from "../../../host/build/project";
 import { localTarget } from "../../../host/connect/target";
 import { ensureIdentity } from "../../../host/emulator/identity";
@@ -104,10 +105,16 @@ describe("files that were saved in another way", () => {
 		assert.match(await build(), /TOO_LARGE: .*manifest\.json/);
 	});
 
+	it("a manifest may have the size of a pool in quotes", () => {
+		const path = scratch.write("manifest.json", '{ "creation": { "stack": "512", "heap": { "initial": "5760" } } }');
+		assert.deepEqual(readManifest(path).creation, { main: "main", stack: 512, heap: { initial: 5760 } });
+	});
+
 	it("a test refuses each manifest that a build refuses", () => {
 		for (const [content, code] of [
 			["\ufeff{}", "BAD_MANIFEST"],
 			['{ "include": [], }', "BAD_MANIFEST"],
+			['{ "creation": { "heap": { "initial": "n/a" } } }', "BAD_MANIFEST"],
 			[otherEncodingsOf("{}")[0], "NOT_UTF8"],
 		]) {
 			scratch.write("manifest.json", content);
