@@ -130,15 +130,32 @@ export function partsOf(path: string, target: string, locator = WITHOUT_SDK, see
 	return [...included, ...own];
 }
 
-/** @param pattern a path that may lack its suffix, or end with "*" @returns each file, and its part of a module's name */
-function matches(pattern: string): { path: string; stem: string }[] {
+/** @returns the files of a folder by their names without suffix */
+function filesIn(folder: string): Map<string, string[]> {
+	const files = new Map<string, string[]>();
+	for (const file of existsSync(folder) ? readdirSync(folder) : []) {
+		const [, stem] = /^([^.].*)\.\w+$/.exec(file) ?? [];
+		if (stem !== undefined) files.set(stem, [...(files.get(stem) ?? []), file]);
+	}
+	return files;
+}
+
+/**
+ * @param pattern a path that may lack its suffix, or end with "*"
+ * @param folders what `filesIn` has found so far. A manifest may name hundreds of files in one folder
+ * @returns each file, and its part of a module's name
+ */
+function matches(pattern: string, folders: Map<string, Map<string, string[]>>): { path: string; stem: string }[] {
 	const [folder, [start, afterStar]] = [dirname(pattern), basename(pattern).split("*")];
-	const files = existsSync(folder) ? readdirSync(folder).filter((file) => /^[^.].*\.\w+$/.test(file)) : [];
-	return files.flatMap((file) => {
-		const stem = file.replace(/\.\w+$/, "");
-		if (afterStar === undefined ? start !== stem && start !== file : !stem.startsWith(start)) return [];
-		return { path: realpathSync(join(folder, file)), stem: afterStar === undefined ? stem : stem.slice(start.length) };
-	});
+	const files = folders.get(folder) ?? filesIn(folder);
+	folders.set(folder, files);
+	const hasStar = afterStar !== undefined;
+	const stems = hasStar ? files.keys() : new Set([start.replace(/\.\w+$/, ""), start]);
+	return [...stems].flatMap((stem) =>
+		(files.get(stem) ?? [])
+			.filter((file) => (hasStar ? stem.startsWith(start) : start === stem || start === file))
+			.map((file) => ({ path: realpathSync(join(folder, file)), stem: hasStar ? stem.slice(start.length) : stem })),
+	);
 }
 
 function merged(into: Record<string, unknown>, from: object | undefined): Record<string, unknown> {
@@ -157,11 +174,12 @@ export function defaultCreation(profile: string, target = "esp32"): Creation {
 /** @throws Refusal NO_MANIFEST, BAD_MANIFEST */
 export function readManifest(path: string, target = "esp32", locator = WITHOUT_SDK): Manifest {
 	const parts = partsOf(path, target, locator);
+	const folders = new Map<string, Map<string, string[]>>();
 	const listed = parts.flatMap((part) =>
 		Object.entries(part.modules ?? {}).flatMap(([key, list]) =>
 			pathsIn(list)
 				.flatMap((given) => locator.module(part, given) ?? [])
-				.flatMap(matches)
+				.flatMap((pattern) => matches(pattern, folders))
 				.map(({ path, stem }) => ({ name: key.replace("*", stem), path })),
 		),
 	);
@@ -169,13 +187,13 @@ export function readManifest(path: string, target = "esp32", locator = WITHOUT_S
 	const files = listed.filter(({ path }) => !leftOut.has(path));
 	const modules = new Map<string, string>();
 	for (const { name, path } of files) if (MODULE.test(basename(path)) && !modules.has(name)) modules.set(name, path);
-	const named = (pattern: string) =>
-		[...modules].flatMap(([name, path]) =>
-			// mcconfig's "*" does not find TypeScript.
-			name === pattern || (pattern.endsWith("*") && name.startsWith(pattern.slice(0, -1)) && !path.endsWith(".ts"))
-				? name
-				: [],
+	const named = (pattern: string) => {
+		if (!pattern.endsWith("*")) return modules.has(pattern) ? pattern : [];
+		// mcconfig's "*" does not find TypeScript.
+		return [...modules].flatMap(([name, path]) =>
+			name.startsWith(pattern.slice(0, -1)) && !path.endsWith(".ts") ? name : [],
 		);
+	};
 	const creation = parts.map((part) => part.creation).reduce<Record<string, unknown>>(merged, { main: "main" });
 	return {
 		modules,
