@@ -2,7 +2,7 @@
 import { U48_MAX } from "../../core/command";
 import type { Pair } from "../../platform/node/client/client";
 import { nextKey } from "../../platform/node/client/data";
-import { contains, isBefore, type Span } from "../../platform/node/client/spans";
+import { contains, isBefore, type Span } from "../../platform/node/client/transaction/spans";
 import type { KeysRequest } from "./messages";
 
 export { contains, isBefore };

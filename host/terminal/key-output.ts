@@ -11,7 +11,7 @@ import {
 } from "../../core/reasons";
 import { AGE_UNKNOWN } from "../../core/wire/client-messages";
 import type { Answer, CountAnswer, Pair, RangeAnswer } from "../../platform/node/client/client";
-import type { Operation, TransactionAnswer } from "../../platform/node/client/transaction";
+import type { Operation, TransactionAnswer } from "../../platform/node/client/transaction/command";
 import { CommandFailure, EXIT_UNKNOWN, failureOf } from "./exit";
 import type { Output } from "./output";
 import { hexOf, textOf } from "./parse";

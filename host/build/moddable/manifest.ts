@@ -2,13 +2,11 @@
  * What a manifest puts into an image. With the SDK, mcconfig's makefile says so. Without it, `readManifest` follows the
  * rules of the SDK's tools/mcmanifest.js, and `npm run check -- moddable` compares the two.
  */
-import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { readLimited } from "../../../platform/node/files/limited-file";
-import { utf8Text } from "../../../platform/node/files/utf8";
 import { Refusal } from "../../../platform/node/refusal";
 import { ROOT } from "../../paths";
-import { JSON_BYTES_MAX } from "../../system/text-file";
+import { manifestFields } from "../manifest-file";
 import type { Creation } from "../toolchain/memory";
 
 /** The modules of an image, without the SDK's own. */
@@ -45,7 +43,6 @@ export interface Part {
 /** A module of TypeScript depends on a file whose path has the module's name, and then the path of its source. */
 const RULE = /^\$\(MODULES_DIR\)\/(\S+)\.xsb: (?:\$\(TMP_DIR\)\/tsc\/\1(\S+)\.js|(\S+))/gm;
 const MODULE = /^(?!manifest.*\.json$).*(?<!\.d)\.(m?js|ts|json)$/;
-const SIZES = ["initial", "incremental", "stack", "nativeStack"];
 
 export const isBalsas = (path: string): boolean =>
 	/^(core|firmware|platform)\//.test(relative(realpathSync(ROOT), path));
@@ -76,37 +73,6 @@ const WITHOUT_SDK: Locator = { onPart() {}, include: plainPath, module: plainPat
 /** Only mcconfig can follow an include from git. */
 function pathsIn(list: List<unknown>): string[] {
 	return [list].flat().filter((each) => typeof each === "string");
-}
-
-/** mcconfig also takes the size of a pool in quotes, but sums of such sizes would be wrong here. */
-function asSize(name: string, value: unknown): unknown {
-	if (!SIZES.includes(name)) return value;
-	if (/^\s*\d+\s*$/.test(String(value))) return Number(value);
-	throw new Error(`"${name}" under "creation" must be a whole number`);
-}
-
-/**
- * The one reader of a manifest's file. It refuses what mcconfig cannot read, so a test fails where a build would.
- * @throws Refusal BAD_MANIFEST, TOO_LARGE, NOT_UTF8
- */
-export function manifestFields(path: string): Readonly<Record<string, unknown>> {
-	if (statSync(path).isDirectory())
-		throw new Refusal("BAD_MANIFEST", `${path} is a folder: name its manifest, such as ${join(path, "manifest.json")}`);
-	const bytes = readLimited(path, JSON_BYTES_MAX, "a manifest");
-	const text = utf8Text(bytes, path);
-	if (Buffer.byteLength(text) < bytes.length)
-		throw new Refusal(
-			"BAD_MANIFEST",
-			`${path} begins with a byte order mark, which the SDK's mcconfig does not read: save it as UTF-8 without one`,
-		);
-	try {
-		return Object(
-			JSON.parse(text, (name, value) => (name === "creation" ? JSON.parse(JSON.stringify(value), asSize) : value)),
-		);
-	} catch (error) {
-		const cause = (error as Error).message.replace(/\s+/g, " ");
-		throw new Refusal("BAD_MANIFEST", `${path} is not a manifest in JSON: ${cause}`);
-	}
 }
 
 /** @returns a manifest behind all that it includes, so a later part counts more @throws Refusal NO_MANIFEST, BAD_MANIFEST */

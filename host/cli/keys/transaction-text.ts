@@ -12,7 +12,7 @@
  * A word in double quotes has the escapes that `balsa range` prints, and one in single quotes has none.
  */
 import { withPrefix } from "../../../platform/node/client/data";
-import type { Comparison, Operation } from "../../../platform/node/client/transaction";
+import type { Comparison, Operation } from "../../../platform/node/client/transaction/command";
 import { positive } from "./key-input";
 import { linesOf } from "./text-lines";
 import { type Line, QUOTED } from "./transaction-line";

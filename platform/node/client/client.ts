@@ -47,12 +47,12 @@ import {
 	readLease,
 	readLeases,
 } from "./leases";
-import { attempt, type Task, type TaskAnswer } from "./optimistic";
 import { countRange, type RangeOptions, rangeOptions, readPage, readRange } from "./range";
 import { RecipeDriver } from "./recipe-driver";
 import { type NodeMetrics, type Ring, type RingPosition, readMetrics, readRing } from "./records";
-import type { Comparison, Operation, TransactionAnswer } from "./transaction";
-import { Transaction } from "./transaction-reads";
+import type { Comparison, Operation, TransactionAnswer } from "./transaction/command";
+import { attempt, type Task, type TaskAnswer } from "./transaction/optimistic";
+import { Transaction } from "./transaction/reads";
 import { type Revision, type WatchOptions, watchRange } from "./watch";
 
 export type {
@@ -68,9 +68,9 @@ export type {
 } from "./answers";
 export type { ClientOptions } from "./client-options";
 export { type Data, withPrefix } from "./data";
-export type { Task, TaskAnswer } from "./optimistic";
 export type { RangeOptions } from "./range";
-export type { Comparison, Operation, TransactionAnswer } from "./transaction";
+export type { Comparison, Operation, TransactionAnswer } from "./transaction/command";
+export type { Task, TaskAnswer } from "./transaction/optimistic";
 export { type Revision, type WatchEvent, WatchFailure, type WatchOptions } from "./watch";
 
 /**

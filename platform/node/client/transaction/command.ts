@@ -1,6 +1,6 @@
 /** Transactions as plain values. */
-import { transact as begin } from "../../../core/client/store-calls";
-import { TransactionBuilder } from "../../../core/client/transaction-builder";
+import { transact as begin } from "../../../../core/client/store-calls";
+import { TransactionBuilder } from "../../../../core/client/transaction-builder";
 import {
 	EQUAL,
 	GREATER,
@@ -12,13 +12,13 @@ import {
 	TARGET_MOD_REVISION,
 	TARGET_VALUE,
 	TARGET_VERSION,
-} from "../../../core/program";
-import { DONE } from "../../../core/reasons";
-import { checkType, wholeOf } from "../arguments";
-import { type Answer, badRequest, type RangeAnswer, refusal } from "./answers";
-import { type Connection, LIMITS } from "./connection";
-import { bytesOf, type Data, NO_END } from "./data";
-import { checkedRange, type RangeOptions } from "./range";
+} from "../../../../core/program";
+import { DONE } from "../../../../core/reasons";
+import { checkType, wholeOf } from "../../arguments";
+import { type Answer, badRequest, type RangeAnswer, refusal } from "../answers";
+import { type Connection, LIMITS } from "../connection";
+import { bytesOf, type Data, NO_END } from "../data";
+import { checkedRange, type RangeOptions } from "../range";
 
 const TARGETS = Object.freeze({
 	version: TARGET_VERSION,
