@@ -3,8 +3,11 @@
  * encodes it once, and after that it is only copied. The index is not stored: it follows from the entry's position.
  *
  *   0      1       2        4        8
- *   | type | flags | length | term   | payload …
+ *   | type | tag   | length | term   | payload …
  *     u8     u8      u16      u32      `length` bytes, numbers little-endian
+ *
+ * The last `tag` bytes of the payload say who has sent a command of one's own (core/replica/calls/command-filter.ts).
+ * Every other entry has none.
  */
 
 /** Bytes before the payload. */
@@ -26,6 +29,15 @@ export function entryType(bytes: Uint8Array, offset: number): number {
 /** @returns bytes of the payload */
 export function entryLength(bytes: Uint8Array, offset: number): number {
 	return bytes[offset + 2] + bytes[offset + 3] * 0x100;
+}
+
+/** @returns bytes of the payload without its tag, which is what a state machine gets */
+export function commandLength(bytes: Uint8Array, offset: number): number {
+	return entryLength(bytes, offset) - bytes[offset + 1];
+}
+
+export function setTagLength(bytes: Uint8Array, offset: number, length: number): void {
+	bytes[offset + 1] = length;
 }
 
 export function entryTerm(bytes: Uint8Array, offset: number): number {

@@ -88,6 +88,11 @@ export interface Limits {
 	readonly treeSectors?: number;
 	/** Bytes of the LSM tree's memtable in RAM. Members of one cluster may differ in it. */
 	readonly memtableBytes?: number;
+	/**
+	 * A node with a state machine of one's own keeps the profile's `commandBytes` here, and adds room for a tag there.
+	 * @internal
+	 */
+	readonly untaggedBytes?: number;
 }
 
 /** Profile S fits into half of the memory that Moddable gives an ESP32 by default. */
@@ -266,7 +271,7 @@ export function limitsFingerprint(limits: Limits): number {
 		limits.sessions,
 		limits.sessionProtection,
 		limits.replyBytes,
-		limits.commandBytes,
+		limits.untaggedBytes ?? limits.commandBytes,
 		limits.historyEvents,
 		limits.historyBytes,
 		limits.leases,

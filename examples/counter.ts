@@ -1,8 +1,8 @@
 /**
  * A state machine of one's own: boards count the presses of their buttons together, and all show the sum on eight LEDs.
  *
- * A command has three bytes: a board, from 0 to 15, and how often its button was pressed so far. So it does no harm if a
- * command arrives twice, and a board can send it again until it has an answer.
+ * A command has three bytes: a board, from 0 to 15, and how often its button was pressed so far. So if a command ends
+ * with OUTCOME_UNKNOWN, the board's next one makes up for it.
  */
 import { BAD_REQUEST, crc32c, DONE, ENTRY_COMMAND, Reply, type StateMachine } from "balsa/core";
 

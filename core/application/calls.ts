@@ -5,7 +5,7 @@
 import type { Call } from "../client/call";
 import type { Client } from "../client/client";
 import { hurry } from "../client/retry-policy";
-import { RETRY_MS_MAX, RETRY_MS_MIN, TIMEOUT_MS } from "../client/timing";
+import { TIMEOUT_MS } from "../client/timing";
 import { BUSY, DONE, NO_LEADER, SESSION_LIMIT } from "../reasons";
 import type { Route } from "./host";
 
@@ -131,11 +131,11 @@ export class Calls {
 	/** Ends each request for which the client has an answer. */
 	settle(client: Client): void {
 		for (let call = client.nextAnswer(); call !== null; call = client.nextAnswer()) {
-			if (call.member !== 0) followRoundTrip(client, this.nowMs - call.sentMs);
+			if (call.member !== 0) client.attempts.followRoundTrip(call);
 			let request = this.first;
 			while (request !== null && request.number !== call.call) request = request.next;
 			if (request === null) continue;
-			if (call.reason === SESSION_LIMIT && this.nowMs + SESSION_PAUSE_MS < request.deadlineMs) {
+			if (call.reason === SESSION_LIMIT && !call.isProposal && this.nowMs + SESSION_PAUSE_MS < request.deadlineMs) {
 				request.number = 0;
 				this.pausedUntilMs = this.nowMs + SESSION_PAUSE_MS;
 			} else this.end(request, call.reason, call);
@@ -187,15 +187,6 @@ export class Calls {
 		else if (reason !== BUSY) this.end(request, reason, null);
 		return reason !== BUSY;
 	}
-}
-
-/**
- * Adapts the client's retry timeout to about two round trips, so that a call on a lossy link gets many attempts.
- * A slow answer may be the answer to a retry, so the estimate rises slowly but falls at once.
- */
-function followRoundTrip({ attempts }: Client, tookMs: number): void {
-	const fittingMs = Math.min(Math.max(2 * tookMs, RETRY_MS_MIN), RETRY_MS_MAX);
-	attempts.patienceMsMax = Math.min(fittingMs, (3 * attempts.patienceMsMax + fittingMs) >> 2);
 }
 
 /**

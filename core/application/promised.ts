@@ -100,7 +100,8 @@ export abstract class Promised<Result> extends Request implements Activity {
 	}
 
 	end(reason: number, call: Call | null): void {
-		if (call !== null && (reason === DONE || reason === KEY_NOT_FOUND)) {
+		// For a state machine of one's own, KEY_NOT_FOUND is a refusal like any other.
+		if (call !== null && (reason === DONE || (reason === KEY_NOT_FOUND && !(this instanceof Ordered)))) {
 			this.answer = { result: this.result(call), revision: call.revision };
 			return;
 		}

@@ -7,7 +7,7 @@
 import { assert } from "../assert";
 import { CLOSE, REGISTER, WINDOW } from "../command";
 import { BUSY, DONE, UNREACHABLE } from "../reasons";
-import { OPERATION_REGISTER, OPERATION_WRITE } from "../wire/client-messages";
+import { type ClientMessage, OPERATION_REGISTER, OPERATION_WRITE } from "../wire/client-messages";
 import { Call, DUE, FREE, HELD, QUEUED, RESTING } from "./call";
 import type { Endpoints } from "./endpoints";
 import { Leader } from "./leader";
@@ -32,6 +32,11 @@ export class Attempts {
 	patienceMsMax = RETRY_MS_MAX;
 	/** Valid answers that no call waits for: duplicates, late answers, and answers to abandoned attempts. */
 	lateAnswers = 0;
+	/** The rules of commands.ts. Its first command sets them, so that a client of the store needs none of that code. */
+	declare lanes?: {
+		fillLane(attempts: Attempts): void;
+		onLaneResponse(attempts: Attempts, call: Call, response: ClientMessage, memberIndex: number): boolean;
+	};
 	private readonly members: Endpoints;
 	private readonly writes: number;
 	/** Unanswered writes, oldest first: those in flight, then those that were not sent yet. */
@@ -226,9 +231,20 @@ export class Attempts {
 		call.phase = RESTING;
 	}
 
+	/**
+	 * Adapts the longest wait for an answer to about two round trips, so that a call on a lossy link gets many attempts.
+	 * A slow answer may be the answer to a retry, so the estimate rises slowly but falls at once.
+	 * @param call has just been answered
+	 */
+	followRoundTrip(call: Call): void {
+		const fittingMs = Math.min(Math.max(2 * (this.nowMs - call.sentMs), RETRY_MS_MIN), RETRY_MS_MAX);
+		this.patienceMsMax = Math.min(fittingMs, (3 * this.patienceMsMax + fittingMs) >> 2);
+	}
+
 	/** Ends the call with its answer. If it was a write, the next writes are sent. */
 	answer(call: Call, reason: number): void {
 		call.finish(reason);
+		if (call.isProposal) this.lanes?.fillLane(this);
 		if (call.command === 0) return;
 		if (call === this.pending[0]) this.session.used(this.nowMs);
 		if (call.command !== CLOSE) this.session.ended(call.sequence, reason);

@@ -11,6 +11,7 @@ import {
 	isPaged,
 	OPERATION_KEEP_ALIVE,
 	OPERATION_LEASE,
+	OPERATION_WRITE,
 	READ_RESPONSE,
 	READ_RESPONSE_AGE_MS,
 	READ_RESPONSE_INDEX,
@@ -161,6 +162,11 @@ export class Call {
 	/** True if the comparisons of a TRANSACTION held, so that its first list of operations was applied. */
 	get holds(): boolean {
 		return this.command === TRANSACTION && this.reason === DONE && this.version === 1;
+	}
+
+	/** True for a command to a state machine of one's own (commands.ts). */
+	get isProposal(): boolean {
+		return this.operation === OPERATION_WRITE && this.command === 0;
 	}
 
 	/** @returns true while the call waits for the network or the clock, under its request number */

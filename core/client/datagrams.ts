@@ -1,5 +1,6 @@
 /** Writes a client's calls into datagrams and reads responses from them, in buffers that are created once. */
 import { assert } from "../assert";
+import { writeIntegers } from "../bytes";
 import { Command, REGISTER } from "../command";
 import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../limits";
 import { OPENING_BYTES, writeOpening } from "../opening";
@@ -88,15 +89,18 @@ export class Datagrams {
 		const isCommand = call.command !== 0;
 		const first = isCommand ? this.commandBytes : call.bytes;
 		const firstLength = isCommand ? this.writeCommand(call, session, position) : call.firstLength;
-		const secondLength = isCommand ? 0 : call.secondLength;
+		const hasOffer = call.atRevision > 0 && call.isProposal;
+		let secondLength = isCommand ? 0 : call.secondLength;
+		if (hasOffer)
+			secondLength = writeIntegers(this.commandBytes, 0, COMMAND_OVERHEAD_BYTES, request.row, READ_REQUEST_REVISION, 1);
 		const end = this.codec.encodeRequest(
 			this.datagram,
 			request,
 			first,
 			0,
 			firstLength,
-			call.bytes,
-			call.firstLength,
+			hasOffer ? this.commandBytes : call.bytes,
+			hasOffer ? 0 : call.firstLength,
 			secondLength,
 		);
 		assert(end >= 0, "a request does not fit its datagram");

@@ -118,6 +118,7 @@ export function onDatagram({ attempts, datagrams, members }: Receiver, kind: num
 
 /** Handles the response of the member at `memberIndex` to a call under way. */
 function onResponse(attempts: Attempts, call: Call, response: ClientMessage, memberIndex: number): void {
+	if (call.isProposal && attempts.lanes?.onLaneResponse(attempts, call, response, memberIndex)) return;
 	const reason = response.fields[RESPONSE_REASON];
 	if (isFinal(reason, call.operation)) {
 		onFinal(attempts, call, response, memberIndex);

@@ -8,7 +8,7 @@
  */
 import { assert } from "../assert";
 import { Configuration, NOBODY, ROLE_VOTER } from "../configuration";
-import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from "../entry";
+import { commandLength, ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryType } from "../entry";
 import { Formatter } from "../journal/boot/format";
 import { openingJournal } from "../journal/boot/open";
 import { salvageJournal } from "../journal/boot/salvage";
@@ -118,7 +118,7 @@ export class Survivor {
 		const next = new Configuration(limits.members);
 		const apply: EntryVisitor = (index, bytes, at) => {
 			const type = entryType(bytes, at);
-			const [payload, length] = [at + ENTRY_HEADER_BYTES, entryLength(bytes, at)];
+			const [payload, length] = [at + ENTRY_HEADER_BYTES, commandLength(bytes, at)];
 			const isNext = type === ENTRY_CONFIGURATION && codec.read(bytes, payload, length, next) && next.isSound();
 			if (isNext) this.configuration.copyFrom(next);
 			if (!journal.isWitness) machine.apply(index, type, bytes, payload, length);

@@ -10,7 +10,17 @@ import type { Firmware } from "../ports";
 import { NO_CALL } from "../raft/data/proposals";
 import { LEADER } from "../raft/data/role";
 import type { Raft } from "../raft/raft";
-import { BAD_REQUEST, BUSY, DONE, FLASH_WORN, NO_SPACE, NO_STATE, NOT_A_VOTER, NOT_LEADER } from "../reasons";
+import {
+	BAD_REQUEST,
+	BUSY,
+	DONE,
+	FLASH_WORN,
+	NO_SPACE,
+	NO_STATE,
+	NOT_A_VOTER,
+	NOT_LEADER,
+	REQUEST_TOO_LARGE,
+} from "../reasons";
 import type { Reply } from "../reply";
 import type { StateMachine } from "../state-machine";
 import { Store } from "../store/store";
@@ -50,8 +60,10 @@ import type { KeyOrders } from "./admin/key-orders";
 import { type AddressBook, Members } from "./admin/members";
 import { Answers, type LeaseEnds } from "./calls/answers";
 import { type Calls, ORIGIN_CLIENT, ORIGIN_LEADER, ORIGIN_SILENT } from "./calls/calls";
+import { CommandFilter } from "./calls/command-filter";
+import { OwnQueries } from "./calls/own-queries";
 import { answerRelay, type Relay } from "./calls/problem-relay";
-import { Queries } from "./calls/queries";
+import type { Queries } from "./calls/queries";
 import { PAGE_BYTES, type Responder } from "./calls/responder";
 import { answerTime } from "./calls/time-relay";
 import { deny, isAnsweredBySession } from "./kv/denial";
@@ -107,6 +119,8 @@ export class Requests {
 	private readonly store: Store | null;
 	/** null if the state machine is not the store. */
 	private readonly registrations: Registrations | null;
+	/** Only if the state machine is not the store. */
+	declare readonly filter?: CommandFilter;
 
 	constructor({ addresses, machine, raft, recorder, responder, storage, work }: RequestParts, ports: NodePorts) {
 		const { limits } = raft;
@@ -119,10 +133,11 @@ export class Requests {
 		this.reads =
 			machine instanceof Store
 				? new Reads(raft, machine, this.answers, ports, limits)
-				: new Queries(raft, machine, this.answers, limits, work);
+				: new OwnQueries(raft, machine, this.answers, limits, work);
 		this.reads.owner = this;
 		this.store = machine instanceof Store ? machine : null;
 		this.registrations = machine instanceof Store ? new Registrations(raft, machine, this) : null;
+		if (this.store === null) this.filter = new CommandFilter(raft, machine, this);
 		if (this.store !== null && ports.jobs) this.store.keys.hasSpare = true;
 	}
 
@@ -162,6 +177,7 @@ export class Requests {
 		}
 		if (reason !== DONE) this.refuseCommand(bytes, reason);
 		else if (registrations?.concerns(bytes)) registrations.receive(bytes);
+		else if (this.filter) this.filter.receive(bytes);
 		else this.append(bytes, offset, length);
 	}
 
@@ -266,6 +282,7 @@ export class Requests {
 		if (checked === DONE && leaseEnds !== null) checked = leaseEnds.keepLocalOrder(bytes, offset, length);
 		if (checked === DONE && admission !== null) checked = admission.screenKeys(bytes, 0, false);
 		if (checked !== DONE) return -checked;
+		if (this.filter?.isTooLong(length)) return -REQUEST_TOO_LARGE;
 		if (this.isWorn && this.sparesFlash(bytes, offset, length)) return -FLASH_WORN;
 		const call = this.calls.openLocal(OPERATION_WRITE);
 		if (call === NO_CALL) return -BUSY;

@@ -5,6 +5,11 @@ import { Reply } from "../reply";
 
 /** From this sequence number on, a session belongs to a client that keeps working, not to one that writes once. */
 export const ESTABLISHED = 2;
+/**
+ * A leader takes a session for idle after so long without a command. By then its client has retried a request whose
+ * answer was lost.
+ */
+export const IDLE_MS = 500;
 /** The id of a free session. */
 export const FREE = -1;
 
@@ -26,6 +31,8 @@ export class Session extends Reply {
 	lastIndex = 0;
 	/** How many replies before the last one are kept in a window (windows.ts). */
 	kept = 0;
+	/** Only in the sessions of a state machine of one's own (core/replica/calls/command-filter.ts). */
+	declare usedMs: number;
 
 	/** Reply to the last command. */
 	get reply(): Reply {

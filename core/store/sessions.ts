@@ -146,7 +146,8 @@ export class Sessions {
 		return undefined;
 	}
 
-	private begin(index: number, nonceHigh: number, nonceLow: number): Session {
+	/** Opens a session in a table that has room. */
+	begin(index: number, nonceHigh: number, nonceLow: number): Session {
 		const session = this.append(index);
 		this.opened++;
 		session.nonceHigh = nonceHigh;

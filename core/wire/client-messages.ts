@@ -98,8 +98,14 @@ export const REQUEST_COLUMNS = 7;
  * command. Then the leader may answer with an offer, and the client sends that command with an opening (core/opening.ts).
  */
 export const OPERATION_REGISTER = 1;
-/** Applies a command. The first string is the command, which the leader copies verbatim into the entry. */
+/**
+ * Applies a command. The first string is the command, which the leader copies verbatim into the entry. For a state
+ * machine of one's own, the limit is the bit of a lane, and the second string is empty or has the leader's offer as one
+ * integer (core/client/commands.ts).
+ */
 export const OPERATION_WRITE = 2;
+/** The most commands of one's own that a client has under way at once. */
+export const LANES = 8;
 /** READ_REQUEST: linearizable read of one key, the first string, from the leader. */
 export const OPERATION_GET = 3;
 /** As GET, of a range. It begins at the first string and ends before the second; an empty second has no end. */
@@ -197,7 +203,7 @@ export const RESPONSE_LEADER = 5;
 export const RESPONSE_TERM = 6;
 /** Revision of the store to which the answer belongs. */
 export const RESPONSE_REVISION = 7;
-/** REGISTER, and a command behind an opening: id of the session. Else 0. */
+/** REGISTER, and a command behind an opening: id of the session. A command of one's own with an offer: its index. Else 0. */
 export const RESPONSE_SESSION = 8;
 /**
  * Of the key. GRANT: the id of the lease. The modification revision for a WATCH: that of the node's store; for a
@@ -205,7 +211,10 @@ export const RESPONSE_SESSION = 8;
  */
 export const RESPONSE_CREATE_REVISION = 9;
 export const RESPONSE_MOD_REVISION = 10;
-/** For a REGISTER that opens no session yet: the log index that the next command must carry instead of a session id. */
+/**
+ * For a REGISTER that opens no session yet: the log index that the next command must carry instead of a session id. The
+ * same with NOT_READY, for a command of one's own.
+ */
 export const RESPONSE_OFFER = RESPONSE_CREATE_REVISION;
 /** Of the key. A write of several keys: the number of deleted ones. A TRANSACTION: 1 if its comparisons held. */
 export const RESPONSE_VERSION = 11;

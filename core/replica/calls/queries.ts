@@ -1,7 +1,6 @@
 /**
- * Serves reads by clients. Waiting until the state is new enough works alike for every state machine. After that, this
- * class passes the query to the state machine. Its subclass `Reads` (kv/reads.ts) adds the reads of the key-value
- * store.
+ * Serves reads by clients. Waiting until the state is new enough works alike for every state machine. The subclasses
+ * then read the state: `Reads` (kv/reads.ts) the key-value store, and `OwnQueries` (own-queries.ts) any other.
  */
 
 import type { Limits } from "../../limits";
@@ -14,9 +13,6 @@ import { WITHOUT_USERS } from "../../user-keys";
 import {
 	isLeaderRead,
 	isNodeRead,
-	OPERATION_FOLLOWER_GET,
-	OPERATION_GET,
-	OPERATION_LOCAL_GET,
 	OPERATION_WATCH,
 	READ_REQUEST_FLAGS,
 	READ_REQUEST_NOT_BEFORE,
@@ -32,7 +28,6 @@ import type { Answers } from "./answers";
 import { ORIGIN_CLIENT } from "./calls";
 import { NodeReads } from "./node-reads";
 import { ReadQueue } from "./read-queue";
-import { PAGE_BYTES } from "./responder";
 
 /**
  * A service that has work when time passes or entries are applied. A turn calls `check` only if the fields call for it.
@@ -57,7 +52,7 @@ const NOTHING_DUE: Due = Object.freeze({
 	nextDeadlineMs: () => Infinity,
 });
 
-export class Queries {
+export abstract class Queries {
 	/** Reads that this node serves whether it leads or not. */
 	readonly nodeReads: NodeReads;
 	/** The timers of the store's leases. */
@@ -70,7 +65,7 @@ export class Queries {
 	protected readonly answers: Answers;
 	private readonly work: Work;
 	protected readonly raft: Raft;
-	private readonly machine: StateMachine;
+	protected readonly machine: StateMachine;
 	private readonly keyBytes: number;
 
 	constructor(raft: Raft, machine: StateMachine, answers: Answers, limits: Limits, work: Work) {
@@ -85,11 +80,7 @@ export class Queries {
 	}
 
 	/** @returns true for an operation that this state machine has */
-	protected hasOperation(operation: number): boolean {
-		const isGet =
-			operation === OPERATION_GET || operation === OPERATION_FOLLOWER_GET || operation === OPERATION_LOCAL_GET;
-		return isGet && this.machine.query !== undefined;
-	}
+	protected abstract hasOperation(operation: number): boolean;
 
 	/** Handles the READ_REQUEST that the responder has decoded. */
 	receive(bytes: Uint8Array): void {
@@ -174,18 +165,7 @@ export class Queries {
 	}
 
 	/** As `read`, for a client. */
-	protected query(call: number): boolean {
-		const { answers, machine } = this;
-		const { bytes, firstLengths, offsets } = answers.calls.strings;
-		const { page } = answers.responder;
-		const written = machine.query?.(bytes, offsets[call], firstLengths[call], page, PAGE_BYTES) ?? -BAD_REQUEST;
-		if (written < 0) this.answer(call, -written);
-		else {
-			answers.begin(call, DONE, machine.revision, READ_RESPONSE);
-			answers.end(call, page, 0, written);
-		}
-		return true;
-	}
+	protected abstract query(call: number): boolean;
 
 	/** Called when an entry that the leader proposed for itself was applied or has failed. */
 	entryEnded(_call: number): void {}

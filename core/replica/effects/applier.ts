@@ -1,7 +1,7 @@
 /**
  * Applies committed entries to the state machine, in order, and hands the results to the clients that wait for them.
  */
-import { ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from "../../entry";
+import { commandLength, ENTRY_CONFIGURATION, ENTRY_HEADER_BYTES, entryLength, entryType } from "../../entry";
 import type { Journal } from "../../journal/journal";
 import { ROTTEN } from "../../journal/log-reader";
 import { NO_CALL } from "../../raft/data/proposals";
@@ -118,6 +118,7 @@ export class Applier {
 	protected applyEntries(most: number): boolean {
 		const { machine, raft, work } = this;
 		const { log, proposals } = raft;
+		const { filter } = this.requests;
 		const first = raft.appliedIndex + 1;
 		const last = raft.applicableIndex();
 		let end = last - first < most ? last : first + most - 1;
@@ -140,7 +141,8 @@ export class Applier {
 			const length = entryLength(bytes, at);
 			if (type === ENTRY_CONFIGURATION) this.snapshots.takeConfiguration(bytes, at + ENTRY_HEADER_BYTES, length);
 			if (index - 1 === this.bootIndex) this.bootRevision = machine.revision;
-			const reply = machine.apply(index, type, bytes, at + ENTRY_HEADER_BYTES, length);
+			const reply =
+				filter?.apply(index, bytes, at) ?? machine.apply(index, type, bytes, at + ENTRY_HEADER_BYTES, length);
 			work.left -= WORK_ENTRY;
 			if (work.left <= 0) {
 				end = machine.unfinished ? index - 1 : index;
@@ -268,7 +270,7 @@ export class Applier {
 			const at = isCached ? log.startOf(index + 1) : this.locateStored(index + 1);
 			if (at === ROTTEN) break;
 			const bytes = isCached ? log.bytes : this.inbox;
-			if (!machine.admits?.(entryType(bytes, at), bytes, at + ENTRY_HEADER_BYTES, entryLength(bytes, at))) {
+			if (!machine.admits?.(entryType(bytes, at), bytes, at + ENTRY_HEADER_BYTES, commandLength(bytes, at))) {
 				// Mark: an entry waits for a snapshot that is being written
 				break;
 			}

@@ -7,7 +7,6 @@ import { assert } from "../../assert";
 import { copy, crc32c } from "../../bytes";
 import { Configuration, NOBODY } from "../../configuration";
 import { ENTRY_HEADER_BYTES } from "../../entry";
-import { EVENT_STATE_SIZE } from "../../events";
 import type { Journal } from "../../journal/journal";
 import { levelOf } from "../../level";
 import { MOVING_SLOTS_LEVEL } from "../../raft/data/levels";
@@ -19,7 +18,7 @@ import { isReceivingSnapshot } from "../../raft/rules/snapshot";
 import type { StateMachine } from "../../state-machine";
 import { ConfigurationCodec } from "../../wire/configuration";
 import { WORK_SNAPSHOT_BYTE, type Work } from "../../work";
-import { HEADER_BYTES_MAX, isStateWithheld } from "../snapshot/head";
+import { isStateWithheld } from "../snapshot/head";
 import { understood } from "../snapshot/intake";
 import { isFromLaterBuild } from "../snapshot/level-check";
 import { readConfiguration, StateLoader } from "../snapshot/load";
@@ -27,13 +26,12 @@ import { SnapshotReader } from "../snapshot/reader";
 import { SnapshotWriter } from "../snapshot/writer";
 import type { Applier } from "./applier";
 import type { Sender } from "./sender";
+import { StateSize } from "./state-size";
 import type { Storage } from "./storage";
 import type { Writer } from "./writer";
 
 /** The most slices of the node's own snapshot that one turn writes, if its work budget lasts. */
 const SLICES_PER_TURN = 3;
-/** The size of a state is checked after so many entries, because a state machine may have to count its items. */
-const SIZE_CHECK_ENTRIES = 16;
 /** No snapshot is being received. */
 const NOTHING = -1;
 
@@ -100,10 +98,8 @@ export class Snapshots {
 	private received = 0;
 	/** Not null while the state is replaced. */
 	loader: StateLoader | null = null;
-	/** Only with a state machine of one's own: the applied index at which `checkSize` is due. */
-	declare private sizeCheckIndex?: number;
-	/** Only after a warning about the state's size: the size above which the next one is due. */
-	declare private warnsAboveBytes?: number | undefined;
+	/** Only with a state machine of one's own. */
+	declare private stateSize?: StateSize;
 
 	/** @param configuration the one in the snapshot that the node starts from */
 	constructor(member: SnapshotParts, configuration: Configuration) {
@@ -115,6 +111,8 @@ export class Snapshots {
 		this.roomWanted = STORAGE_RESERVE_BYTES + ENTRY_HEADER_BYTES + limits.commandBytes;
 		this.termRunsMost = limits.termRuns >> 1;
 		this.writer = new SnapshotWriter(member.machine, limits, journal.isWitness);
+		if (member.machine.kind !== 0 && !journal.isWitness)
+			this.stateSize = new StateSize(member.raft, member.machine, journal);
 		this.configuration = new Uint8Array(new ConfigurationCodec().bytesMax(limits.members));
 		this.encode(configuration);
 	}
@@ -173,7 +171,7 @@ export class Snapshots {
 		// A node that waits to be added has no state yet.
 		if (raft.isBlank) return false;
 		// The kind comes first, because XS takes long to find that a field is missing.
-		if (machine.kind !== 0 && raft.appliedIndex >= (this.sizeCheckIndex ?? 0)) this.checkSize();
+		if (machine.kind !== 0 && this.stateSize?.isDue) this.checkSize();
 		const behind = raft.appliedIndex - raft.snapshot.index;
 		const isFull = raft.storageBytes < this.roomWanted;
 		const isCrowded = isFull || this.journal.log.ring.isCrowded;
@@ -205,20 +203,9 @@ export class Snapshots {
 		return !this.waiting;
 	}
 
-	/**
-	 * Warns when a state machine of one's own passes three quarters of the room in a snapshot, and again when it passes
-	 * all of it. It only warns, because `stateBytesMax` is an upper bound, and the state may still fit. The store always fits.
-	 */
+	/** Warns if a state of one's own nears the size of a snapshot. */
 	checkSize(): void {
-		const { machine, raft } = this.member;
-		if (machine.kind === 0 || raft.isWitness || this.writing || this.loader !== null) return;
-		this.sizeCheckIndex = raft.appliedIndex + SIZE_CHECK_ENTRIES;
-		const bytes = machine.stateBytesMax();
-		const limit = this.journal.snapshotCapacity - HEADER_BYTES_MAX;
-		if (bytes > (this.warnsAboveBytes ?? limit - limit / 4)) {
-			this.warnsAboveBytes = bytes > limit ? Infinity : limit;
-			raft.trace.event(EVENT_STATE_SIZE, bytes, limit, 0);
-		} else if (this.warnsAboveBytes !== undefined && bytes < limit / 2) this.warnsAboveBytes = undefined;
+		if (!this.writing && this.loader === null) this.stateSize?.check();
 	}
 
 	/**

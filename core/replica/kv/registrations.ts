@@ -25,6 +25,7 @@ import {
 import { NO_CALL } from "../../raft/data/proposals";
 import type { Raft } from "../../raft/raft";
 import { BUSY, DONE, SESSION_EXPIRED, SESSION_LIMIT } from "../../reasons";
+import { IDLE_MS } from "../../store/session";
 import type { Store } from "../../store/store";
 import {
 	OPERATION_REGISTER,
@@ -39,10 +40,6 @@ import type { Answers } from "../calls/answers";
 import { ORIGIN_SILENT } from "../calls/calls";
 import { PAGE_BYTES } from "../calls/responder";
 
-/**
- * A session is idle after so long without a command. By then its client has retried a request whose answer was lost.
- */
-const IDLE_MS = 500;
 /** The leader samples its applied index at this interval, and keeps enough samples to look back by IDLE_MS. */
 const SAMPLE_MS = 125;
 const SAMPLES = IDLE_MS / SAMPLE_MS + 1;

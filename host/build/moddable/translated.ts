@@ -45,6 +45,15 @@ function byName({ modules }: Contents): Plugin {
 	};
 }
 
+/** The modules that run only with a state machine of one's own. */
+const OWN_MACHINE = /\/core\/.*\/(command-filter|own-machine|own-queries|state-size)\.ts$/;
+
+/** Empties those modules. The bundler then drops what only they need. */
+const STORE_ONLY: Plugin = {
+	name: "store-only",
+	setup: ({ onLoad }) => onLoad({ filter: OWN_MACHINE }, () => ({ contents: "", loader: "empty" })),
+};
+
 /** @returns what each module outside the bundle imports @throws SyntaxError */
 function outsideOf({ modules }: Contents): (Imports & { importer: string })[] {
 	return [...modules]
@@ -186,13 +195,21 @@ function straysOf(contents: Contents): string[] {
 	return names.filter((name) => !isImported(name)).map((name) => `$(MODDABLE)/typings/${name}.json`);
 }
 
+/** @returns false if no module of the program defines a state machine, passes one to `Cluster`, or sends it commands */
+function mayHaveMachine(contents: Contents): boolean {
+	return outsideOf(contents).some(
+		({ hasComputed, words }) => hasComputed || ["writeItems", "machine", "propose"].some((word) => words.has(word)),
+	);
+}
+
 /**
  * Replaces all that the folder has, and writes its manifest.json.
  * @param manifest the path of one that includes manifest-library.json
  * @param contents of that manifest
  */
 export async function writeTranslated(folder: string, manifest: string, contents: Contents): Promise<Natives> {
-	const { fields, natives } = await writeModules(folder, contents, { modules: entriesOf(contents) });
+	const plugins = mayHaveMachine(contents) ? [] : [STORE_ONLY];
+	const { fields, natives } = await writeModules(folder, contents, { modules: entriesOf(contents), plugins });
 	const modules = {
 		...fields.modules,
 		"~": [...[...contents.modules.values()].filter(isBundled), ...straysOf(contents)],

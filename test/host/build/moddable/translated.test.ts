@@ -97,6 +97,16 @@ describe("the modules of an image", () => {
 		for (const text of [...any, "import(name);"]) assert.ok((await take(named + text)).exports?.includes("BUSY"), text);
 	});
 
+	it("lack the code for a state machine of one's own, unless the program may have one", async () => {
+		const hasFilter = async (main: string) => {
+			const path = project({ "main.js": main }, {}, "manifest-application.json");
+			await translate(path, TARGET, join(folder, "out"));
+			return /\bCommandFilter\b/.test(readFileSync(join(folder, "out/balsa-bundle.js"), "utf8"));
+		};
+		assert.equal(await hasFilter('import Cluster from "balsa"; new Cluster();'), false);
+		assert.ok(await hasFilter('import Cluster from "balsa"; new Cluster({ machine: new Counter() });'));
+	});
+
 	it("share the names of variables, but keep those that stack traces, properties and other modules need", () => {
 		const code = (
 			...[top, alias, unseen, first, size, second, third, error]: string[]
