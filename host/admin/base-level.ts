@@ -17,14 +17,20 @@ export function isBelowBase(membership: Membership | undefined): boolean {
 /**
  * @param peers the leader's rows. A member reports its level once, so a lost datagram must not hide the last step: the
  * raise asks each member again
+ * @param namesOldMembers false after an update of some members, whose user knows of the others
  * @returns the line of `balsa status` and `balsa update` about such a cluster, or none
  */
-export async function updateNotes(client: Pick<BalsaClient, "members">, peers: readonly Peer[]): Promise<string[]> {
+export async function updateNotes(
+	client: Pick<BalsaClient, "members">,
+	peers: readonly Peer[],
+	namesOldMembers = true,
+): Promise<string[]> {
 	if (peers.length === 0) return [];
 	const { membership } = await client.members();
 	if (isBelowBase(membership)) return [INCOMPLETE];
 	const hasOldMember = peers.some(({ level }) => level > 0 && level < HIGHEST_LEVEL);
-	return membership && membership.configuration.level < HIGHEST_LEVEL && !hasOldMember ? [LAST_STEP] : [];
+	if (hasOldMember) return namesOldMembers ? [INCOMPLETE] : [];
+	return membership && membership.configuration.level < HIGHEST_LEVEL ? [LAST_STEP] : [];
 }
 
 /**

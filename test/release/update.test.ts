@@ -127,6 +127,7 @@ async function overTheAir(farm: Farm, site: UpdateSite): Promise<void> {
 	const mixed = await site.run("update", site.file(NEW), "--only", `${first.id}`);
 	assert.deepEqual([mixed.exitCode, await farm.level()], [0, BASE_LEVEL], mixed.errors);
 	assert.doesNotMatch(mixed.errors, /not complete/);
+	assert.match((await site.run("status")).out, /not complete: start and update each member/);
 	await farm.assertWorks();
 	const { errors, exitCode } = await site.run("update", site.file(NEW));
 	assert.deepEqual([exitCode, site.images], [0, [NEW, NEW, NEW]], errors);

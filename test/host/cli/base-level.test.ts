@@ -3,7 +3,10 @@ import assert from "node:assert/strict";
 import { BASE_LEVEL, HIGHEST_LEVEL } from "../../../core/level";
 import { raiseToBase } from "../../../host/admin/base-level";
 import { waitFor } from "../../../host/emulator/expect";
+import { Tally } from "../../sim/tally";
 import { HostCluster } from "./host-cluster";
+
+const commandIn = (text: string) => /The update is not complete: run `balsa (.*?)`/.exec(text)?.[1];
 
 describe("a cluster below the base level, with a dead member", () => {
 	let cluster: HostCluster;
@@ -31,10 +34,25 @@ describe("a cluster below the base level, with a dead member", () => {
 	});
 
 	it("then names the command that brings the highest level, and is silent after it", async () => {
-		const commandIn = (text: string) => /The update is not complete: run `balsa (.*?)`/.exec(text)?.[1];
 		const command = commandIn(await waitFor("the note", 30_000, status, (text) => !!commandIn(text), String));
 		assert.equal((await cluster.balsa(...command!.split(" "))).code, 0);
 		assert.equal(await level(), HIGHEST_LEVEL);
 		assert.doesNotMatch(await status(), /level|update/i);
+	});
+});
+
+describe("a cluster at the base level, with a state machine of its own", () => {
+	it("has an update that is not complete, until the command that `balsa status` names", async () => {
+		const cluster = await HostCluster.start(1, 0, undefined, [], BASE_LEVEL);
+		const status = async () => (await cluster.balsa("status")).out;
+		try {
+			cluster.crash(1);
+			await cluster.boot(1, new Tally());
+			const command = commandIn(await waitFor("the note", 30_000, status, (text) => !!commandIn(text), String));
+			assert.equal((await cluster.balsa(...command!.split(" "))).code, 0);
+			assert.doesNotMatch(await status(), /level|update/i);
+		} finally {
+			cluster.stop();
+		}
 	});
 });

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import type { Secrets } from "../../../core/journal/secret";
 import { HIGHEST_LEVEL } from "../../../core/level";
+import type { StateMachine } from "../../../core/state-machine";
 import { BalsaClient, type ClientOptions } from "../../../platform/node/client/client";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
 import { bytesWriter, writeWhole } from "../../../platform/node/files/durable-file";
@@ -86,9 +87,9 @@ export class HostCluster {
 	}
 
 	/** The node knows its own address; the configuration tells those of the others. */
-	async boot(id: number): Promise<void> {
+	async boot(id: number, machine?: StateMachine): Promise<void> {
 		const peers = [{ id, address: "127.0.0.1", port: this.port(id) }];
-		this.members.set(id, await BalsaMember.open({ id, peers, data: this.folder }));
+		this.members.set(id, await BalsaMember.open({ id, peers, data: this.folder, ...(machine && { machine }) }));
 	}
 
 	crash(id: number): void {
