@@ -1,6 +1,6 @@
 /** `--restore`: a new local cluster begins with the state of a backup. */
 import { BUILD, speaks } from "../../core/raft/data/levels";
-import { clockWarning, firstRevision } from "../../platform/node/member/first-revision";
+import { restoredRevision } from "../../platform/node/member/first-revision";
 import type { Profile } from "../../platform/node/member/profile";
 import { lastIndexOf, restoredImage, storeOf } from "../../platform/node/member/restored-image";
 import { Refusal } from "../../platform/node/refusal";
@@ -12,13 +12,14 @@ import { hasCluster } from "../emulator/project";
 /**
  * @param path of the backup
  * @param folder of the local cluster
- * @throws Refusal CLUSTER_THERE, LEVEL_NOT_SPOKEN, NO_SPACE; CommandFailure if the file is no intact backup
+ * @throws Refusal BAD_CLOCK, CLUSTER_THERE, LEVEL_NOT_SPOKEN, NO_SPACE; CommandFailure if the file is no intact backup
  */
 export function imagesOfBackup(
 	path: string,
 	folder: string,
 	profile: Profile,
 	warn: (text: string) => void,
+	isWrongDate = false,
 ): FirstImage {
 	if (hasCluster(folder))
 		throw new Refusal(
@@ -35,12 +36,11 @@ export function imagesOfBackup(
 			"NO_SPACE",
 			`${path} holds more than profile ${profile.name} allows; choose a larger one with --profile`,
 		);
-	const first = firstRevision(lastIndexOf(saved));
-	const warning = first.warning || clockWarning(backup.taken);
+	const { revision, warning } = restoredRevision(lastIndexOf(saved), saved.taken, isWrongDate);
 	if (warning !== "") warn(`balsa: warning: ${warning}`);
 	if (note !== "") warn(note);
 	return (identity, configuration, secrets) => {
 		restoreNumbers(configuration, backup);
-		return restoredImage(backup, identity, configuration, profile, secrets, first.revision);
+		return restoredImage(backup, identity, configuration, profile, secrets, revision);
 	};
 }

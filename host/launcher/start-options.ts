@@ -1,6 +1,7 @@
 /** The options of `npm start` and `balsa start`. */
 import { type Command, Option } from "commander";
 import { PROFILE_M } from "../../core/limits";
+import { WRONG_DATE_HELP } from "../../platform/node/member/first-revision";
 import { type TimeoutsName, timeoutsOption } from "../admin/timeouts";
 import { INTERPRETER_HELP, LOCAL_PROFILES, type LocalProfile } from "../build/board-options";
 import { CLUSTER_FOLDER } from "../emulator/state";
@@ -17,6 +18,7 @@ export interface StartOptions {
 	readonly profile?: LocalProfile;
 	readonly restore?: string;
 	readonly timeouts?: TimeoutsName;
+	readonly wrongDate?: boolean;
 }
 
 export function addStartOptions(command: Command): Command {
@@ -32,6 +34,7 @@ export function addStartOptions(command: Command): Command {
 		)
 		.option("--no-key", "a new cluster gets no secret key: anyone in its network can change everything")
 		.option("--restore <file>", "a new cluster begins with the keys and the settings of this backup (docs/operate.md)")
+		.option("--wrong-date", WRONG_DATE_HELP)
 		.addOption(
 			new Option(
 				"--blank <count>",

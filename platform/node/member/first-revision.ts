@@ -29,21 +29,6 @@ function clockText(nowMs: number): string {
 }
 
 /**
- * Compares the clock with the date of a backup, which is the only other time that a restore knows.
- * @param taken that date, in ISO 8601
- * @returns a warning for people, or ""
- */
-export function clockWarning(taken: string, nowMs = Date.now()): string {
-	const ageMs = nowMs - Date.parse(taken);
-	const advice = "If the clock is wrong, set it, and restore again before you use the new cluster";
-	if (ageMs < -SKEW_MS)
-		return `${clockText(nowMs)}, which is before the backup's date, ${taken}. So revisions and fencing tokens may be lower than those that the old cluster has given out. ${advice}`;
-	if (ageMs > BACKUP_AGE_MS)
-		return `${clockText(nowMs)}, which is more than a year after the backup's date, ${taken}. If the clock is ahead, a later restore may give out lower revisions and fencing tokens than this cluster. ${advice}`;
-	return "";
-}
-
-/**
  * @param last the highest revision or index of the old state
  * @throws Refusal BAD_CLOCK or INDEX_LIMIT if too few revisions would be left
  */
@@ -62,5 +47,30 @@ export function firstRevision(last: number, nowMs = Date.now()): FirstRevision {
 	return {
 		revision: last + RECOVERY_STEP,
 		warning: `${clock}, which is too early for the old cluster's revisions. So revisions go on a billion higher, and another cluster that was made of the same data may have used them. Check the clock`,
+	};
+}
+
+/** The help of the option with which the user says that a backup's date is wrong. */
+export const WRONG_DATE_HELP =
+	"restore although the backup's date is in the future, because that date is wrong; the backup then counts as new";
+
+/**
+ * As `firstRevision`. It also compares the clock with the date of the backup, which is the only other time that it knows.
+ * @param taken that date, in ISO 8601
+ * @throws Refusal BAD_CLOCK if the clock is before that date, unless the date is wrong
+ */
+export function restoredRevision(last: number, taken: string, isWrongDate: boolean, nowMs = Date.now()): FirstRevision {
+	const ageMs = nowMs - Date.parse(taken);
+	const clock = clockText(nowMs);
+	if (ageMs < -SKEW_MS && !isWrongDate)
+		throw new Refusal(
+			"BAD_CLOCK",
+			`${clock}, which is before the backup's date, ${taken}, so revisions and fencing tokens could go back; nothing was written: set the clock. If it is right and the backup's date is wrong, give --wrong-date`,
+		);
+	const first = firstRevision(last, nowMs);
+	if (first.warning !== "" || !(ageMs > BACKUP_AGE_MS)) return first;
+	return {
+		...first,
+		warning: `${clock}, which is more than a year after the backup's date, ${taken}. If the clock is ahead, a later restore may give out lower revisions and fencing tokens than this cluster. If the clock is wrong, set it, and restore again before you use the new cluster`,
 	};
 }

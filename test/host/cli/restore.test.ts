@@ -61,9 +61,20 @@ describe("a new cluster from old data", () => {
 		return scratch.write("dated.balsa", backupText({ ...readBackupFile(WITH_SETTINGS), taken }));
 	}
 
-	it("warns if the clock is before the backup's date, or far after it", async () => {
+	it("refuses a clock that is before the backup's date, unless that date is said to be wrong", async () => {
+		const backup = takenAgo(-30);
+		const { code, error } = await withVariable(KEY, restore(backup));
+		assert.match(`${code} ${error}`, /^1 balsa: BAD_CLOCK: .* before the backup's date.* --wrong-date/);
+		assert.equal(existsSync(scratch.path("1.flash")), false);
+		assert.equal(made(await withVariable(KEY, [...restore(backup), "--wrong-date"])).error, "");
+		const ofBoards = (isWrongDate: boolean) =>
+			imagesOfBackup(backup, scratch.path("boards"), profileNamed("A"), () => {}, isWrongDate);
+		assert.throws(() => ofBoards(false), { code: "BAD_CLOCK" });
+		assert.doesNotThrow(() => ofBoards(true));
+	});
+
+	it("warns if the clock is far after the backup's date", async () => {
 		const expected = {
-			"-30": /warning: .*clock.* before the backup's date/,
 			30: /^$/,
 			400: /warning: .* a year after/,
 		};
@@ -93,14 +104,14 @@ describe("a new cluster from old data", () => {
 			assert.match(error, /NO_KEY: .* --secret-file.* --no-key/);
 			assert.deepEqual([code, existsSync(scratch.path("1.flash"))], [1, false]);
 		}
-		const told = [...restore(WITH_SETTINGS), "--no-key", "--profile", "M"];
+		const told = [...restore(WITH_SETTINGS), "--no-key", "--profile", "M", "--wrong-date"];
 		const { profile, secrets } = made(await withVariable(KEY, told));
 		assert.deepEqual([profile, secrets], ["M", []]);
 		assert.equal((await runCommand([...told, "--secret-file", KEY])).code, 2);
 	});
 
 	it("names what a backup of the first release does not say, and an unknown profile", async () => {
-		const old = readBackup(golden.bytes("rotated.balsa"), "");
+		const old = { ...readBackup(golden.bytes("rotated.balsa"), ""), taken: new Date().toISOString() };
 		const changed = (change: Partial<Backup>) => restore(scratch.write("backup", backupText({ ...old, ...change })));
 		const withoutUsers = changed({ pairs: old.pairs.filter((pair) => !isUser(pair)) });
 		assert.match((await runCommand(withoutUsers)).error, /NO_KEY: .* may be of a cluster with a key/);
