@@ -19,7 +19,7 @@ import { Ownership } from "../../../core/client/recipes/line";
 import { TARGET_CREATE_REVISION } from "../../../core/program";
 import { DONE } from "../../../core/reasons";
 import { withPrefix } from "./data";
-import { readRange } from "./range";
+import { readOneState } from "./one-state";
 import { RecipeDriver } from "./recipe-driver";
 import type { RemoteHost } from "./remote-host";
 import { strayLeases } from "./remote-view";
@@ -93,7 +93,7 @@ export class RemoteCluster extends Cluster {
 		const { connection } = this.#host;
 		const [bytes, timeoutMs] = [bytesFrom(prefix, "the prefix"), checkCall(options, { bytes: "boolean" })];
 		try {
-			const { pairs, reason } = await readRange(connection, ...withPrefix(bytes), {}, timeoutMs);
+			const { pairs, reason } = await readOneState(connection, ...withPrefix(bytes), timeoutMs);
 			if (reason !== DONE) throw new ClusterError(reason, `the listing of "${textOf(bytes)}"`);
 			const leases = await strayLeases(connection, pairs);
 			const shown = pairs.filter((pair) => !isHidden(pair, { hasLease: (id) => leases.has(id) }));
