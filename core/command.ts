@@ -18,7 +18,7 @@ import { assert } from "./assert";
 import { writeStringHeader } from "./byte-string";
 import { copy, readRecord, SHAPE_BYTES, writeArray } from "./bytes";
 import { OPENING, OPENING_BYTES } from "./opening";
-import { FORBIDDEN, INDEX_LIMIT, LEVEL_NOT_SPOKEN } from "./reasons";
+import { FORBIDDEN, INDEX_LIMIT, KEY_HELD, LEVEL_NOT_SPOKEN } from "./reasons";
 
 /** Opens a session. A repeated command with the same nonce of 64 random bits opens no second one. */
 export const REGISTER = 1;
@@ -238,5 +238,5 @@ export class Command {
 
 /** @returns true for a final refusal that the leader makes before the log, and that an earlier copy need not have met */
 export function isChangeable(reason: number): boolean {
-	return reason === FORBIDDEN || reason === LEVEL_NOT_SPOKEN || reason === INDEX_LIMIT;
+	return reason === FORBIDDEN || reason === KEY_HELD || reason === LEVEL_NOT_SPOKEN || reason === INDEX_LIMIT;
 }

@@ -45,6 +45,8 @@ export const LEASE_LIMIT = 119;
 export const TOO_MANY_OPERATIONS = 121;
 /** The rights of the client key do not allow this request. */
 export const FORBIDDEN = 122;
+/** The range has the key of a program that holds a job, a lock or an election, or waits for it. Nothing was deleted. */
+export const KEY_HELD = 123;
 /** The node has no identity: it was never formatted. */
 export const UNFORMATTED = 111;
 /** The configuration is invalid, or this cluster may not change to it. */
@@ -142,6 +144,7 @@ const NAMES: { readonly [reason: number]: string } = Object.freeze({
 	[LEASE_LIMIT]: "LEASE_LIMIT",
 	[TOO_MANY_OPERATIONS]: "TOO_MANY_OPERATIONS",
 	[FORBIDDEN]: "FORBIDDEN",
+	[KEY_HELD]: "KEY_HELD",
 	[UNFORMATTED]: "UNFORMATTED",
 	[BAD_CONFIGURATION]: "BAD_CONFIGURATION",
 	[MEMBER_LIMIT]: "MEMBER_LIMIT",

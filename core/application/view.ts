@@ -42,6 +42,8 @@ export interface View {
 	readonly changes: number;
 	/** An upper bound on the ids of all leases to which the view's keys are attached, or ever were. */
 	readonly leaseIdMax: number;
+	/** Has the id of each lease to which a key of this view is attached. It may also have other ids, and 0. */
+	readonly leaseIds: ArrayLike<number>;
 	/**
 	 * Leases of up to this many seconds have lapsed: no leader has vouched for this view for that long, so they may have
 	 * ended. It is 0 while a leader vouches. The program must not see the keys of a lapsed lease. But the view still has
@@ -84,6 +86,8 @@ export interface View {
 	 * @param endOfGap returns, for a key that the caller does not need, the later key to skip ahead to
 	 */
 	skim?(endOfGap: (key: Uint8Array) => Uint8Array | undefined): void;
+	/** Lets a client skip the keys below a name that are not those of etcd's clients. Call it before `reach`. */
+	keepEtcdKeys?(name: Uint8Array): void;
 	/**
 	 * @returns true if a client has downloaded this range of keys up to `key`, or all of it if `key` is undefined.
 	 * Otherwise it starts to download more keys

@@ -3,6 +3,7 @@
  *
  *   pump/w00000000002a        waits for the job or lock "pump", or holds it; 2a is the id of its lease
  *   fuse/r00000000002a        the same for a share or a shared lock
+ *   pump/2a, pump/42          an etcd client that waits for "pump", or holds it, while the key is attached to that lease
  *   jobs/00000000002f         an item of the queue "jobs", pushed when the store had revision 2f
  *   jobs/00000000002f/taken   the claim of the board that works on the item
  *   jobs/00000000002f/takes   the item's note: how often it was taken and has failed, and when it expires

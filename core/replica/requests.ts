@@ -67,6 +67,7 @@ import type { Queries } from "./calls/queries";
 import { PAGE_BYTES, type Responder } from "./calls/responder";
 import { answerTime } from "./calls/time-relay";
 import { deny, isAnsweredBySession } from "./kv/denial";
+import { screenHolders } from "./kv/holders";
 import { Reads } from "./kv/reads";
 import { Registrations } from "./kv/registrations";
 import { screenRoom } from "./kv/room";
@@ -103,6 +104,8 @@ export class Requests {
 	/** These two belong to kv/room.ts. */
 	putsMax = 1;
 	exchangeIndex = 0;
+	/** Belongs to kv/holders.ts. */
+	waiterIndex = 0;
 	/** Belongs to calls/problem-relay.ts. */
 	declare relay?: Relay;
 	/**
@@ -171,6 +174,7 @@ export class Requests {
 		let reason = this.machine.check(bytes, offset, length);
 		if (reason === DONE && this.isWorn && this.sparesFlash(bytes, offset, length)) reason = FLASH_WORN;
 		if (reason === DONE && answers.admission !== null) reason = answers.admission.screen(bytes);
+		if (reason === DONE && store !== null) reason = screenHolders(this, this.raft, store, bytes);
 		if (reason === DONE && store !== null && (store.keys.hasSpare || store.keys.vacated)) {
 			reason = screenRoom(this, this.raft, store, bytes, length);
 			if (reason === NO_SPACE && isAnsweredBySession(store, answers, bytes)) reason = DONE;

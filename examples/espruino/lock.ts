@@ -111,7 +111,8 @@ export class Lock {
 				while (reader.next(page.answer) === PAGE_PAIR) {
 					key = textOf(page.answer, reader.keyOffset, reader.keyLength);
 					if (key === this.key) isFound = true;
-					else if (this.isPlace(key) && reader.createRevision < this.token) return this.waitFor(key, page.revision);
+					else if (this.isPlace(key, reader.lease) && reader.createRevision < this.token)
+						return this.waitFor(key, page.revision);
 				}
 				if (page.more) return this.look(`${key}\0`, isFound);
 				if (!isFound) return this.fail(LEASE_NOT_FOUND);
@@ -121,8 +122,10 @@ export class Lock {
 		);
 	}
 
-	/** Another line, or a setting, may have a name below this one. */
-	private isPlace(key: string): boolean {
+	/** Another line, or a setting, may have a name below this one. The key of an etcd client ends with its lease. */
+	private isPlace(key: string, lease: number): boolean {
+		const end = key.slice(this.name.length + 1);
+		if (lease !== 0 && (end === lease.toString(10) || end === lease.toString(16))) return true;
 		const digits = key.slice(this.name.length + 2);
 		const isOfLine = key.length === this.key.length && "wr".indexOf(key.charAt(this.name.length + 1)) >= 0;
 		return isOfLine && sortable(parseInt(digits, 16)) === digits;

@@ -1,7 +1,8 @@
 /** Finds the holder of each job in the keys that `lead`, elections and locks store (core/client/keys.ts). */
-import { type Entity, recordedJob } from "../../core/application/page/entity";
+import { type Entity, ETCD_LABEL, recordedJob } from "../../core/application/page/entity";
 import { frontFor, leaseOf, recordOf } from "../../core/application/record/value";
-import { isSharing, isWaiter, jobNameOf, possibleLease } from "../../core/client/keys";
+import { isSharing, isWaiter, jobNameOf, possibleLease, spellingOf } from "../../core/client/keys";
+import { etcdNameOf } from "../../core/client/recipes/line";
 import { DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../core/reasons";
 import type { BalsaClient, Pair } from "../../platform/node/client/client";
 
@@ -55,23 +56,27 @@ export class Leases {
 	}
 }
 
-/** @returns the jobs, sorted by name. A lock that readers share has no single holder, and is left out */
+/**
+ * @returns the jobs, sorted by name. A lock that readers share has no single holder, and is left out. So is a name that
+ * only etcd's clients use, because they register their services with such keys too
+ */
 export function jobsOf(pairs: Iterable<Pair>, leases: Leases): Job[] {
-	const lines = new Map<string, { front: Pair; waiting: number }>();
-	const waiters = [...pairs].filter((pair) => isWaiter(pair, leases));
-	for (const waiter of waiters.sort((a, b) => a.createRevision - b.createRevision)) {
-		const name = Buffer.from(jobNameOf(waiter.key)).toString("hex");
-		const line = lines.get(name);
-		if (line === undefined) lines.set(name, { front: waiter, waiting: 0 });
-		else line.waiting++;
+	const lines = new Map<string, (Pair & { name: Uint8Array; isOwn: boolean })[]>();
+	for (const pair of [...pairs].sort((a, b) => a.createRevision - b.createRevision)) {
+		const isOwn = isWaiter(pair, leases);
+		const name = isOwn ? jobNameOf(pair.key) : etcdNameOf(pair.key, pair.lease);
+		if (name === undefined) continue;
+		const line = lines.get(spellingOf(name)) ?? [];
+		lines.set(spellingOf(name), line);
+		line.push({ ...pair, name, isOwn });
 	}
 	return [...lines.values()]
-		.filter(({ front }) => !isSharing(front.key))
-		.map(({ front, waiting }) => ({
-			name: jobNameOf(front.key),
-			holder: front.value,
+		.filter((line) => line.some(({ isOwn }) => isOwn) && !(line[0].isOwn && isSharing(line[0].key)))
+		.map(([front, ...others]) => ({
+			name: front.name,
+			holder: front.isOwn || front.value.length > 0 ? front.value : Buffer.from(ETCD_LABEL),
 			token: front.createRevision,
-			waiting,
+			waiting: others.length,
 		}))
 		.sort((a, b) => Buffer.compare(a.name, b.name));
 }

@@ -1,7 +1,8 @@
 /** Turns the keys, the jobs and the health of the boards into retained messages. */
 
 import { outputReading } from "../../core/application/record/value";
-import { isHidden, possibleLease, spelledLease } from "../../core/client/keys";
+import { isHidden, possibleLease } from "../../core/client/keys";
+import { etcdNameOf } from "../../core/client/recipes/line";
 import type { Pair, WatchEvent } from "../../platform/node/client/client";
 import { frontOf, type Job, jobsOf, type Leases } from "../entities/jobs";
 import { type BoardHealth, type Entity, problemsAmong } from "../entities/model";
@@ -87,9 +88,11 @@ export class Publisher {
 
 	async changeKeys(events: readonly WatchEvent[]): Promise<void> {
 		await this.#learn(events.filter(({ isDeletion }) => !isDeletion));
+		const concernsJob = ({ key }: Pair) =>
+			[this.#waiters, this.#outputs].some((pairs) => pairs.has(this.#topics.state(key)));
+		const hasConcerned = events.some(concernsJob);
 		for (const event of events) this.#take(event, event.isDeletion);
-		if (events.some(({ key }) => spelledLease(key) !== 0 || this.#outputs.has(this.#topics.state(key))))
-			this.#showJobs();
+		if (hasConcerned || events.some(concernsJob)) this.#showJobs();
 	}
 
 	/**
@@ -136,8 +139,9 @@ export class Publisher {
 		const topic = this.#topics.state(pair.key);
 		const isShown = !isDeletion && !isHidden(pair, this.#leases);
 		this.#setState(topic, isShown ? pair.value : undefined);
-		if (isDeletion) this.#waiters.delete(topic);
-		else if (possibleLease(pair.key, pair) !== 0) this.#waiters.set(topic, pair);
+		const mayWait = possibleLease(pair.key, pair) !== 0 || etcdNameOf(pair.key, pair.lease) !== undefined;
+		if (mayWait && !isDeletion) this.#waiters.set(topic, pair);
+		else this.#waiters.delete(topic);
 		return topic;
 	}
 

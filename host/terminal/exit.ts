@@ -62,6 +62,8 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 		"every lease is in use; try again when one has ended. A lease's keys end with it, so save those that `balsa lease ttl` lists before you revoke one",
 	TOO_MANY_OPERATIONS: `the command has more parts than the cluster allows, or its ranges have more keys (profile F: ${PROFILE_F.commandKeys}); divide it`,
 	FORBIDDEN: "this client's key has no right to do that; `balsa user list` shows the rights of each",
+	KEY_HELD:
+		"the range has the key of a job, a lock or an election that is in use, so nothing was deleted: another program would get it before its holder has stopped. Delete your keys by name or with a longer prefix, or first stop the programs that use it",
 	UNFORMATTED: "the member was never formatted; run `balsa format` for a flash file, or `balsa adopt` for an ESP32",
 	BAD_CONFIGURATION:
 		"these members or values are not allowed: at least one voter must keep the state, and a lease must be shorter than an election timeout (docs/members.md)",

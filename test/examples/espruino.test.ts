@@ -111,6 +111,21 @@ for (const [engine, command] of Object.entries(ENGINES))
 			await printed("told LEASE_NOT_FOUND false");
 		});
 
+		it("waits for etcd's clients, in both spellings of their lease", async () => {
+			const { lease } = await client.grant(600);
+			const keys = [10, 16].map((radix) => `oven/${lease.toString(radix)}`);
+			for (const key of keys) await client.put(key, "", undefined, lease);
+			start(`var lock = balsa.lock("oven", function (error) { console.log("told", error, lock.isHeld()); });`);
+			const line = async () => (await client.range("oven/w", "oven/x")).pairs;
+			await waitFor("its place", LIMIT_MS, line, (pairs) => pairs.length === 1);
+			for (const key of new Set(keys)) {
+				await pause(500);
+				assert.doesNotMatch(output, /told/);
+				await client.delete(key);
+			}
+			await printed("told null true");
+		});
+
 		it("waits for a free lease, ignores a setting as long as a place, and learns that its key is gone", async () => {
 			await client.put("gate/water-level-1", "");
 			const leases: number[] = [];
@@ -123,7 +138,7 @@ for (const [engine, command] of Object.entries(ENGINES))
 			await waitFor("a refusal", LIMIT_MS, lastIndex, (index) => index >= before + 2);
 			for (const lease of leases) await client.revoke(lease);
 			await printed("told null true");
-			await client.deleteRange("gate/", "gate0");
+			await client.delete((await client.range("gate/w0", "gate/w1")).pairs[0].key);
 			await printed("told LEASE_NOT_FOUND false");
 		});
 

@@ -15,6 +15,7 @@ export const WITH_UPGRADE_STEP: Readonly<Record<string, RegExp>> = {
 export const NEVER_SHOWN: Readonly<Record<string, RegExp>> = {
 	"npm scripts that were other names of `npm run check`":
 		/^npm run (---.*|check:\w+|sim:\w+|mutants.*|gateway-\w+|adoptions|allocation|attack|bugs|chaos|coverage|demo|explore|flood|fuzz|histories|hot-functions|large|oracle|patroni|power-cuts|pumps|retries|rolling|sensors|soak|unused|updates)$/,
+	"a hook with which a lock recognized etcd's clients": /^type \S+ \S+\.isEtcdWaiter\b/,
 	"internal parts of a simulated board": /^type balsa\/testing Board\.wiringOf\(\)/,
 	"a report of `tryFaults` that a program makes itself": /^type balsa\/testing FaultReport\.thorough\.\w+ takes /,
 };

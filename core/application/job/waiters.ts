@@ -1,5 +1,6 @@
 /** Reads the queue of boards that run a job or wait to run it, from a local copy of the store's keys. */
 import { EXCLUDING, isInQueueOf, isSharing, isWaiter, spellingOf, waiterRange } from "../../client/keys";
+import { keyOf } from "../../client/recipes/names";
 import type { Entry, View } from "../view";
 
 /**
@@ -25,5 +26,21 @@ export function firstWaiter(view: View, name: Uint8Array): Entry | undefined {
 	let first: Entry | undefined;
 	for (const waiter of waitersIn(view, name, EXCLUDING))
 		if (!first || waiter.createRevision < first.createRevision) first = waiter;
+	return first;
+}
+
+/**
+ * Looks up the keys that an etcd client would have with each lease, because thousands of the program's keys may sort
+ * between them.
+ * @returns the store entry of the etcd client that has queued longest, if it has queued before the revision `position`
+ */
+export function etcdWaiterAhead(view: View, name: Uint8Array, position: number): Entry | undefined {
+	const ids = view.leaseIds;
+	let first: Entry | undefined;
+	for (let at = 0; at < 2 * ids.length; at++) {
+		const id = ids[at >> 1];
+		const entry = id > 0 ? view.get(keyOf(name, `/${id.toString(at & 1 ? 16 : 10)}`)) : undefined;
+		if (entry?.lease === id && entry.createRevision < (first?.createRevision ?? position)) first = entry;
+	}
 	return first;
 }

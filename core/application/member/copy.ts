@@ -93,6 +93,10 @@ export class Copy implements View {
 		return this.store === null ? 0 : this.store.appliedIndex;
 	}
 
+	get leaseIds(): ArrayLike<number> {
+		return this.store?.leases.ids ?? [];
+	}
+
 	/** Asks the leader for the cluster's current revision, if this board has not learned it since its boot. */
 	protected ask(calls: Calls, nowMs: number): void {
 		if (this.floor !== UNASKED || !calls.link.hasLeader || committedOf(this.host) === null) return;

@@ -4,6 +4,9 @@
  */
 import { PRESS } from "../recipes/press";
 
+/** Stands for the label of a job's holder that is an etcd client whose key has no value, as that of a lock. */
+export const ETCD_LABEL = "an etcd client";
+
 export type Entity = {
 	readonly key: string;
 	readonly name: string;

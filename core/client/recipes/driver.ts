@@ -54,14 +54,6 @@ export interface Driver {
 	call(timeoutMs: number | undefined, verb: Verb): Promise<CallAnswer>;
 	/** Gets an error that nobody awaits, such as one of a callback. */
 	report?: (error: unknown) => void;
-	/**
-	 * Recognizes the key of an etcd client that holds the lock or election `name`, or waits for it. Without this method,
-	 * locks and elections ignore such clients.
-	 * @param key begins with the name and a slash
-	 * @param lease the id of the lease to which the key is attached, 0 for none
-	 * @internal
-	 */
-	isEtcdWaiter?(name: Uint8Array, key: Uint8Array, lease: number): boolean;
 }
 
 /** @throws TypeError if a recipe has got something else, such as the client itself */

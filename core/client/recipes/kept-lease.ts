@@ -19,16 +19,21 @@ export class KeptLease {
 	readonly ended: Promise<void>;
 	private readonly driver: Driver;
 	private readonly partMs: number;
-	/** The lease lives at least until then. */
+	private readonly followSeconds: number;
+	/** The holder relies on the lease until then. */
 	private untilMs: number;
+	/** The lease lives at least until then, unless it is revoked. */
+	private keptUntilMs: number;
 	private finish: () => void = () => undefined;
 
-	private constructor(driver: Driver, seconds: number, { lease, revision, sentMs }: CallAnswer) {
+	private constructor(driver: Driver, seconds: number, followSeconds: number, { lease, revision, sentMs }: CallAnswer) {
 		this.driver = driver;
+		this.followSeconds = followSeconds;
 		this.id = lease;
 		this.revision = revision;
 		this.partMs = Math.ceil((seconds * 1000) / PART);
 		this.untilMs = sentMs + seconds * 1000;
+		this.keptUntilMs = this.untilMs + followSeconds * 1000;
 		this.ended = new Promise((resolve) => {
 			this.finish = resolve;
 		});
@@ -41,14 +46,20 @@ export class KeptLease {
 
 	/**
 	 * Gets a lease from the cluster, and begins to keep it alive.
+	 * @param followSeconds how much longer the cluster keeps the lease than its holder relies on it
 	 * @returns undefined if the patience ended first
 	 * @throws RecipeFailure for a permanent refusal; without patience, for every refusal
 	 */
-	static async begin(driver: Driver, seconds: number, patience?: Patience): Promise<KeptLease | undefined> {
+	static async begin(
+		driver: Driver,
+		seconds: number,
+		patience?: Patience,
+		followSeconds = 0,
+	): Promise<KeptLease | undefined> {
 		// Retrying is safe: if the answer to a grant is lost, nobody renews that lease, and it expires.
-		const verb: Verb = (client, call) => grant(client, call, seconds);
+		const verb: Verb = (client, call) => grant(client, call, seconds + followSeconds);
 		const answer = await (patience ? insist(driver, verb, DONE, patience) : ask(driver, verb));
-		return answer.reason === DONE ? new KeptLease(driver, seconds, answer) : undefined;
+		return answer.reason === DONE ? new KeptLease(driver, seconds, followSeconds, answer) : undefined;
 	}
 
 	isAlive(): boolean {
@@ -57,6 +68,10 @@ export class KeptLease {
 
 	leftMs(): number {
 		return this.untilMs - this.driver.nowMs();
+	}
+
+	keptMs(): number {
+		return this.keptUntilMs - this.driver.nowMs();
 	}
 
 	/** Reads a key as often as the lease is renewed, and ends the lease if the key was deleted or created again. */
@@ -92,8 +107,9 @@ export class KeptLease {
 			const answer = await driver.call(leftMs, (client, call) => keepAlive(client, call, id));
 			// The holder may have ended the lease meanwhile.
 			if (answer.reason === LEASE_NOT_FOUND || this.untilMs === 0) return;
-			const seconds = answer.leaseSeconds ?? answer.createRevision;
+			const seconds = (answer.leaseSeconds ?? answer.createRevision) - this.followSeconds;
 			if (answer.reason === DONE) this.untilMs = answer.sentMs + seconds * 1000;
+			this.keptUntilMs = this.untilMs + this.followSeconds * 1000;
 			pauseMs = answer.reason === DONE ? partMs : RETRY_MS_MIN;
 		}
 	}

@@ -7,12 +7,12 @@
  *   printer/w000000000033   created at revision 12   waits for the key above to go
  *
  * The waiter with the lowest create revision holds the lock. Each other waiter watches only its predecessor, so one change
- * wakes one program. etcd's package `concurrency` does the same, and on Node.js its keys count too (`Driver.isEtcdWaiter`).
+ * wakes one program. etcd's package `concurrency` does the same, and the keys of etcd's clients count too.
  */
 import { U32_MAX } from "../../command";
 import { BAD_REQUEST, DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../reasons";
 import { PAGE_PAIR, PageReader } from "../../wire/page";
-import { EXCLUDING, isInQueueOf, isSharing, possibleLease, waiterKey } from "../keys";
+import { EXCLUDING, isInQueueOf, isSharing, possibleLease, spellingOf, waiterKey } from "../keys";
 import { timeToLive } from "../leases";
 import { isWhole } from "../limits";
 import { type CallAnswer, checkDriver, type Driver, insist, RecipeFailure, type Verb } from "./driver";
@@ -21,6 +21,8 @@ import { bytesOf, keyOf, nextKey } from "./names";
 import { Wait, type WaitOptions } from "./wait";
 
 const SECONDS = 10;
+/** How long a wait that was stopped still takes to leave the queue. After that, it goes on trying in the background. */
+export const LEAVE_MS = 2000;
 
 export interface LineOptions extends WaitOptions {
 	/**
@@ -30,6 +32,11 @@ export interface LineOptions extends WaitOptions {
 	readonly seconds?: number;
 	/** With false, the call throws if the cluster grants no lease, because it is unavailable or has none left. */
 	readonly keepTrying?: boolean;
+	/**
+	 * Extra seconds for which others wait after this program has lost the lock in an outage, so that it can end its work.
+	 * @internal
+	 */
+	readonly followSeconds?: number;
 }
 
 /** A lock that is held, or an election that is won. */
@@ -57,6 +64,14 @@ export class Ownership {
 	/** Returns true while the lease is alive by this program's clock. The program may be paused right after the call. */
 	isHeld(): boolean {
 		return this.lease.isAlive();
+	}
+
+	/**
+	 * For how long no lease's end can give the lock to another program, in milliseconds. It includes `followSeconds`.
+	 * @internal
+	 */
+	keptMs(): number {
+		return this.lease.keptMs();
 	}
 
 	/** Resolves when the ownership was released, or when this program can no longer rely on it, or its key is gone. */
@@ -102,11 +117,31 @@ export class Line {
 	 */
 	async acquire(kind: string, value: Uint8Array, options: LineOptions): Promise<Ownership | undefined> {
 		const wait = new Wait(this.driver, options);
-		const { keepTrying = true, seconds = SECONDS } = options;
+		return new Promise((resolve, reject) => {
+			let isAwaited = true;
+			const giveUp = () => {
+				isAwaited = false;
+				resolve(undefined);
+			};
+			// In an outage, the calls that are under way would take many seconds.
+			wait.onStop = () => void this.driver.sleep(LEAVE_MS).then(giveUp, giveUp);
+			this.stand(kind, value, wait, options)
+				.then((owned) => (isAwaited ? resolve(owned) : owned?.release()))
+				.catch(reject);
+		});
+	}
+
+	private async stand(
+		kind: string,
+		value: Uint8Array,
+		wait: Wait,
+		options: LineOptions,
+	): Promise<Ownership | undefined> {
+		const { followSeconds, keepTrying = true, seconds = SECONDS } = options;
 		if (seconds === 0 || !isWhole(seconds, U32_MAX))
 			throw new RecipeFailure(BAD_REQUEST, `seconds must be a whole number from 1 to ${U32_MAX}`);
 		for (;;) {
-			const lease = await KeptLease.begin(this.driver, seconds, keepTrying ? wait : undefined);
+			const lease = await KeptLease.begin(this.driver, seconds, keepTrying ? wait : undefined, followSeconds);
 			if (lease === undefined) return undefined;
 			let owned: Ownership | undefined;
 			try {
@@ -146,7 +181,7 @@ export class Line {
 			if (!last) return undefined;
 			do last = waiters.pop();
 			while (last && kind !== EXCLUDING && isInQueueOf(name, last.key) && isSharing(last.key));
-			if (!last) return new Ownership(key, token, lease);
+			if (!last) return lease.isAlive() ? new Ownership(key, token, lease) : undefined;
 			if (wait.isOver) return undefined;
 			await wait.forChange(last.key, last.revision + 1, checkMs);
 		}
@@ -175,7 +210,7 @@ export class Line {
 				from = nextKey(key);
 				// Other keys may have the same prefix: "printer/tray" can be another lock, or a setting.
 				const id = isInQueueOf(name, key) ? possibleLease(key, reader) : 0;
-				if (!id && !this.driver.isEtcdWaiter?.(name, key, reader.lease)) continue;
+				if (!id && etcdNameOf(key, reader.lease)?.length !== name.length) continue;
 				if (id && id !== reader.lease && !(await mayExist(id, read))) continue;
 				const content = value.slice(reader.valueOffset, reader.valueOffset + reader.valueLength);
 				found.push({ key, token: reader.createRevision, value: content, revision: page.revision });
@@ -183,6 +218,17 @@ export class Line {
 			if (!page.more || start === from) return found.sort((one, other) => one.token - other.token);
 		}
 	}
+}
+
+/**
+ * etcd's package `concurrency` ends a key with the id of its lease in hexadecimal digits, and npm's `etcd3` in decimal ones.
+ * @param lease the id of the lease to which the key is attached, 0 for none
+ * @returns the name of the lock or election, if the key is that of such a client
+ */
+export function etcdNameOf(key: Uint8Array, lease: number): Uint8Array | undefined {
+	const text = lease === 0 ? "" : spellingOf(key);
+	const isWaiter = text.endsWith(`/${lease}`) || text.endsWith(`/${lease.toString(16)}`);
+	return isWaiter ? key.subarray(0, text.lastIndexOf("/")) : undefined;
 }
 
 /** @returns false if a lease has ended, or has never existed */

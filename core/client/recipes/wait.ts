@@ -19,6 +19,8 @@ export interface WaitOptions {
 }
 
 export class Wait implements Patience {
+	/** Is called when the option `stop` ends the wait. */
+	onStop: (() => void) | undefined;
 	private readonly driver: Driver;
 	private readonly onDelay: WaitOptions["onDelay"];
 	private endMs: number;
@@ -40,6 +42,7 @@ export class Wait implements Patience {
 		const end = () => {
 			this.endMs = 0;
 			this.wake?.();
+			this.onStop?.();
 		};
 		if (stop) void stop.then(end, end);
 	}

@@ -1,5 +1,6 @@
 /** Lets the time between a backup and its restore pass for the leases, so that no old value returns as current. */
 import { CLAIM, isBookkeeping, OWN_PREFIX, spelledLease, spellingOf } from "../../../core/client/keys";
+import { etcdNameOf } from "../../../core/client/recipes/line";
 import type { Pair } from "../../../platform/node/client/client";
 import { escaped } from "../../terminal/terminal-text";
 import type { Backup } from "./file";
@@ -9,8 +10,7 @@ import type { Backup } from "./file";
  * the lease until the old cluster ended, and needs the lease's time to notice that end
  */
 function isHeld({ key, lease }: Pair): boolean {
-	const ends = [CLAIM, `/${lease.toString(16)}`, `/${lease}`];
-	return spelledLease(key) === lease || ends.some((end) => spellingOf(key).endsWith(end));
+	return spelledLease(key) === lease || etcdNameOf(key, lease) !== undefined || spellingOf(key).endsWith(CLAIM);
 }
 
 function isOfUser(pair: Pair): boolean {

@@ -1,8 +1,9 @@
 /** What `balsa lock` and `balsa elect` do while they hold a lock or lead: run a command, or wait for Ctrl-C. */
 import { constants } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
 import { RecipeFailure } from "../../../core/client/recipes/driver";
-import type { LineOptions, Ownership } from "../../../core/client/recipes/line";
+import { LEAVE_MS, type LineOptions, type Ownership } from "../../../core/client/recipes/line";
 import { TIMEOUT_MS } from "../../../core/client/timing";
 import { DONE, reasonName } from "../../../core/reasons";
 import type { BalsaClient } from "../../../platform/node/client/client";
@@ -21,6 +22,8 @@ const SECONDS_MAX = 86_400;
 /** Closing the session only helps other clients. */
 const CLOSE_TIMEOUT_MS = 1000;
 const GRACE_MS = 5000;
+/** How long the processes may take to end after SIGKILL. */
+const KILL_MS = 1000;
 /** These end the command. */
 const ENDING: readonly NodeJS.Signals[] = ["SIGTERM", "SIGHUP"];
 /** Ctrl-C and Ctrl-\. The command decides what they mean. */
@@ -40,11 +43,13 @@ COMMAND runs while this program holds the lock (or has won the election). Its en
 BALSA_TOKEN, and the name of the lock's key in BALSA_KEY (docs/client.md). Without COMMAND, the lock is held until Ctrl-C.
 
 If balsa gets a signal, or loses the lock because no member can be reached, it stops COMMAND and all processes that
-COMMAND has started: first with SIGTERM, and after --grace with SIGKILL. Only then does it release the lock.
+COMMAND has started: first with SIGTERM, and after --grace with SIGKILL. No other program gets the lock before that,
+unless somebody deletes its key or revokes its lease.
+
 If COMMAND exits by itself, the processes that it has started keep running, unless you give --end-all. A daemon that has
 its own session (setsid) always keeps running.
 
-If balsa itself is killed with SIGKILL, the next holder waits until --ttl is over. COMMAND's process group is killed too,
+If balsa itself is killed with SIGKILL, the next holder waits until the lease ends. COMMAND's process group is killed too,
 except at a terminal, where COMMAND keeps running even when another program has the lock.
 
 Exit codes: that of COMMAND; 1 if --wait ran out, or the cluster did not answer within --timeout; ${EXIT_LOST} if the lock was lost.`;
@@ -53,7 +58,7 @@ export function addHoldOptions(command: Command): Command {
 	return addConnectionOptions(command, TIMEOUT_MS)
 		.option(
 			"--ttl <seconds>",
-			"length of the lease: how long the next holder waits if this machine dies",
+			"how long the lock lasts without the cluster; with COMMAND, its lease is longer by --grace and a second",
 			integer(1, SECONDS_MAX),
 			10,
 		)
@@ -115,7 +120,7 @@ async function run(
 ): Promise<void> {
 	const job = new Job(words, { BALSA_TOKEN: String(owned.token), BALSA_KEY: Buffer.from(owned.key).toString() });
 	let ending: Promise<void> | undefined;
-	const end = (signal: NodeJS.Signals) => (ending ??= job.end(signal, grace));
+	const end = (signal: NodeJS.Signals) => (ending ??= job.end(signal, Math.min(grace, owned.keptMs() - KILL_MS)));
 	let isLost = false;
 	let isSignalled = false;
 	void owned.ended.then(() => {
@@ -162,7 +167,6 @@ export async function hold(
 	words: readonly string[],
 	own: (client: BalsaClient, wait: LineOptions) => Promise<Ownership | undefined>,
 ): Promise<void> {
-	const signals = new Signals();
 	const log = logOf(output);
 	let delay = DONE;
 	const wait = {
@@ -173,11 +177,11 @@ export async function hold(
 		},
 		keepTrying: options.keepTrying === true,
 		seconds: options.ttl,
-		stop: signals.first,
+		followSeconds: words.length > 0 ? Math.ceil((options.grace + KILL_MS) / 1000) : 0,
 		...(options.wait === undefined ? {} : { waitMs: options.wait }),
 	};
-	const use = async (client: BalsaClient): Promise<void> => {
-		const owned = await own(client, wait);
+	const use = async (client: BalsaClient, signals: Signals): Promise<void> => {
+		const owned = await own(client, { ...wait, stop: signals.first });
 		if (owned === undefined) {
 			const signal = await Promise.race([signals.first, undefined]);
 			if (signal !== undefined) throw new CommandFailure(EXIT_SIGNAL + constants.signals[signal], "");
@@ -190,9 +194,13 @@ export async function hold(
 			const signal = await Promise.race([signals.first, owned.ended]);
 			if (signal === undefined) throw lost(what);
 		} finally {
-			await owned.release();
-			await client.closeSession(CLOSE_TIMEOUT_MS);
+			const released = owned.release().then(() => client.closeSession(CLOSE_TIMEOUT_MS));
+			await Promise.race([released, signals.first.then(() => sleep(LEAVE_MS, undefined, { ref: false }))]);
 		}
 	};
-	await withRecipes(options, use).finally(() => signals.ignore());
+	// While the cluster is looked for, there is nothing to release, and a signal ends this process as usual.
+	await withRecipes(options, (client) => {
+		const signals = new Signals();
+		return use(client, signals).finally(() => signals.ignore());
+	});
 }

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { Election } from "../../../core/client/recipes/election";
 import { Lock } from "../../../core/client/recipes/lock";
-import { refused } from "../../terminal/exit";
+import { refused, usage } from "../../terminal/exit";
 import { example } from "../../terminal/help";
 import { escaped } from "../../terminal/key-output";
 import type { Output } from "../../terminal/output";
@@ -15,9 +15,24 @@ interface LockOptions extends HoldOptions {
 
 const COMMAND_HELP = "the command to run meanwhile, after --";
 
+/** Refuses a line on which balsa would take words from the command to run, which is the last argument. */
+function guardWords(command: Command): Command {
+	const parse = command.parseOptions.bind(command);
+	command.parseOptions = (line) => {
+		const parsed = parse(line);
+		const words = parsed.operands.slice(command.registeredArguments.length - 1);
+		if (words.some((word, at) => word !== line.at(at - words.length)))
+			throw usage(
+				`an option follows ${words[0]}, and may be meant for that command or for balsa. Write balsa's options first, then --, then the command`,
+			);
+		return parsed;
+	};
+	return command;
+}
+
 export function addLockCommands(balsa: Command, output: Output): void {
 	addHoldOptions(
-		balsa.command("lock").argument("<name>", "the name of the lock").argument("[command...]", COMMAND_HELP),
+		guardWords(balsa.command("lock")).argument("<name>", "the name of the lock").argument("[command...]", COMMAND_HELP),
 	)
 		.usage("[options] <name> [-- COMMAND…]")
 		.description("Hold a lock while a command runs.")
@@ -34,8 +49,7 @@ export function addLockCommands(balsa: Command, output: Output): void {
 			});
 		});
 	addHoldOptions(
-		balsa
-			.command("elect")
+		guardWords(balsa.command("elect"))
 			.argument("<name>", "the name of the job")
 			.argument("[value]", "what others see while this program holds the job")
 			.argument("[command...]", COMMAND_HELP),

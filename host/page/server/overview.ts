@@ -187,12 +187,21 @@ export class Overview {
 					job ? [waiterRange(job, EXCLUDING, leaseIdBound(revision))] : [],
 				),
 			]);
+			for (const key of await this.#etcdKeys()) ranges.push([key, nextKey(key)]);
 			if (EVENTS.startsWith(this.#prefix)) ranges.push(withPrefix(EVENTS));
 			const start = nextKey(pairs[pairs.length - 1].key);
 			const found = await scan(ranges, start, (from, to) => this.#read(this.#client.rangePage(from, to)));
 			this.#behind = { revision, pairs: found };
 		}
 		return new Map([...pairs, ...(more ? this.#behind.pairs : [])].map((pair) => [hexOf(pair.key), pair]));
+	}
+
+	/** @returns the keys with which an etcd client could hold an entity's job. Thousands of others may lie between them */
+	async #etcdKeys(): Promise<Buffer[]> {
+		const jobs = new Set(this.#entities.flatMap(({ job }) => job ?? []));
+		const { leases } = jobs.size > 0 ? await this.#client.leases() : { leases: [] };
+		const ids = leases.flatMap(({ lease }) => [lease.toString(10), lease.toString(16)]);
+		return [...jobs].flatMap((job) => ids.map((id) => Buffer.from(`${job}/${id}`)));
 	}
 
 	async #askBoards(): Promise<BoardsReply> {

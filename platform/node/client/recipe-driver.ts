@@ -33,11 +33,6 @@ export class RecipeDriver implements Driver {
 		} while (leftMs > 0 && connection.jumps === jumps && connection.isOpen);
 	}
 
-	/** etcd's package `concurrency` writes NAME/HEX, where HEX is the id of the key's own lease, without leading zeros. */
-	isEtcdWaiter(name: Uint8Array, key: Uint8Array, lease: number): boolean {
-		return lease !== 0 && Buffer.from(lease.toString(16)).equals(key.subarray(name.length + 1));
-	}
-
 	call(timeoutMs: number | undefined, verb: Verb): Promise<CallAnswer> {
 		return this.#connection.call(timeoutMs, verb, (call) => ({
 			leaseSeconds: call?.leaseSeconds ?? 0,

@@ -16,7 +16,7 @@ import { timeToLive } from "../../../core/client/leases";
 import { RETRY_MS_MIN } from "../../../core/client/timing";
 import { COMPACTED, DONE, LEASE_NOT_FOUND } from "../../../core/reasons";
 import type { Connection } from "./connection";
-import { nextKey } from "./data";
+import { nextKey, withPrefix } from "./data";
 import { readPage } from "./range";
 import { Voucher } from "./voucher";
 import { type Revision, type WatchEvent, WatchFailure, watchRange } from "./watch";
@@ -90,6 +90,15 @@ export class RemoteView implements View {
 		this.#onChange = onChange;
 	}
 
+	get leaseIds(): number[] {
+		return [...new Set(Array.from(this.#contents.entries.values(), ({ lease }) => lease))];
+	}
+
+	/** True if the watch has brought the pages that were read first up to the revision of the last one. */
+	get isOneState(): boolean {
+		return this.revision >= (this.#contents.parts.at(-1)?.revision ?? Infinity);
+	}
+
 	reach(revision: number): boolean {
 		this.#isPolled = true;
 		if (this.revision < revision && this.#isOpen) void this.#refresh();
@@ -139,6 +148,13 @@ export class RemoteView implements View {
 	skim(endOfGap: (key: Uint8Array) => Uint8Array | undefined): void {
 		this.#endOfGap = endOfGap;
 		this.#limit = SKIMMED_KEYS;
+	}
+
+	keepEtcdKeys(name: Uint8Array): void {
+		this.#endOfGap = (key) => {
+			const at = spellingOf(key.subarray(name.length + 1)).search(/[^0-9a-f]/);
+			return at < 0 ? undefined : withPrefix(key.subarray(0, name.length + at + 2))[1];
+		};
 	}
 
 	covers(key: Uint8Array | undefined): boolean {

@@ -130,7 +130,9 @@ export class HostCluster {
 	/** Runs the command with only these members as its cluster. */
 	async balsaAt(ids: readonly number[], ...words: string[]): Promise<Outcome> {
 		const addresses = ids.map((id) => `${id}=${this.address(id)}`).join(",");
-		return runCommand([...words, "--cluster", addresses, "--cluster-id", this.#clusterId]);
+		const end = words.includes("--") ? words.indexOf("--") : words.length;
+		words.splice(end, 0, "--cluster", addresses, "--cluster-id", this.#clusterId);
+		return runCommand(words);
 	}
 
 	/** Formats and boots a node that waits to be added. */

@@ -1,11 +1,13 @@
 /** `balsa lock` and `balsa elect`: in this process against real members, and as processes that get signals. */
 import assert from "node:assert/strict";
 import { type ChildProcess, spawn } from "node:child_process";
+import { createSocket, type RemoteInfo } from "node:dgram";
 import { once } from "node:events";
-import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
+import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { livingProcesses } from "../../../host/cli/locks/process-table";
+import { spawnTied } from "../../../host/system/tied";
 import { CLUSTER_ID, HostCluster } from "./host-cluster";
 import { type Outcome, runCommand } from "./in-process";
 
@@ -130,8 +132,87 @@ describe("balsa lock and elect", () => {
 		const file = join(cluster.folder, "lost");
 		const holding = run("lock", "--ttl", "3", ...family(file, "wait"));
 		await until(() => existsSync(file));
-		await run("delete", "--prefix", "job/");
+		await run("delete", (await locks()).trim());
 		assert.deepEqual([(await holding).code, lives(file)], [75, false]);
+	});
+
+	/** @returns the options with which one command reaches the cluster, until `cut` is called */
+	async function relayed(): Promise<{ options: string[]; cut: () => void }> {
+		const relay = createSocket("udp4").bind(0, "127.0.0.1").unref();
+		await once(relay, "listening");
+		let client: RemoteInfo;
+		relay.on("message", (bytes, from) => {
+			if (from.port !== cluster.port(1)) client = from;
+			relay.send(bytes, from === client ? cluster.port(1) : client.port, "127.0.0.1");
+		});
+		const options = ["--cluster", `1=127.0.0.1:${relay.address().port}`, "--cluster-id", CLUSTER_ID];
+		return { options, cut: () => relay.close() };
+	}
+
+	it("end all processes of the command when they are cut off, before the next holder begins", async () => {
+		const file = join(cluster.folder, "cut");
+		const { cut, options } = await relayed();
+		const words = ["--grace", "4000", ...family(file, "wait").slice(2)];
+		const holding = runCommand(["lock", ...options, "--timeout", "1000", "--keep-trying", "--ttl", "3", ...words]);
+		await until(() => existsSync(file));
+		cut();
+		const next = run("lock", "job", "--", "sh", "-c", `! grep -qs ') [^Z]' /proc/$(cat ${file})/stat`);
+		assert.deepEqual([(await next).code, (await holding).code], [0, 75]);
+	});
+
+	it("end on Ctrl-C in an outage, whether they wait or hold, long before their calls time out", async () => {
+		const ended: Promise<unknown[]>[] = [];
+		const interrupts: (() => void)[] = [];
+		for (const count of [1, 2]) {
+			const { cut, options } = await relayed();
+			const words = [COMMAND, "lock", ...options, "--timeout", "3600000", "--ttl", "3600", "outage"];
+			const child = spawnTied(process.execPath, words, {});
+			ended.push(once(child, "close"));
+			if (count === 1) await once(child.stdout ?? assert.fail(), "data");
+			while ((await run("get", "--prefix", "--keys-only", "outage/")).out.split("\n").length <= count) await sleep(50);
+			interrupts.push(() => void [cut(), child.kill("SIGINT")]);
+		}
+		for (const interrupt of interrupts) interrupt();
+		assert.deepEqual(await Promise.all(ended), [
+			[0, null],
+			[130, null],
+		]);
+		for (const [, lease] of (await cluster.balsa("lease", "list", "--json")).out.matchAll(/"lease":(\d+)/g))
+			await cluster.balsa("lease", "revoke", lease);
+	});
+
+	it("refuse a line on which an option follows the command, and run nothing", async () => {
+		const file = join(cluster.folder, "words");
+		for (const start of [
+			["lock", "job"],
+			["elect", "job", "me"],
+		])
+			for (const rest of ["--timeout 60000 barn", "--end-all", "-- barn", "-c", "--help"]) {
+				const { code, error } = await run(start[0], ...start.slice(1), "touch", file, ...rest.split(" "));
+				assert.match(`${code} ${error}`, /^2 balsa: .*an option follows touch/, rest);
+			}
+		assert.equal(existsSync(file), false);
+		const script = ["sh", "-c", `echo "$@" >${file}`, "sh", "--timeout", "60000", "--", "barn"];
+		assert.equal((await run("lock", "job", "--ttl", "20", "--", ...script)).code, 0);
+		assert.equal(readFileSync(file, "utf8"), "--timeout 60000 -- barn\n");
+		assert.equal((await run("lock", "job", "--ttl", "20", "rm", file)).code, 0);
+	});
+
+	it("keep their keys from each command that deletes a range", async () => {
+		const stop = join(cluster.folder, "stop");
+		const holding = run("lock", "job", "--", "sh", "-c", `until [ -e ${stop} ]; do sleep 0.05; done`);
+		while ((await locks()) === "") await sleep(20);
+		const script = join(cluster.folder, "script");
+		writeFileSync(script, "\ndel --prefix job/\n");
+		for (const words of [
+			["delete", "--prefix", "job/"],
+			["delete", "--from-key", "a"],
+			["txn", script],
+			["batch", script],
+		])
+			assert.match((await cluster.balsa(...words)).error, /^balsa: KEY_HELD: the range has the key of a job/);
+		writeFileSync(stop, "");
+		assert.equal((await holding).code, 0);
 	});
 
 	it("end all processes of the command on SIGTERM, before the next holder begins", async () => {

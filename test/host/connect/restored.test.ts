@@ -48,7 +48,7 @@ describe("a computer in a restored cluster", () => {
 		await until("the first holder", () => first.token > REVISION);
 		const second = own.lead("pump", { label: "second" });
 		await until("the second waiter", () => Reflect.get(second, "place").position > 0);
-		assert.notEqual((await members.balsa("lock", "--wait", "300", "pump", "true")).code, 0);
+		assert.notEqual((await members.balsa("lock", "--wait", "300", "pump", "--", "true")).code, 0);
 		await own.put("pump/r202612291200", "17");
 		assert.deepEqual([...(await own.list("pump/"))], [["pump/r202612291200", "17"]]);
 		assert.deepEqual((await overview.keys()).jobs, [{ name: "pump", holder: "first", waiting: 1 }]);
@@ -57,7 +57,7 @@ describe("a computer in a restored cluster", () => {
 		first.close();
 		await until("the second holder", () => second.token > REVISION);
 		second.close();
-		assert.equal((await members.balsa("lock", "--wait", `${WAIT_MS}`, "pump", "true")).code, 0);
+		assert.equal((await members.balsa("lock", "--wait", `${WAIT_MS}`, "pump", "--", "true")).code, 0);
 	});
 
 	it("changes an item in the page's editor, but not its claim", async () => {

@@ -81,6 +81,14 @@ describe("a view of several pages in a store whose history lasts for no two of t
 		assert.deepEqual([[...seen].sort(), stale], [await other.list("k/"), []]);
 	});
 
+	it("gives `list` the keys of one moment", async () => {
+		for (let at = 10; at < 40; at++) await other.put(`k/${at}`, "0".repeat(200));
+		between = () => other.transaction({ put: { "k/10": `${pages}`, "k/39": `${pages}` } });
+		const listed = new Map(await own.list("k/"));
+		assert.ok(pages >= 4);
+		assert.deepEqual([listed.size, listed.get("k/10")], [30, listed.get("k/39")]);
+	});
+
 	it("lets a job start after its holder", async () => {
 		const rivals = [..."abcdefg"].map((letter) => other.lead("job", { label: letter.repeat(250) }));
 		await until(() => rivals.some(({ token }) => token));
@@ -153,5 +161,22 @@ describe("a queue through connect()", () => {
 		await other.put("q/ffffffffffff", "last");
 		const bytes = await bytesOf(async () => assert.equal((await new Queue(own, "q").take()).value, "last"));
 		assert.ok(bytes < 8000, `${bytes} bytes`);
+	});
+
+	it("nor does a job, which still finds an etcd client among such keys", async () => {
+		await start(PROFILE_F);
+		await fill(0, 300, (at) => `job/1st/${at}`, "x".repeat(100));
+		await fill(0, 300, (at) => `job/data/${at}`, "x".repeat(100));
+		const client = await members.client();
+		const { lease } = await client.grant(600);
+		await client.put(`job/${lease}`, "", undefined, lease);
+		const bytes = await bytesOf(async () => {
+			const job = own.lead("job", { seconds: 300 });
+			await until(() => Reflect.get(job, "place").lookedAt > 0);
+			assert.equal(job.token, 0);
+			await client.revoke(lease).finally(() => client.destroy());
+			await until(() => job.token);
+		});
+		assert.ok(bytes < 12_000, `${bytes} bytes`);
 	});
 });

@@ -19,3 +19,10 @@ export async function putRecord(client: BalsaClient, job: string, state: string,
 	assert.equal((await client.put(`${job}/record`, `${state} 12 starts 5400 s ${holder} 0`, WAIT_MS)).reason, DONE);
 	return waiter;
 }
+
+/** Deletes a range, and first by name its keys with a lease, among which the waiters are. */
+export async function deleteWithWaiters(client: BalsaClient, from: string, to: string): Promise<void> {
+	for (const { key, lease } of (await client.range(from, to, {}, WAIT_MS)).pairs)
+		if (lease !== 0) await client.delete(key, WAIT_MS);
+	assert.equal((await client.deleteRange(from, to, WAIT_MS)).reason, DONE);
+}

@@ -6,6 +6,8 @@ import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
+import { Etcd3 } from "etcd3";
+import { jobsOf, Leases } from "../../../host/entities/jobs";
 import { connect, Election, Lock } from "../../../host/exports/client";
 import { ROOT } from "../../../host/paths";
 import { spawnTied } from "../../../host/system/tied";
@@ -54,7 +56,7 @@ describeEtcdctl("beside a lock or an election of etcdctl", () => {
 		const name = "r".repeat(16);
 		const holder = await hold("lock", name);
 		for (const more of [[], ["--shared"]])
-			assert.match((await served.cluster.balsa("lock", name, "--wait", "300", ...more, "true")).error, /TAKEN/);
+			assert.match((await served.cluster.balsa("lock", name, "--wait", "300", ...more, "--", "true")).error, /TAKEN/);
 		const waiting = new Lock(client.driver, name).acquire();
 		await holder.stop();
 		await (await waiting)?.release();
@@ -62,16 +64,45 @@ describeEtcdctl("beside a lock or an election of etcdctl", () => {
 
 	it("`balsa elect` waits, and names etcdctl's value", async () => {
 		await hold("elect", "led", "hall");
-		assert.match((await served.cluster.balsa("elect", "led", "kitchen", "--wait", "300", "true")).error, /TAKEN/);
+		assert.match((await served.cluster.balsa("elect", "led", "kitchen", "--wait", "300", "--", "true")).error, /TAKEN/);
 		assert.equal(await new Election(client.driver, "led").campaign("kitchen", { waitMs: 0 }), undefined);
 		assert.match((await served.cluster.balsa("elect", "led")).out, /^hall\t\d+\n$/);
 	});
 
-	it("a job does not wait", async () => {
-		await hold("lock", "pump");
+	it("a job waits, `balsa view` names the holder, and no deletion of a range takes its key", async () => {
+		const holder = await hold("lock", "pump");
 		const cluster = await connect({ members: served.cluster.address(1), clusterId: CLUSTER_ID });
-		const job = cluster.lead("pump");
-		await until("the job", () => job.token > 0).finally(() => cluster.close());
+		try {
+			const job = cluster.lead("pump");
+			await until("the job's key", () => Reflect.get(job, "place").position > 0);
+			const [{ holder: label, waiting }] = jobsOf(
+				(await client.range(...withPrefix("pump/"))).pairs,
+				new Leases(client),
+			);
+			assert.deepEqual([`${Buffer.from(label)}`, waiting], ["an etcd client", 1]);
+			assert.match((await served.cluster.balsa("delete", "--prefix", "pump/")).error, /KEY_HELD/);
+			assert.match(await etcdctl(address, ["del", "--prefix", "pump/"]), /KEY_HELD/);
+			assert.equal(job.token, 0);
+			await holder.stop();
+			await until("the job", () => job.token > 0);
+		} finally {
+			await cluster.close();
+		}
+	});
+
+	it("a Lock waits for an election of npm's etcd3", async () => {
+		const etcd = new Etcd3({ hosts: address });
+		// Ids below 10 have the same digits in both spellings.
+		for (let entry = 0; entry < 10; entry++) await client.put("other", "");
+		const campaign = etcd.election("boiler", LEASE_SECONDS).campaign("kitchen");
+		try {
+			await once(campaign, "elected");
+			assert.equal(await new Lock(client.driver, "election/boiler").acquire({ waitMs: 0 }), undefined);
+			await campaign.resign();
+			await (await new Lock(client.driver, "election/boiler").acquire())?.release();
+		} finally {
+			etcd.close();
+		}
 	});
 
 	it("no lock waits for a key that only resembles etcd's", async () => {

@@ -11,7 +11,7 @@ import type { BalsaClient } from "../../../platform/node/client/client";
 import { Program } from "../../boards/program";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
 import { withProgram } from "../entities/failed-program";
-import { putRecord, putWaiter } from "../entities/waiter";
+import { deleteWithWaiters, putRecord, putWaiter } from "../entities/waiter";
 import { HAS_MOSQUITTO, Mosquitto } from "./mosquitto";
 import { Relay } from "./relay";
 
@@ -61,7 +61,7 @@ const PUMP = ["--entities", "examples/pump/entities.json"];
 	beforeEach(async () => {
 		broker = await Mosquitto.start(cluster.folder);
 		relay = await Relay.to(broker.port);
-		assert.equal((await client.deleteRange("a", "z", WAIT_MS)).reason, DONE);
+		await deleteWithWaiters(client, "a", "z");
 		await put("pump/mode", "auto");
 	});
 	afterEach(async () => {

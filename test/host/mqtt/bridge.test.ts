@@ -14,7 +14,7 @@ import { Program } from "../../boards/program";
 import { commandsIn } from "../../docs/commands";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
 import { report } from "../entities/failed-program";
-import { putWaiter } from "../entities/waiter";
+import { deleteWithWaiters, putWaiter } from "../entities/waiter";
 import { HAS_MOSQUITTO, Mosquitto, passwordFile } from "./mosquitto";
 
 const WAIT_MS = 60_000;
@@ -81,7 +81,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 	}
 
 	async function reset(): Promise<void> {
-		assert.equal((await client.deleteRange("pump/", "pump0")).reason, DONE);
+		await deleteWithWaiters(client, "pump/", "pump0");
 		await put("pump/mode", "auto");
 		await see("balsa/state/", { "pump/mode": "auto" });
 	}
@@ -173,6 +173,16 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 		await see("balsa/lead/", { pump: "board 1" });
 		await client.revoke(second.lease);
 		await see("balsa/lead/", { pump: "nobody" });
+	});
+
+	it("names an etcd client behind which the boards wait", async () => {
+		const { lease } = await client.grant(300);
+		await put(`pump/${lease.toString(16)}`, "", lease);
+		const waiter = await putWaiter(client, "pump", "board 1");
+		await see("balsa/lead/", { pump: "an etcd client" });
+		await client.revoke(lease);
+		await see("balsa/lead/", { pump: "board 1" });
+		await client.revoke(waiter.lease);
 	});
 
 	it("announces the boards, the job and the declared keys to Home Assistant", async () => {

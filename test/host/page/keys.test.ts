@@ -155,6 +155,11 @@ describe("the keys of the overview", () => {
 		assert.deepEqual((await refresh(8)).entities, entities);
 		await client.delete("site/299");
 		assert.equal((await refresh(20)).entities[0].value, undefined);
+		const { lease } = await client.grant(600);
+		await client.put(`site/fan/${lease}`, "", undefined, lease);
+		await putWaiter(client, "site/fan", "board 2");
+		const behind = (await overviewOf(["site/100"], { type: "sensor", job: "site/fan" }).keys()).jobs;
+		assert.deepEqual(behind[0], { name: "site/fan", holder: "an etcd client", waiting: 1 });
 	});
 
 	it("are all found, however their ranges and the pages lie", () => {

@@ -114,8 +114,7 @@ describe("the arguments of the host client", () => {
 		// `destroy` has no argument, and ends the good calls too.
 		const advice = `a method needs a sample: here, or for a command of the store as \`method\` in ${SAMPLES_FILE}`;
 		assert.deepEqual([...Object.keys(samples), "destroy"].sort(), methodsOf(BalsaClient), advice);
-		// Only a lock asks `isEtcdWaiter`, about keys that it has read.
-		assert.deepEqual([...Object.keys(DRIVER), "isEtcdWaiter"].sort(), methodsOf(RecipeDriver));
+		assert.deepEqual(Object.keys(DRIVER).sort(), methodsOf(RecipeDriver));
 	});
 
 	it("are named by the error if they are wrong, and nothing is written", async () => {

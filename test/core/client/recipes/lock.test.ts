@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import type { Driver } from "../../../../core/client/recipes/driver";
 import { Election } from "../../../../core/client/recipes/election";
-import type { Ownership } from "../../../../core/client/recipes/line";
+import { LEAVE_MS, Line, type Ownership } from "../../../../core/client/recipes/line";
 import { Lock } from "../../../../core/client/recipes/lock";
-import { deleteRange, transact } from "../../../../core/client/store-calls";
+import { transact } from "../../../../core/client/store-calls";
 import { TransactionBuilder } from "../../../../core/client/transaction-builder";
 import { EQUAL, TARGET_CREATE_REVISION } from "../../../../core/program";
 import { DONE, KEY_TOO_LARGE } from "../../../../core/reasons";
@@ -129,11 +129,10 @@ describe("a lock", () => {
 		const lock = held(await w.result(new Lock(first, "printer").acquire(OPTIONS)));
 		const waiting = later(new Lock(second, "printer").acquire(OPTIONS));
 		await w.run(1000);
-		const [from, to] = [bytesOf("printer/"), bytesOf("printer0")];
-		const { version } = await w.result(
-			first.call(undefined, (client, call) => deleteRange(client, call, from, 0, from.length, to, 0, to.length)),
-		);
-		assert.equal(version, 2);
+		const places = await w.result(new Line(first, "printer").waiters((verb) => first.call(undefined, verb)));
+		assert.equal(places.length, 2);
+		for (const { key } of places.reverse())
+			await w.result(first.call(undefined, (client, call) => client.delete(call, key, 0, key.length)));
 		await w.run(1000);
 		const next = held(waiting[0]);
 		assert.ok(next.token > lock.token + 1, "the program does not stand in the line again");
@@ -141,6 +140,19 @@ describe("a lock", () => {
 			[await w.result(guardedPut(first, lock, "job", "")), await w.result(guardedPut(second, next, "job", ""))],
 			[false, true],
 		);
+	});
+
+	it("is no longer waited for soon after `stop`, also in an outage", async () => {
+		const w = new RecipeWorld(2);
+		const [first, second] = w.programs;
+		await w.result(new Lock(first, "printer").acquire(OPTIONS));
+		let end = () => {};
+		const stop = new Promise<void>((resolve) => (end = resolve));
+		const waiting = new Lock(second, "printer").acquire({ seconds: 60, stop });
+		await w.run(500);
+		for (const node of w.world.nodes) w.world.crash(node);
+		end();
+		assert.equal(await w.result(waiting, LEAVE_MS + 100), undefined);
 	});
 
 	for (const isPutAgain of [false, true])

@@ -77,6 +77,20 @@ describe("the page of simulated boards", () => {
 		}
 	});
 
+	it("names an etcd client behind which the boards wait", async () => {
+		await start();
+		const { store } = one.member ?? assert.fail();
+		await boards.wait(one.cluster.put("probe", "", { ttlSeconds: 300 }));
+		await boards.advance(1000);
+		store.view.get(Buffer.from("probe"), 0, 5, 0);
+		await boards.wait(one.cluster.put(`pump/${store.view.found.lease.toString(16)}`, "", { ttlSeconds: 300 }));
+		// The boards join the queue again, behind that key.
+		for (const board of boards.all) board.cutPower();
+		for (const board of boards.all) board.powerOn();
+		await boards.advance(30_000);
+		assert.deepEqual([boards.high(4).length, (await state()).entities[0].holder], [0, "an etcd client"]);
+	});
+
 	it("changes only declared entities, within their limits, and only in time", async () => {
 		await start();
 		const values = await boards.usePage(one, { "pump/mode": "off", "pump/source": "rain & snow = 💧" });
