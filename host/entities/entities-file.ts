@@ -22,8 +22,20 @@ function isBoardsField([name, value]: Field): boolean {
 	return namesBoards(name.value, getNodeValue(value));
 }
 
+/** @returns by offset: the number of the line */
+function linesOf(text: string): Uint32Array {
+	const lines = new Uint32Array(text.length + 1);
+	let [start, line] = [0, 1];
+	for (const { index } of text.matchAll(/\r\n?|\n/g)) {
+		lines.fill(line++, start, index);
+		start = index;
+	}
+	return lines.fill(line, start);
+}
+
 function entitiesIn(text: string, prefix: string, warn: Warn): Declaration[] {
-	const lineOf = ({ offset }: Node | ParseError) => `line ${text.slice(0, offset).split(/\r\n?|\n/).length}`;
+	const lines = linesOf(text);
+	const lineOf = ({ offset }: Node | ParseError) => `line ${lines[offset]}`;
 	const errors: ParseError[] = [];
 	const root = parseTree(text, errors, { allowTrailingComma: true });
 	if (errors.length > 0) {
