@@ -198,7 +198,16 @@ describe("the package", () => {
 
 	(HAS_MOSQUITTO ? it : it.skip)("has a bridge to MQTT, with the library that it needs", async () => {
 		const broker = await Mosquitto.start(folder);
-		const words = ["mqtt", broker.url, "--cluster", "1=127.0.0.1:7401", "--cluster-id", CLUSTER_ID];
+		const words = [
+			"mqtt",
+			broker.url,
+			"--prefix",
+			"pump/",
+			"--cluster",
+			"1=127.0.0.1:7401",
+			"--cluster-id",
+			CLUSTER_ID,
+		];
 		const bridge = new Program(join(folder, "node_modules/.bin/balsa"), words);
 		try {
 			await bridge.until(() => /^connected to mqtt:/m.test(bridge.output) || bridge.child.exitCode !== null);

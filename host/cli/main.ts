@@ -67,7 +67,7 @@ Examples:
   balsa flash inspect 1.flash         what the flash of a stopped member holds
   balsa backup cluster.balsa          save all keys and leases; \`balsa restore\` makes a new cluster of them
   balsa gateway                       serve etcd's API, for etcdctl and etcd's client libraries
-  balsa mqtt mqtt://192.168.1.5       show and change the keys through an MQTT broker, and in Home Assistant
+  balsa mqtt mqtt://hub --prefix a/   show and change these keys through an MQTT broker, and in Home Assistant
   balsa net cut 1 2                   cut the cable between members 1 and 2
   balsa get colour --cluster 192.168.1.21:7070,192.168.1.22:7070 --cluster-id 8f0c9a3b5d17e642
 

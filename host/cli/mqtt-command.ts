@@ -1,6 +1,8 @@
 /** The command mqtt: a bridge to an MQTT broker and to Home Assistant. */
+import { X509Certificate } from "node:crypto";
 import { type Command, InvalidArgumentError } from "commander";
 import { isSensor } from "../../core/application/page/entity";
+import { type ClusterId, clusterIdText } from "../../platform/node/drivers/cluster-id";
 import { addConnectionOptions, type ConnectionOptions, withAwaitedClient } from "../connect/connection";
 import { readEntities } from "../entities/entities-file";
 import type { Login } from "../mqtt/broker";
@@ -8,11 +10,13 @@ import { readText } from "../system/text-file";
 import { usage } from "../terminal/exit";
 import { example } from "../terminal/help";
 import type { Output } from "../terminal/output";
+import { clusterId } from "../terminal/parse";
 import { untilEnded } from "./keys/watch-command";
 
 interface MqttOptions extends ConnectionOptions {
-	prefix: string;
+	prefix?: string;
 	topic: string;
+	replaceCluster?: ClusterId;
 	entities?: string;
 	readOnly?: boolean;
 	discovery: boolean;
@@ -54,7 +58,12 @@ function tlsOf(url: URL, { caFile, certFile, keyFile }: MqttOptions): Login {
 		throw usage("the files for TLS need a broker whose address begins with mqtts://");
 	if ((certFile === undefined) !== (keyFile === undefined)) throw usage("give both --cert-file and --key-file");
 	const [ca, cert, key] = [fileOf("--ca-file", caFile), fileOf("--cert-file", certFile), fileOf("--key-file", keyFile)];
-	if (ca?.includes("-----BEGIN CERTIFICATE") === false) throw usage("--ca-file must hold a certificate in PEM format");
+	try {
+		// TLS would take any text, and then trust nobody.
+		if (ca !== undefined) new X509Certificate(ca);
+	} catch {
+		throw usage("--ca-file must hold a certificate in PEM format");
+	}
 	if (cert === undefined || key === undefined) return ca === undefined ? {} : { ca };
 	try {
 		// An import would load the module at the start of every command in the bundle.
@@ -77,7 +86,11 @@ async function run(broker: string, options: MqttOptions, output: Output): Promis
 	const { prefix, topic } = options;
 	const url = brokerOf(broker);
 	const login = { ...userOf(options), ...tlsOf(url, options) };
-	const entities = options.entities === undefined ? [] : readEntities(options.entities, prefix, options.warn);
+	if (options.entities === undefined && prefix === undefined)
+		throw usage(
+			'say which keys MQTT gets: give --entities FILE, a --prefix such as pump/, or --prefix "" for all keys',
+		);
+	const entities = options.entities === undefined ? [] : readEntities(options.entities, prefix ?? "", options.warn);
 	const control = entities.find((entity) => !isSensor(entity));
 	if (options.readOnly && control !== undefined)
 		throw usage(`with --read-only, "${control.key}" cannot be a ${control.type}: declare it as a sensor`);
@@ -88,6 +101,7 @@ async function run(broker: string, options: MqttOptions, output: Output): Promis
 				url,
 				login,
 				topic,
+				replacedCluster: options.replaceCluster && clusterIdText(options.replaceCluster),
 				prefix,
 				entities,
 				discoveryPrefix: options.discovery ? options.discoveryPrefix : undefined,
@@ -107,12 +121,12 @@ export function addMqttCommand(balsa: Command, output: Output): void {
 			"Bridge the cluster to an MQTT broker and to Home Assistant, until Ctrl-C or SIGTERM. Keys become retained topics, and commands become writes.",
 		)
 		.argument("<broker>", "mqtt://HOST[:PORT], or mqtts://HOST[:PORT] for TLS")
-		.option("--prefix <text>", "bridge only keys that begin with it", "")
+		.option("--prefix <text>", 'bridge all keys that begin with it, and not only the entities; "" means every key')
+		.option("--topic <topic>", "prefix of all topics; each cluster at a broker needs its own", topicOf, "balsa")
 		.option(
-			"--topic <topic>",
-			"prefix of all topics; bridges that share a broker need different prefixes",
-			topicOf,
-			"balsa",
+			"--replace-cluster <hex>",
+			"take the topics over from the cluster with this id, as after a restore",
+			clusterId,
 		)
 		.option(
 			"--entities <file>",
@@ -132,9 +146,9 @@ export function addMqttCommand(balsa: Command, output: Output): void {
 		.addHelpText(
 			"after",
 			`
-The value of KEY is at balsa/state/KEY, and a message to balsa/set/KEY changes it. Everyone who may publish there
-writes with the rights of this command's key (docs/mqtt.md).
-${example("mqtt mqtt://192.168.1.5 --prefix pump/ --entities entities.json")}`,
+Give --entities, --prefix or both. The value of such a KEY is at balsa/state/KEY, and everyone who may publish to
+balsa/set/KEY can change it (docs/mqtt.md).
+${example("mqtt mqtt://192.168.1.5 --entities entities.json")}`,
 		)
 		.action((broker: string, options: MqttOptions) => run(broker, options, output));
 }

@@ -1,13 +1,14 @@
 /** `balsa mqtt`: wires the cluster to the broker. Only this command loads the MQTT library. */
 import { FORBIDDEN } from "../../core/reasons";
 import { type BalsaClient, withPrefix } from "../../platform/node/client/client";
+import { clusterIdText } from "../../platform/node/drivers/cluster-id";
 import type { Target } from "../connect/target";
 import { Health } from "../entities/health";
 import { Leases } from "../entities/jobs";
 import { boardNamesAmong, type Declaration, entitiesAmong } from "../entities/model";
 import { Writer } from "../entities/writer";
 import { failureOf } from "../terminal/exit";
-import { Broker, type BrokerOptions } from "./broker";
+import { Broker, type BrokerOptions, type State } from "./broker";
 import { type Command, Commands } from "./commands";
 import { Discovery } from "./discovery";
 import { follow, pause } from "./follow";
@@ -15,9 +16,10 @@ import { Publisher } from "./publisher";
 import { Retained } from "./retained";
 import { Topics } from "./topics";
 
-export interface BridgeOptions extends Pick<BrokerOptions, "url" | "login" | "say" | "warn"> {
+export interface BridgeOptions extends Pick<BrokerOptions, "url" | "login" | "replacedCluster" | "say" | "warn"> {
 	readonly topic: string;
-	readonly prefix: string;
+	/** If it is undefined, the entities are the only keys on offer, and all jobs are. */
+	readonly prefix: string | undefined;
 	/** The first level of Home Assistant's discovery topics. If it is undefined, the bridge announces nothing. */
 	readonly discoveryPrefix: string | undefined;
 	readonly entities: readonly Declaration[];
@@ -53,20 +55,21 @@ export class Bridge {
 				.catch((error: Error) => warn(`${topics.commands}${command.levels}: ${error.message}`));
 		const onCommand = isReadOnly ? undefined : obey;
 		const filters = [...topics.retained, ...(discovery ? [discovery.filter] : [])];
-		// Without such an entity, these topics may belong to somebody else.
-		if (entities.some(({ type }) => type === "output")) filters.push(`${topics.base}/output/#`);
+		const cluster = clusterIdText(target);
 		this.#client = client;
 		this.#options = options;
 		this.#health = new Health(client, target, names);
 		this.#topics = topics;
-		this.#publisher = new Publisher(retained, topics, discovery, entities, new Leases(client));
-		this.#broker = new Broker({ ...options, topics, retained, filters, onCommand, onState: this.#hear.bind(this) });
+		this.#publisher = new Publisher(retained, topics, discovery, entities, new Leases(client), prefix);
+		const onState = this.#hear.bind(this);
+		this.#broker = new Broker({ ...options, cluster, topics, retained, filters, onCommand, onState });
+		retained.set(topics.clusterId, cluster);
 		retained.set(topics.status, "online");
 		retained.set(topics.cluster, "offline");
 		if (discovery) for (const entity of entities) retained.set(...discovery.key(entity));
 	}
 
-	/** Runs until the signal. @throws CommandFailure if the cluster or the broker refuses the bridge from the start */
+	/** Runs until the signal. @throws CommandFailure as `Broker.run`, and if the cluster refuses the bridge from the start */
 	async run(outer: AbortSignal): Promise<void> {
 		const ended = new AbortController();
 		const { signal } = ended;
@@ -83,7 +86,7 @@ export class Bridge {
 	}
 
 	async #followKeys(signal: AbortSignal): Promise<void> {
-		const { prefix } = this.#options;
+		const { prefix = "" } = this.#options;
 		const { reason } = await this.#client.rangePage(...withPrefix(prefix), { limit: 1, keysOnly: true });
 		if (reason === FORBIDDEN)
 			throw failureOf(reason, "this client's key may not read these keys; give its prefix with --prefix");
@@ -113,9 +116,11 @@ export class Bridge {
 		}
 	}
 
-	#hear(topic: string, payload: Buffer, isLeftOver: boolean): void {
+	#hear({ isFromBridge, isLeftOver, payload, topic }: State): void {
+		// Other programs may have topics beside those of the outputs.
+		if (`${topic}/`.startsWith(this.#topics.outputs) && !isFromBridge && !this.#retained.has(topic)) return;
 		const job = this.#topics.jobAt(topic);
-		if (job !== undefined && `${job}/`.startsWith(this.#options.prefix)) {
+		if (job !== undefined && `${job}/`.startsWith(this.#options.prefix ?? "")) {
 			if (isLeftOver) this.#publisher.expectJob(job);
 			else if (payload.length === 0) this.#publisher.forgetJob(job);
 		}

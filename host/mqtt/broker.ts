@@ -5,25 +5,32 @@
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { connect, type IClientOptions, type IConnackPacket, type MqttClient, ReasonCodes } from "mqtt";
-import { refused } from "../terminal/exit";
+import { CommandFailure, refused } from "../terminal/exit";
 import type { Command } from "./commands";
 import { measureDelay } from "./delay";
 import { pause } from "./follow";
 import type { Retained } from "./retained";
-import { PING, PONG, Rival } from "./rival";
-import type { Topics } from "./topics";
+import { PING, Rival, type RivalOptions } from "./rival";
+import { EXPIRY_SECONDS } from "./topics";
 
 export type Login = Pick<IClientOptions, "username" | "password" | "ca" | "cert" | "key">;
 
-export interface BrokerOptions {
+export interface State {
+	readonly topic: string;
+	readonly payload: Buffer;
+	/** Whether the broker had retained it before this connection. */
+	readonly isLeftOver: boolean;
+	readonly isFromBridge: boolean;
+}
+
+export interface BrokerOptions extends RivalOptions {
 	readonly url: URL;
 	readonly login: Login;
-	readonly topics: Topics;
 	readonly retained: Retained;
 	/** The filters for all topics of `retained`. */
 	readonly filters: readonly string[];
 	/** Gets what others publish on those topics, and what the broker had retained there before this connection. */
-	readonly onState: (topic: string, payload: Buffer, isLeftOver: boolean) => void;
+	readonly onState: (state: State) => void;
 	/** Without it, the bridge does not subscribe to commands. */
 	readonly onCommand: ((command: Command) => void) | undefined;
 	readonly say: (line: string) => void;
@@ -35,6 +42,10 @@ const CONNECT_MS = 10_000;
 /** The broker publishes the last will when the bridge has been silent for one and a half times this long. */
 const KEEPALIVE_SECONDS = 20;
 const GOODBYE_MS = 2000;
+/** The broker drops a longer message for this client, which would have to hold all of it in memory before it could refuse it. */
+const PACKET_BYTES_MAX = 256 * 1024;
+/** A topic that expires is published this often in its lifetime. */
+const RENEWALS = 3;
 /** How many published messages may wait for their acknowledgement, unless the broker allows fewer. */
 const UNACKNOWLEDGED_MAX = 16;
 /** MQTT 5, 2.4: a bad user name or password, not authorized, and banned. */
@@ -91,24 +102,37 @@ export class Broker {
 	 */
 	readonly #run = randomBytes(4).toString("hex");
 	readonly #marked = { qos: 1, retain: true, properties: { userProperties: { run: this.#run } } } as const;
+	readonly #expirySeconds: number;
 	/** Whether the broker has accepted the latest connection. */
 	#wasConnected = false;
 	#hasServed = false;
 	#lastWarning = "";
 
-	constructor(options: BrokerOptions) {
+	constructor(options: BrokerOptions, expirySeconds = EXPIRY_SECONDS) {
 		const { topics } = options;
 		const why = `another bridge serves ${topics.base}/ at this broker, so this one waits until that has ended`;
 		this.#options = options;
-		this.#rival = new Rival(topics, () => this.#warn(`${why}. To run both, give each its own --topic`));
+		this.#expirySeconds = expirySeconds;
+		this.#rival = new Rival(options, () => this.#warn(`${why}. To run both, give each its own --topic`));
 	}
 
-	/** Stays connected until the signal. @throws CommandFailure if the broker refuses the bridge from the start */
+	/**
+	 * Stays connected until the signal.
+	 * @throws CommandFailure if the broker refuses the bridge from the start, or if the topics are another cluster's
+	 */
 	async run(signal: AbortSignal): Promise<void> {
+		const { retained, topics } = this.#options;
+		const renew = () => retained.renew((topic) => topics.expires(topic));
+		const timer = setInterval(renew, (1000 * this.#expirySeconds) / RENEWALS);
+		await this.#stayConnected(signal).finally(() => clearInterval(timer));
+	}
+
+	async #stayConnected(signal: AbortSignal): Promise<void> {
 		const { url } = this.#options;
 		while (!signal.aborted) {
 			const failure = (await this.#awaitTurn(signal)) ?? (await this.#serve(signal));
 			if (signal.aborted) return;
+			if (failure instanceof CommandFailure) throw failure;
 			const advice = adviceOn(failure);
 			// If the host name has several addresses, the error has a code but no message.
 			const why = `NO_BROKER: ${url.href}: ${failure.message.trim() || failure.code}`;
@@ -139,6 +163,7 @@ export class Broker {
 			reconnectPeriod: 0,
 			connectTimeout: CONNECT_MS,
 			keepalive: KEEPALIVE_SECONDS,
+			properties: { maximumPacketSize: PACKET_BYTES_MAX },
 		}).on("connect", () => (this.#wasConnected = true));
 	}
 
@@ -146,12 +171,13 @@ export class Broker {
 	async #awaitTurn(signal: AbortSignal): Promise<Failure | undefined> {
 		const client = this.#connect({ clientId: `${this.#options.topics.id}-${this.#run}` });
 		const failure = await untilLost(client, signal, async () => {
+			await this.#rival.checkOwner(client);
 			await this.#rival.outwait(client, signal);
 			client.end();
 		});
 		client.end(true);
 		// A broker that refuses this temporary client id, or the ping, may still accept the bridge itself.
-		return this.#rival.isThere || signal.aborted ? failure : undefined;
+		return this.#rival.isThere || signal.aborted || failure instanceof CommandFailure ? failure : undefined;
 	}
 
 	/** Serves one connection. @returns why it has ended */
@@ -174,13 +200,17 @@ export class Broker {
 
 	async #begin(client: MqttClient, receiveMaximum = UNACKNOWLEDGED_MAX): Promise<void> {
 		const { retained, say, topics, url } = this.#options;
+		// `awaitTurn` may not have reached the broker.
+		await this.#rival.checkOwner(client);
 		await this.#subscribe(client);
+		const properties = { ...this.#marked.properties, messageExpiryInterval: this.#expirySeconds };
+		const expiring = { ...this.#marked, properties };
 		let room = Math.min(receiveMaximum, UNACKNOWLEDGED_MAX);
 		const publish = () => {
 			const message = room > 0 ? retained.next() : undefined;
 			if (message === undefined) return;
 			room--;
-			client.publish(...message, this.#marked, (error) => {
+			client.publish(...message, topics.expires(message[0]) ? expiring : this.#marked, (error) => {
 				if (retained.onDue !== publish) return;
 				if (error) this.#warn(`the broker refuses a topic: ${error.message}; check the user's rights (docs/mqtt.md)`);
 				room++;
@@ -198,12 +228,14 @@ export class Broker {
 		const { filters, onCommand, onState, topics } = this.#options;
 		const delayMs = measureDelay(client);
 		client.on("message", (topic, payload, { properties, retain }) => {
+			const run = properties?.userProperties?.["run"];
 			// The filter for commands also matches the topic without its last slash.
 			if (`${topic}/`.startsWith(topics.commands))
 				onCommand?.({ levels: topic.slice(topics.commands.length), payload, isRetained: retain, ageMs: delayMs() });
 			else if (topic === topics.bridge) {
-				if (`${payload}` === PING) client.publish(topic, PONG);
-			} else if (retain || properties?.userProperties?.["run"] !== this.#run) onState(topic, payload, retain);
+				if (`${payload}` === PING) this.#rival.answer(client);
+			} else if (retain || run !== this.#run)
+				onState({ topic, payload, isLeftOver: retain, isFromBridge: run !== undefined });
 		});
 		// The bridge also works for a user who lacks the right to this topic.
 		client.subscribe(topics.bridge, () => {});

@@ -3,7 +3,7 @@
 import { checkCommand } from "../../core/application/page/entity";
 import type { Entity } from "../entities/model";
 import type { Writer } from "../entities/writer";
-import { keyAt } from "./topics";
+import { keyAt, levelsOf } from "./topics";
 
 export interface Command {
 	/** The levels of the topic that name the key. */
@@ -16,13 +16,15 @@ export interface Command {
 
 export class Commands {
 	readonly #writer: Writer;
-	readonly #prefix: Buffer;
-	readonly #entities: readonly Entity[];
+	readonly #prefix: Buffer | undefined;
+	/** By the levels of their topics. */
+	readonly #entities: ReadonlyMap<string, Entity>;
 
-	constructor(writer: Writer, prefix: string, entities: readonly Entity[]) {
+	/** @param prefix of the keys that may be written although they are no entities */
+	constructor(writer: Writer, prefix: string | undefined, entities: readonly Entity[]) {
 		this.#writer = writer;
-		this.#prefix = Buffer.from(prefix);
-		this.#entities = entities;
+		this.#prefix = prefix === undefined ? undefined : Buffer.from(prefix);
+		this.#entities = new Map(entities.map((entity) => [levelsOf(Buffer.from(entity.key)), entity]));
 	}
 
 	/** @throws Error that says why the command failed */
@@ -32,10 +34,11 @@ export class Commands {
 		if (isRetained) throw new Error("a retained command may be old, so it is ignored; publish it without retain");
 		const key = keyAt(levels);
 		if (key === undefined) throw new Error("the topic names no key; spell the key as its state topic does");
-		if (!key.subarray(0, this.#prefix.length).equals(this.#prefix))
-			throw new Error(`the key does not begin with "${this.#prefix}"; change it or --prefix`);
-		const entity = this.#entities.find((each) => key.equals(Buffer.from(each.key)));
+		const [entity, prefix] = [this.#entities.get(levels), this.#prefix];
 		if (entity !== undefined) checkCommand(entity, payload.toString());
+		else if (prefix === undefined) throw new Error("the key is no entity; declare it in --entities, or give --prefix");
+		else if (!key.subarray(0, prefix.length).equals(prefix))
+			throw new Error(`the key does not begin with "${prefix}"; change it or --prefix`);
 		await this.#writer.put(key, payload, { ageMs });
 	}
 }

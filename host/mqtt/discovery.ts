@@ -6,7 +6,7 @@ import { QUANTITIES } from "../entities/device-classes";
 import type { BoardNames, Entity } from "../entities/model";
 import { VERSION } from "../paths";
 import { escaped } from "../terminal/terminal-text";
-import { idOf, type Topics } from "./topics";
+import { EXPIRY_SECONDS, idOf, type Topics } from "./topics";
 
 export type Message = readonly [topic: string, payload: string | Uint8Array];
 
@@ -18,6 +18,8 @@ const between = (min: number, max: number) =>
 const ANY_NUMBER = between(-1e308, 1e308);
 /** A deleted key has an empty payload. */
 const ANY_TEXT = "{{ value or 'None' }}";
+/** A broker does not tell its subscribers that a message has expired, so Home Assistant must keep the time itself. */
+const EXPIRING = { expire_after: EXPIRY_SECONDS };
 
 /** @returns the fields that depend on the type of the entity */
 function fieldsOf(entity: Entity): object {
@@ -109,13 +111,14 @@ export class Discovery {
 			json_attributes_topic: this.#topics.board(id),
 			// A board's health must stay visible while the cluster is down, so it depends only on the bridge's status.
 			availability: [{ topic: this.#topics.status }],
+			...EXPIRING,
 		});
 	}
 
 	/** The texts of problems are only ever the data of a template, so Home Assistant does not evaluate them. */
 	problems(): Message[] {
 		const { problems, status } = this.#topics;
-		const common = { state_topic: problems, availability: [{ topic: status }] };
+		const common = { state_topic: problems, availability: [{ topic: status }], ...EXPIRING };
 		return [
 			this.#message("binary_sensor", "problems", {
 				...common,

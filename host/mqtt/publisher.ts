@@ -36,6 +36,8 @@ export class Publisher {
 	readonly #leases: Leases;
 	readonly #topics: Topics;
 	readonly #discovery: Discovery | undefined;
+	/** Whether the key with this topic may be published. */
+	readonly #isOffered: (topic: string) => boolean;
 	/** The topics of the keys that are published. */
 	readonly #states = new Set<string>();
 	/** By topic: the keys that are spelled like the waiters of jobs. */
@@ -48,13 +50,17 @@ export class Publisher {
 	readonly #outputs = new Map<string, { readonly entity: Entity; text?: string }>();
 	#hasKeys = false;
 
+	/** @param prefix which all keys have that this is given. Without one, only the keys of the entities are published */
 	constructor(
 		retained: Retained,
 		topics: Topics,
 		discovery: Discovery | undefined,
 		entities: readonly Entity[],
 		leases: Leases,
+		prefix?: string,
 	) {
+		const declared = new Set(entities.map(({ key }) => topics.state(Buffer.from(key))));
+		this.#isOffered = (topic) => prefix !== undefined || declared.has(topic);
 		this.#leases = leases;
 		this.#declared = entities.flatMap(({ job }) => (job === undefined ? [] : [Buffer.from(job)]));
 		for (const entity of entities)
@@ -137,7 +143,7 @@ export class Publisher {
 	/** @returns the key's topic */
 	#take(pair: Pair, isDeletion: boolean): string {
 		const topic = this.#topics.state(pair.key);
-		const isShown = !isDeletion && !isHidden(pair, this.#leases);
+		const isShown = !isDeletion && this.#isOffered(topic) && !isHidden(pair, this.#leases);
 		this.#setState(topic, isShown ? pair.value : undefined);
 		const mayWait = possibleLease(pair.key, pair) !== 0 || etcdNameOf(pair.key, pair.lease) !== undefined;
 		if (mayWait && !isDeletion) this.#waiters.set(topic, pair);

@@ -56,6 +56,15 @@ export class Retained {
 		this.onDue();
 	}
 
+	/** Makes the chosen topics due, although they have not changed. */
+	renew(isChosen: (topic: string) => boolean): void {
+		for (const topic of this.#wanted.keys()) if (isChosen(topic)) this.#mark(topic);
+	}
+
+	has(topic: string): boolean {
+		return this.#wanted.has(topic);
+	}
+
 	/** @returns the next message to publish, which then counts as published */
 	next(): readonly [topic: string, payload: Buffer] | undefined {
 		const [topic] = this.#due;

@@ -2,8 +2,13 @@
  * Keeps a second bridge from disturbing the first. Both have one client id, so the broker would disconnect the first.
  * The status "online" does not prove that a bridge runs, because it outlasts a power cut. So a new bridge connects under
  * another id first, and asks on `topics.bridge`. Only a running bridge answers.
+ *
+ * A bridge of another cluster must never take over, because it would obey commands that were not meant for its boards.
+ * The answer names the cluster, and `topics.clusterId` names it while no bridge runs.
  */
 import type { MqttClient } from "mqtt";
+import { parseClusterId } from "../../platform/node/drivers/cluster-id";
+import { type CommandFailure, refused } from "../terminal/exit";
 import { pause } from "./follow";
 import type { Topics } from "./topics";
 
@@ -16,23 +21,50 @@ const PINGS_AT_START = 3;
 /** A bridge that has answered before may miss this many pings, so that it can restart without being replaced. */
 const PINGS_AFTER_RIVAL = 15;
 
+export interface RivalOptions {
+	readonly topics: Topics;
+	/** The id of this bridge's cluster. */
+	readonly cluster: string;
+	/** The id of a cluster whose topics this one may take. */
+	readonly replacedCluster: string | undefined;
+}
+
 export class Rival {
-	readonly #topics: Topics;
+	readonly #options: RivalOptions;
 	readonly #onHeard: () => void;
 	#wasHeard = false;
 
-	constructor(topics: Topics, onHeard: () => void) {
-		this.#topics = topics;
+	constructor(options: RivalOptions, onHeard: () => void) {
+		this.#options = options;
 		this.#onHeard = onHeard;
 	}
 
-	/** Resolves when no other bridge answers, or when the client has lost its connection. */
-	async outwait(client: MqttClient, signal: AbortSignal): Promise<void> {
-		const { bridge, status } = this.#topics;
-		let pings = this.#wasHeard ? PINGS_AFTER_RIVAL : 0;
+	/** @throws CommandFailure if the broker remembers that the topics are another cluster's */
+	async checkOwner(client: MqttClient): Promise<void> {
+		const { clusterId } = this.#options.topics;
+		let owner = "";
 		client.on("message", (topic, payload) => {
+			if (topic === clusterId) owner = `${payload}`;
+		});
+		await client.subscribeAsync(clusterId);
+		// The broker answers this after it has sent the retained message.
+		await client.unsubscribeAsync(clusterId);
+		const refusal = parseClusterId(owner) && this.#refusalBy(owner);
+		if (refusal !== undefined) throw refusal;
+	}
+
+	/**
+	 * Resolves when no other bridge answers, or when the client has lost its connection.
+	 * If the bridge of another cluster answers, the client emits a CommandFailure.
+	 */
+	async outwait(client: MqttClient, signal: AbortSignal): Promise<void> {
+		const { bridge, status } = this.#options.topics;
+		let pings = this.#wasHeard ? PINGS_AFTER_RIVAL : 0;
+		client.on("message", (topic, payload, { properties }) => {
 			if (topic === status && `${payload}` === "online") pings = Math.max(pings, PINGS_AT_START);
 			if (topic !== bridge || `${payload}` !== PONG) return;
+			const refusal = this.#refusalBy(`${properties?.userProperties?.["cluster"]}`);
+			if (refusal !== undefined) return void client.emit("error", refusal);
 			[pings, this.#wasHeard] = [PINGS_AFTER_RIVAL, true];
 			this.#onHeard();
 		});
@@ -47,8 +79,28 @@ export class Rival {
 		if (pings === 0) this.#wasHeard = false;
 	}
 
+	/** Answers the ping of a new bridge. */
+	answer(client: MqttClient): void {
+		const { cluster, topics } = this.#options;
+		client.publish(topics.bridge, PONG, { properties: { userProperties: { cluster } } });
+	}
+
 	/** Whether another bridge has answered, and has not been silent for long since. */
 	get isThere(): boolean {
 		return this.#wasHeard;
+	}
+
+	/** @returns undefined if this bridge may follow one of that cluster */
+	#refusalBy(owner: string): CommandFailure | undefined {
+		const { cluster, replacedCluster, topics } = this.#options;
+		if (owner === cluster || owner === replacedCluster) return undefined;
+		const { base } = topics;
+		if (parseClusterId(owner) === undefined)
+			return refused(
+				`TOPIC_TAKEN: a bridge of an earlier release serves ${base}/ at this broker, perhaps for another cluster; update that bridge first, or give this one its own --topic`,
+			);
+		return refused(
+			`TOPIC_TAKEN: ${base}/ at this broker belongs to the cluster ${owner}; give this bridge its own --topic. If this cluster replaces that one, as after a restore, add --replace-cluster ${owner}`,
+		);
 	}
 }

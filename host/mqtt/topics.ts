@@ -1,6 +1,9 @@
 /** The names of the bridge's topics. Each key has exactly one spelling, so no key reaches the topic of another. */
 import { textOf } from "../terminal/parse";
 
+/** How long the topics that say that all is well outlive their last renewal. */
+export const EXPIRY_SECONDS = 60;
+
 /** Wildcards, the escape itself, and all that a broker may reject or that a person cannot see. */
 const UNSAFE_IN_TEXT = /[#+%]|[^!-~\p{L}\p{N}]/gu;
 const UNSAFE_IN_BYTES = /[#+%]|[^!-~]/g;
@@ -41,12 +44,16 @@ export class Topics {
 	readonly status: string;
 	/** Whether the cluster serves, so that the topics of keys and jobs are current. */
 	readonly cluster: string;
+	/** The id of the cluster to which the topics belong. */
+	readonly clusterId: string;
 	/** The list of problems. */
 	readonly problems: string;
 	/** Where a new bridge asks whether another one runs. */
 	readonly bridge: string;
 	/** What each command topic begins with. */
 	readonly commands: string;
+	/** What the topic of each output begins with. */
+	readonly outputs: string;
 	/** The filters for the retained topics. */
 	readonly retained: readonly string[];
 
@@ -55,10 +62,18 @@ export class Topics {
 		this.id = `balsa-${idOf(Buffer.from(base))}`;
 		this.status = `${base}/status`;
 		this.cluster = `${base}/cluster`;
+		this.clusterId = `${base}/cluster-id`;
 		this.problems = `${base}/problems`;
 		this.bridge = `${base}/bridge`;
 		this.commands = `${base}/set/`;
-		this.retained = [this.status, this.cluster, this.problems, `${base}/state/#`, `${base}/lead/#`, `${base}/board/+`];
+		this.outputs = `${base}/output/`;
+		const families = [`${base}/state/#`, `${base}/lead/#`, `${base}/board/+`, `${this.outputs}#`];
+		this.retained = [this.status, this.cluster, this.clusterId, this.problems, ...families];
+	}
+
+	/** A broker that loses its power together with the bridge publishes no last will, so these topics must expire. */
+	expires(topic: string): boolean {
+		return [this.status, this.cluster, this.problems].includes(topic) || topic.startsWith(`${this.base}/board/`);
 	}
 
 	state(key: Uint8Array): string {
@@ -70,7 +85,7 @@ export class Topics {
 	}
 
 	output(key: Uint8Array): string {
-		return `${this.base}/output/${levelsOf(key)}`;
+		return this.outputs + levelsOf(key);
 	}
 
 	lead(name: Uint8Array): string {

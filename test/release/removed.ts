@@ -6,6 +6,7 @@ export const WITH_UPGRADE_STEP: Readonly<Record<string, RegExp>> = {
 	"--loose": /^command balsa (txn|batch) --loose$/,
 	"--strict": /^command balsa (txn|batch) --strict$/,
 	exact: /^type \S+ \S+\.exact takes /,
+	'--prefix ""': /^command balsa mqtt --prefix is "" by default$/,
 	Counter: /^(export \S+ Counter\b|type balsa\/client Counter\b|manifest .* core\/client\/recipes\/counter$)/,
 	Queue:
 		/^(export (balsa\/client|balsa\/core|core\/client\/recipes\/queue) Queue\b|type balsa\/client Queue\b|manifest .* core\/client\/recipes\/queue$)/,

@@ -73,7 +73,7 @@ describe("clients of members that move", () => {
 	async function startServices(members: string) {
 		const broker = await Mosquitto.start(cluster.folder);
 		cleanUps.push(() => broker.kill());
-		const bridge = start(members, "mqtt", broker.url);
+		const bridge = start(members, "mqtt", broker.url, "--prefix", "");
 		const gateway = start(
 			members,
 			"gateway",

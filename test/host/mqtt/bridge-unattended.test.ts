@@ -28,7 +28,7 @@ const PUMP = ["--entities", "examples/pump/entities.json"];
 
 	function start(url = broker.url, ...more: string[]): Program {
 		const members = IDS.map((id) => `${id}=${cluster.address(id)}`).join();
-		const words = ["mqtt", url, "--cluster", members, "--cluster-id", CLUSTER_ID, ...more];
+		const words = ["mqtt", url, "--cluster", members, "--cluster-id", CLUSTER_ID, "--prefix", "", ...more];
 		programs.unshift(new Program(process.execPath, ["host/cli/balsa.mjs", ...words]));
 		return programs[0];
 	}

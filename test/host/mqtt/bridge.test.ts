@@ -20,6 +20,7 @@ import { HAS_MOSQUITTO, Mosquitto, passwordFile } from "./mosquitto";
 const WAIT_MS = 60_000;
 const SECRET = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
 const IDS = [1, 2, 3];
+const NO_PROBLEM = '{"first":"No problem","problems":[]}';
 /** The example of the manual. */
 const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/entities.md"), "utf8")) ?? [];
 
@@ -39,6 +40,10 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 		programs.unshift(new Program(process.execPath, ["host/cli/balsa.mjs", "mqtt", url, ...words]));
 		return programs[0];
 	}
+
+	/** Starts a bridge beside the usual one. */
+	const startAt = (topic: string, ...more: string[]) =>
+		start(broker.url, "--topic", topic, "--no-discovery", "--timeout", `${WAIT_MS}`, ...more);
 
 	function startBridge(): void {
 		const files = ["--entities", file("entities.json"), "--secret-file", file("bridge.key")];
@@ -236,6 +241,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 			json_attributes_topic: "balsa/board/3",
 			value_template: "{{ 'OFF' if value_json.isHealthy else 'ON' }}",
 			availability: [{ topic: "balsa/status" }],
+			expire_after: 60,
 		});
 	});
 
@@ -258,7 +264,92 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 			],
 		);
 		for (const id of IDS) report(cluster, id);
-		await seeOne("balsa/problems", '{"first":"No problem","problems":[]}');
+		await seeOne("balsa/problems", NO_PROBLEM);
+	});
+
+	it("offers only the entities without a prefix, but still the jobs and the problems", async () => {
+		await put("pump/note", "1");
+		const { lease } = await putWaiter(client, "fan", "board 1");
+		await broker.publish("few/state/safe/code", "swordfish", true);
+		const few = startAt("few", "--entities", file("entities.json"));
+		await seeOne("few/lead/fan", "board 1");
+		await seeOne("few/problems", NO_PROBLEM);
+		await put("pump/note", "2");
+		await broker.publish("few/set/pump/mode", "off");
+		await see("few/state/", { "pump/mode": "off" });
+		for (const key of ["safe/code", "pump/note", "pump/mode/new"])
+			await refuse(`few/set/${key}`, "0", /is no entity.*--prefix/, few);
+		assert.deepEqual([await get("safe/code"), await get("pump/note")], ["swordfish", "2"]);
+		await Promise.all([kill(few), client.revoke(lease)]);
+	});
+
+	it("leaves the topic of another cluster alone, also while its bridge is off, unless told to replace it", async () => {
+		const barn = "0ba15a00000000ba";
+		async function isRefused(program: Program, owner: string): Promise<void> {
+			await program.until(() => /^connected|another bridge/m.test(program.output) || program.child.exitCode !== null);
+			assert.match(program.output, RegExp(`TOPIC_TAKEN: .*${owner}.*--topic`));
+			assert.equal(await program.ended(), 1);
+		}
+		const startBarn = (...more: string[]) => startAt("house", "--prefix", "pump/", "--cluster-id", barn, ...more);
+		const house = startAt("house", "--prefix", "pump/");
+		await seeOne("house/cluster", "online");
+		await isRefused(startBarn(), CLUSTER_ID);
+		assert.doesNotMatch(house.output, /NO_BROKER/);
+		await kill(house, "SIGTERM");
+		await isRefused(startBarn(), CLUSTER_ID);
+		await see("house/state/", { "pump/mode": "auto" });
+
+		const restored = startBarn("--replace-cluster", CLUSTER_ID);
+		await seeOne("house/cluster-id", barn);
+		await isRefused(startAt("house", "--prefix", "pump/"), barn);
+		await kill(restored);
+	});
+
+	it("does not stand by for a bridge that names no cluster", async () => {
+		const old = await broker.client();
+		old.on("message", (topic, payload) => `${payload}` === "ping" && old.publish(topic, "pong"));
+		await old.subscribeAsync("old/bridge");
+		await broker.publish("old/status", "online", true);
+		const second = startAt("old", "--prefix", "pump/");
+		await second.until(/another bridge serves|TOPIC_TAKEN/);
+		assert.match(second.output, /TOPIC_TAKEN: .*earlier release/);
+		assert.equal(await second.ended(), 1);
+	});
+
+	it("removes the topic of an output that is no entity any more, but not another program's beside it", async () => {
+		writeFileSync(file("output.json"), '{ "pump/record": { "type": "output" } }');
+		const first = startAt("site", "--entities", file("output.json"));
+		await see("site/output/", { "pump/record": '{"state":"unknown"}' });
+		await kill(first);
+		await broker.publish("site/output/lamp", "on", true);
+		const second = startAt("site", "--prefix", "pump/");
+		await see("site/output/", { lamp: "on" });
+		await kill(second);
+	});
+
+	it("is never sent a huge message, and obeys the next one", async () => {
+		const { length } = bridge.output;
+		await broker.publish("balsa/set/pump/note", Buffer.alloc(10 * 256 * 1024));
+		await broker.publish("balsa/set/pump/mode", "off");
+		await see("balsa/state/", { "pump/mode": "off" });
+		assert.doesNotMatch(bridge.output.slice(length), /pump\/note|NO_BROKER/);
+	});
+
+	it("lets the topics expire that say that all is well, and no others", async () => {
+		await seeOne("balsa/problems", NO_PROBLEM);
+		const listener = await broker.client({ protocolVersion: 5 });
+		const expiring = new Set<string>();
+		listener.on("message", (topic, _, { properties }) => properties?.messageExpiryInterval && expiring.add(topic));
+		await listener.subscribeAsync(["balsa/#", "homeassistant/#"]);
+		await listener.unsubscribeAsync("balsa/#");
+		const expected = [...IDS.map((id) => `board/${id}`), "cluster", "problems", "status"];
+		assert.deepEqual(
+			[...expiring].sort(),
+			expected.map((levels) => `balsa/${levels}`),
+		);
+		const sensors = Object.values(await broker.retained("homeassistant/#")).map((text) => JSON.parse(text));
+		for (const { expire_after, state_topic } of sensors)
+			assert.equal(expire_after, expiring.has(state_topic) ? 60 : undefined, state_topic);
 	});
 
 	it("repairs what another client publishes on its topics", async () => {
@@ -335,9 +426,9 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 		await addUser("guest", "read");
 		const words = ["--no-discovery", "--timeout", `${WAIT_MS}`];
 		const asGuest = [...words, "--secret-file", file("guest.key")];
-		const greedy = start(broker.url, ...asGuest, "--topic", "greedy");
+		const greedy = start(broker.url, ...asGuest, "--topic", "greedy", "--prefix", "");
 		const guest = start(broker.url, ...asGuest, "--topic", "guest", "--prefix", "pump/");
-		const reader = start(broker.url, ...words, "--topic", "a/reader", "--read-only");
+		const reader = start(broker.url, ...words, "--topic", "a/reader", "--prefix", "", "--read-only");
 		assert.equal(await greedy.ended(), 1);
 		assert.match(greedy.output, /FORBIDDEN: .* --prefix/);
 		await seeOne("a/reader/state/safe/code", "swordfish");
@@ -365,7 +456,8 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 		const login = (password: string, ...more: string[]) =>
 			start(
 				secure.url.replace("mqtt", "mqtts"),
-				...["--username", "balsa", "--password-file", file(password), "--cert-file", cert, "--key-file", key, ...more],
+				...["--prefix", "pump/", "--username", "balsa", "--password-file", file(password)],
+				...["--cert-file", cert, "--key-file", key, ...more],
 			);
 		const [addKey, [, url, ...options]] = commandsIn("docs/mqtt.md", "mqtts:", {
 			"mqtts://broker.local": secure.url.replace("mqtt", "mqtts"),
@@ -379,7 +471,7 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 		const right = start(url, ...options, "--cert-file", cert, "--key-file", key);
 		const [wrong, wary] = [login("wrong", "--ca-file", cert), login("right")];
 		await right.until(/^connected to mqtts:/m);
-		await start(secure.url).until(/may expect TLS: try mqtts:/);
+		await start(secure.url, "--prefix", "pump/").until(/may expect TLS: try mqtts:/);
 		assert.deepEqual([await wrong.ended(), await wary.ended()], [1, 1]);
 		assert.match(wrong.output, /NO_BROKER: .*Not authorized; check --username/);
 		assert.match(wary.output, /NO_BROKER: .*self.signed certificate; check the address, --ca-file/);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { rootCertificates } from "node:tls";
 import fc from "fast-check";
 import { idOf, keyAt, levelsOf } from "../../../host/mqtt/topics";
 import { runCommand } from "../cli/in-process";
@@ -56,6 +57,17 @@ describe("the command line of balsa mqtt", () => {
 		assert.match(await errorOf(secure, "--ca-file", join(folder, "none")), /--ca-file: ENOENT/);
 		assert.match(await errorOf(secure, "--cert-file", junk), /give both/);
 		assert.match(await errorOf(secure, "--cert-file", junk, "--key-file", junk), /a pair in PEM/);
+	});
+
+	it("is refused if it names no keys", async () => {
+		for (const more of [[], ["--read-only"]]) assert.match(await errorOf(BROKER, ...more), /--entities.*--prefix ""/);
+	});
+
+	it("is refused if the file of the authority only begins like a certificate", async () => {
+		const cut = saved(rootCertificates[0].slice(0, 200));
+		assert.match(await errorOf("mqtts://127.0.0.1:1", "--ca-file", cut), /--ca-file must hold a certificate/);
+		const bundle = saved(`# Two authorities\n${rootCertificates.slice(0, 2).join("\n")}`.replaceAll("\n", "\r\n"));
+		assert.match(await errorOf("mqtts://127.0.0.1:1", "--ca-file", bundle), /--entities/);
 	});
 
 	it("names the key and the field of an entity that Home Assistant would reject", async () => {
