@@ -91,16 +91,16 @@ export class Rival {
 	}
 
 	/** @returns undefined if this bridge may follow one of that cluster */
-	#refusalBy(owner: string): CommandFailure | undefined {
+	#refusalBy(other: string): CommandFailure | undefined {
 		const { cluster, replacedCluster, topics } = this.#options;
-		if (owner === cluster || owner === replacedCluster) return undefined;
+		if (other === cluster || other === replacedCluster) return undefined;
 		const { base } = topics;
-		if (parseClusterId(owner) === undefined)
+		if (parseClusterId(other) === undefined)
 			return refused(
 				`TOPIC_TAKEN: a bridge of an earlier release serves ${base}/ at this broker, perhaps for another cluster; update that bridge first, or give this one its own --topic`,
 			);
 		return refused(
-			`TOPIC_TAKEN: ${base}/ at this broker belongs to the cluster ${owner}; give this bridge its own --topic. If this cluster replaces that one, as after a restore, add --replace-cluster ${owner}`,
+			`TOPIC_TAKEN: ${base}/ at this broker belongs to the cluster ${other}; give this bridge its own --topic. If this cluster replaces that one, as after a restore, add --replace-cluster ${other}`,
 		);
 	}
 }
