@@ -42,7 +42,7 @@ const CONNECT_MS = 10_000;
 /** The broker publishes the last will when the bridge has been silent for one and a half times this long. */
 const KEEPALIVE_SECONDS = 20;
 const GOODBYE_MS = 2000;
-/** The broker drops a longer message for this client, which would have to hold all of it in memory before it could refuse it. */
+/** The broker does not pass a longer message on. The bridge could refuse one only after it had read all of it into memory. */
 const PACKET_BYTES_MAX = 256 * 1024;
 /** A topic that expires is published this often in its lifetime. */
 const RENEWALS = 3;
@@ -171,8 +171,9 @@ export class Broker {
 	async #awaitTurn(signal: AbortSignal): Promise<Failure | undefined> {
 		const client = this.#connect({ clientId: `${this.#options.topics.id}-${this.#run}` });
 		const failure = await untilLost(client, signal, async () => {
-			await this.#rival.checkOwner(client);
-			await this.#rival.outwait(client, signal);
+			const hasOwner = await this.#rival.checkOwner(client);
+			// A broker that has restarted may have forgotten the owner, so a newcomer gives that bridge time to return.
+			await this.#rival.outwait(client, signal, !hasOwner && !this.#hasServed);
 			client.end();
 		});
 		client.end(true);
@@ -200,7 +201,7 @@ export class Broker {
 
 	async #begin(client: MqttClient, receiveMaximum = UNACKNOWLEDGED_MAX): Promise<void> {
 		const { retained, say, topics, url } = this.#options;
-		// `awaitTurn` may not have reached the broker.
+		// The broker may have refused the client of `awaitTurn`, or another bridge may have been quicker.
 		await this.#rival.checkOwner(client);
 		await this.#subscribe(client);
 		const properties = { ...this.#marked.properties, messageExpiryInterval: this.#expirySeconds };

@@ -50,7 +50,7 @@ export class Publisher {
 	readonly #outputs = new Map<string, { readonly entity: Entity; text?: string }>();
 	#hasKeys = false;
 
-	/** @param prefix which all keys have that this is given. Without one, only the keys of the entities are published */
+	/** @param prefix of the keys that the bridge follows. Without a prefix, only the keys of the entities are published */
 	constructor(
 		retained: Retained,
 		topics: Topics,

@@ -39,8 +39,11 @@ export class Rival {
 		this.#onHeard = onHeard;
 	}
 
-	/** @throws CommandFailure if the broker remembers that the topics are another cluster's */
-	async checkOwner(client: MqttClient): Promise<void> {
+	/**
+	 * @returns whether the broker remembers whose topics these are
+	 * @throws CommandFailure if they are another cluster's
+	 */
+	async checkOwner(client: MqttClient): Promise<boolean> {
 		const { clusterId } = this.#options.topics;
 		let owner = "";
 		client.on("message", (topic, payload) => {
@@ -49,17 +52,21 @@ export class Rival {
 		await client.subscribeAsync(clusterId);
 		// The broker answers this after it has sent the retained message.
 		await client.unsubscribeAsync(clusterId);
-		const refusal = parseClusterId(owner) && this.#refusalBy(owner);
+		if (parseClusterId(owner) === undefined) return false;
+		const refusal = this.#refusalBy(owner);
 		if (refusal !== undefined) throw refusal;
+		return true;
 	}
 
 	/**
 	 * Resolves when no other bridge answers, or when the client has lost its connection.
 	 * If the bridge of another cluster answers, the client emits a CommandFailure.
+	 * @param mustAsk whether to ask even if the status is not "online"
 	 */
-	async outwait(client: MqttClient, signal: AbortSignal): Promise<void> {
+	async outwait(client: MqttClient, signal: AbortSignal, mustAsk: boolean): Promise<void> {
 		const { bridge, status } = this.#options.topics;
-		let pings = this.#wasHeard ? PINGS_AFTER_RIVAL : 0;
+		let pings = mustAsk ? PINGS_AT_START : 0;
+		if (this.#wasHeard) pings = PINGS_AFTER_RIVAL;
 		client.on("message", (topic, payload, { properties }) => {
 			if (topic === status && `${payload}` === "online") pings = Math.max(pings, PINGS_AT_START);
 			if (topic !== bridge || `${payload}` !== PONG) return;

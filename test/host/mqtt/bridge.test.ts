@@ -85,6 +85,12 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 		assert.match(by.output.slice(length), why);
 	}
 
+	async function isRefused(program: Program, owner: string): Promise<void> {
+		await program.until(/^connected|another bridge|TOPIC_TAKEN.*\n/m);
+		assert.match(program.output, RegExp(`TOPIC_TAKEN: .*${owner}.*--topic`));
+		assert.equal(await program.ended(), 1);
+	}
+
 	async function reset(): Promise<void> {
 		await deleteWithWaiters(client, "pump/", "pump0");
 		await put("pump/mode", "auto");
@@ -285,11 +291,6 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 
 	it("leaves the topic of another cluster alone, also while its bridge is off, unless told to replace it", async () => {
 		const barn = "0ba15a00000000ba";
-		async function isRefused(program: Program, owner: string): Promise<void> {
-			await program.until(() => /^connected|another bridge/m.test(program.output) || program.child.exitCode !== null);
-			assert.match(program.output, RegExp(`TOPIC_TAKEN: .*${owner}.*--topic`));
-			assert.equal(await program.ended(), 1);
-		}
 		const startBarn = (...more: string[]) => startAt("house", "--prefix", "pump/", "--cluster-id", barn, ...more);
 		const house = startAt("house", "--prefix", "pump/");
 		await seeOne("house/cluster", "online");
@@ -310,10 +311,15 @@ const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/ent
 		old.on("message", (topic, payload) => `${payload}` === "ping" && old.publish(topic, "pong"));
 		await old.subscribeAsync("old/bridge");
 		await broker.publish("old/status", "online", true);
-		const second = startAt("old", "--prefix", "pump/");
-		await second.until(/another bridge serves|TOPIC_TAKEN/);
-		assert.match(second.output, /TOPIC_TAKEN: .*earlier release/);
-		assert.equal(await second.ended(), 1);
+		await isRefused(startAt("old", "--prefix", "pump/"), "earlier release");
+	});
+
+	it("asks before it takes topics that the broker has forgotten, because their bridge may be about to return", async () => {
+		const owner = await broker.client({ protocolVersion: 5 });
+		const properties = { userProperties: { cluster: "0ba15a00000000ba" } };
+		owner.on("message", (topic, payload) => `${payload}` === "ping" && owner.publish(topic, "pong", { properties }));
+		await owner.subscribeAsync("lost/bridge");
+		await isRefused(startAt("lost", "--prefix", "pump/"), properties.userProperties.cluster);
 	});
 
 	it("removes the topic of an output that is no entity any more, but not another program's beside it", async () => {
