@@ -19,8 +19,8 @@ import { DeviceNetwork } from "../../platform/moddable/network";
 import { ANSWER, OFFER, PROBE, ROUND_MS, SparePeers, TAKEN } from "./spare-peers";
 import { MAC_BYTES, SpareQueue } from "./spare-queue";
 
-/** More than two heartbeats, and a third of the shortest election timeout. */
-const SILENCE_MS = 400;
+/** A heartbeat is late by then. The followers begin to probe their leader, which would clog the radio if the router is dead. */
+const SILENCE_MS = 200;
 /**
  * The throttle cannot wait for a frame to arrive, because that queues behind its sender's datagrams. But if neither path
  * brings anything for the shortest election timeout, ESP-NOW may be what has failed, and an election needs UDP.
