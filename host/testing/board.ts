@@ -425,8 +425,8 @@ export class Board implements Connections {
 	 * @internal
 	 */
 	loseIfHanging(job: string): void {
-		const place = this.#campaigns.get(job)?.place;
-		const hasLapsed = place?.graceMs && this.chip.uptimeMs >= place.firstUntilMs;
+		const { options, place } = this.#campaigns.get(job) ?? {};
+		const hasLapsed = place?.graceMs && !options?.onStop && this.chip.uptimeMs >= place.firstUntilMs;
 		if (this.isHanging || hasLapsed) this.#jobs.delete(job);
 	}
 

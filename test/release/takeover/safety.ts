@@ -100,8 +100,12 @@ class Trial {
 	/** Cuts a holder off or lets it hang, while the leader may change. */
 	async #strike(): Promise<void> {
 		const [boards, random] = [this.#boards, this.#random];
-		const [holder = boards.board(1)] = this.#holders(random.below(this.#leases.length));
-		const [earlyMs, lateMs] = [random.below(3000), random.between(1500, 5500)];
+		const job = random.below(this.#leases.length);
+		const [holder = boards.board(1)] = this.#holders(job);
+		// Half of the blocks come when the lease is about to end, where they use up its margin.
+		const endMs = holder.jobs.get(`${job}`) ?? 3000;
+		const earlyMs = random.chance(500) ? endMs - random.between(400, 1200) : random.below(3000);
+		const lateMs = random.between(1500, 5500);
 		boards.lossPerMille = random.chance(500) ? random.between(50, 300) : 0;
 		boards.duplicates = random.chance(500);
 		if (random.chance(300)) {
