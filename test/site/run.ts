@@ -61,7 +61,7 @@ export interface Outcome {
 let programs: Promise<Programs> | undefined;
 
 /** Gives a board the journal of a cluster with the values of its build. @param age of a cluster with a long past */
-function format({ chip }: Board, level: number, age: Age | undefined): void {
+export function format({ chip }: Board, level: number, age?: Age): void {
 	const { cluster, key, members, node, ssid } = chip.config;
 	const identity = { ...parseIdentity(cluster, node, members, chip.mac), incarnation: 1 };
 	const configuration = initialConfiguration(identity, PROFILE_A.members);

@@ -45,6 +45,8 @@ export const ROWS: Rows = {
 	"site-comparison": [check("site-comparison", 3, (seed) => `site-comparison --seed ${seed} --seeds 5`)],
 	pumps: [
 		check("pumps", 1, (seed) => `pumps --seed ${seed} --seeds 100`),
+		check("pumps-plain", 1, (seed) => `pumps --plain --seed ${seed} --seeds 50`),
+		check("pumps-mixed", 1, (seed) => `pumps --mixed --seed ${seed} --seeds 50`),
 		check("pumps-sick", 1, (seed) => `pumps --sick --seed ${seed} --seeds 50`),
 		check("pumps-failing", 1, (seed) => `pumps --failing --seed ${seed} --seeds 100`),
 		check("cold-room", 1, (seed) => `machines --only cold-room --seed ${seed} --seeds 100`),
