@@ -163,7 +163,7 @@ describe("a queue through connect()", () => {
 		assert.ok(bytes < 8000, `${bytes} bytes`);
 	});
 
-	it("nor does a job, which still finds an etcd client among such keys", async () => {
+	it("lets a job find an etcd client without a download of the other keys under its name", async () => {
 		await start(PROFILE_F);
 		await fill(0, 300, (at) => `job/1st/${at}`, "x".repeat(100));
 		await fill(0, 300, (at) => `job/data/${at}`, "x".repeat(100));
