@@ -29,7 +29,7 @@ import { lastToSend, sendEmptyAppend, sendEntries } from "./rules/replicate";
 import { askLeader, sendAppend } from "./rules/send";
 import { askForOffset, awaitsHash, sendChunk } from "./rules/snapshot";
 import { mayCampaign } from "./rules/successors";
-import { PROBE_MS, restartElectionTimer, watchQuorum } from "./rules/timers";
+import { extendsTimeout, PROBE_MS, restartElectionTimer, watchQuorum } from "./rules/timers";
 import { answerTransfer, transferLeadership, watchTransfer } from "./rules/transfer";
 import type { RaftState } from "./state";
 
@@ -171,6 +171,7 @@ function hasRoomToLead(node: RaftState): boolean {
  * transfer, the outcome of that transfer is unknown.
  */
 export function onElectionTimeout(node: RaftState): void {
+	if (extendsTimeout(node)) return;
 	answerTransfer(node, OUTCOME_UNKNOWN);
 	const isUsedUp = node.term >= TERM_MAX || node.log.lastIndex >= INDEX_MAX;
 	if (isUsedUp) node.trace.event(EVENT_USED_UP, node.term, node.log.lastIndex, 0);

@@ -42,6 +42,13 @@ describe("boards whose leader lives", () => {
 		assert.notEqual(new Site(1, 3).stallLeader(stallMs + 100), 0);
 	});
 
+	it("keep it once each of them has been blocked by its program", () => {
+		for (const seed of seeds(cases(10))) {
+			const site = new Site(seed, 5);
+			assert.equal(site.blockAll(9), site.blockAll(60), `seed ${seed}`);
+		}
+	});
+
 	it("have fewer slow writes with probes than without, if links fail in bursts", () => {
 		const slow = (level: number) => new Site(1, 3, 1, level).slowSeconds(1, 1000, 400);
 		const [without, probing] = [slow(PROBES_LEVEL - 1), slow(PROBES_LEVEL)];

@@ -87,6 +87,15 @@ export class Site {
 		return this.timesOf(EVENT_PRE_VOTE).length;
 	}
 
+	/** Each board blocks for 0.9 s in every three seconds, as its program may. @returns the elections */
+	blockAll(seconds: number): number {
+		const { w } = this;
+		for (const node of w.nodes)
+			for (let ms = 0; ms < seconds * 1000; ms += 3000) w.after(ms + w.random.below(1500), () => w.pause(node, 900));
+		w.run(w.nowMs + seconds * 1000);
+		return this.timesOf(EVENT_LEADER).length;
+	}
+
 	/**
 	 * A client begins a write each second, or as soon as the last one has ended. Meanwhile each member's link loses
 	 * everything in bursts of a random length, which take a twentieth of the time.

@@ -123,7 +123,8 @@ describe("the list of problems and the fault contacts", () => {
 		const listeners = s.boards.all.slice(0, 3);
 		const changeLeaders = async (count: number) => {
 			for (let round = 0; round < count; round++) {
-				s.leader?.pause(2500);
+				// Shorter than UNHEARD_MS less a heartbeat, so that no living board ever counts as unheard.
+				s.leader?.pause(1800);
 				await s.boards.advance(8000);
 			}
 		};
