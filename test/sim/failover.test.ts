@@ -13,6 +13,7 @@ describe("boards whose leader dies", () => {
 		it(`acknowledge the next write after a median of 0.8 s at most, as ${nodes} members`, () => {
 			const runs = seeds(30).map((seed) => new Site(seed, nodes).failOver());
 			const times = runs.map(({ writeMs }) => writeMs).sort((one, other) => one - other);
+			console.log(`      median ${times[15]} ms, worst ${times[29]} ms`);
 			assert.ok(times[15] <= 800, String(times));
 			for (const { elections, leaderMs, requests, writeMs } of runs) {
 				assert.equal(elections, 1);
