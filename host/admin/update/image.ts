@@ -8,6 +8,9 @@ export interface Image {
 	readonly bytes: Uint8Array;
 }
 
+/** No flash chip of a board is larger, and the ELF file of an emulated board has a tenth of it. */
+export const FIRMWARE_BYTES_MAX = 32 * 1024 * 1024;
+
 /** ESP-IDF, "App Image Format": the first byte, and `esp_app_desc_t` with its magic word and the hash of the ELF file. */
 const ESP32 = { magic: 0xe9, descriptionAt: 0x20, descriptionMagic: 0xabcd5432, hashAt: 0xb0 };
 /** System V ABI, chapters 4 and 5: the file header and a program header, of 32 bits. */

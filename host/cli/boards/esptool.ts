@@ -3,6 +3,8 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { readLimited } from "../../../platform/node/files/limited-file";
+import { FIRMWARE_BYTES_MAX } from "../../admin/update/image";
 import type { Image } from "../../build/moddable/firmware";
 import { journalPlace, TABLE_BYTES } from "../../build/moddable/partition-table";
 import { FLASH_BAUD } from "../../build/moddable/tools";
@@ -43,10 +45,14 @@ function esptool({ env, folder, image }: Flashing, port: string, order: readonly
 	return String(stdout ?? "");
 }
 
+function readPart(folder: string, file: string): Buffer {
+	return readLimited(join(folder, file), FIRMWARE_BYTES_MAX, "a part of a firmware");
+}
+
 /** ESP-IDF does not start on a smaller flash than the image names. esptool only checks that the files fit. */
 function checkSize(flashing: Flashing, port: string): void {
 	if (!flashing.image.files.includes(BOOT_FILE)) return;
-	const wanted = 2 ** (readFileSync(join(flashing.folder, BOOT_FILE))[FLASH_SIZE_AT] >> 4);
+	const wanted = 2 ** (readPart(flashing.folder, BOOT_FILE)[FLASH_SIZE_AT] >> 4);
 	if (wanted <= MEGABYTES_MIN) return;
 	const printed = esptool(flashing, port, ["--after", "no-reset", "flash-id"], true);
 	const found = Number(/^Detected flash size: (\d+)MB/m.exec(printed)?.[1] ?? wanted);
@@ -76,7 +82,7 @@ function readFlash(flashing: Flashing, port: string, offset: string, bytes: numb
 
 /** A member does not find a journal that has moved. It finds one that has only another size, and says why it cannot open it. */
 function layoutObjection({ folder }: Flashing, port: string, found: string): string {
-	const wanted = journalPlace(readFileSync(join(folder, TABLE_FILE))) ?? "no offset";
+	const wanted = journalPlace(readPart(folder, TABLE_FILE)) ?? "no offset";
 	if (found === wanted) return "";
 	return `OTHER_LAYOUT: ${port}: the board has its journal at ${found}, and the image at ${wanted}. ${UNTOUCHED}. To keep the journal, build with the --flash of the board's firmware. To change the layout, save the keys with \`balsa backup\`, and then replace the members one at a time with \`balsa esp32 flash --erase --force\` and \`balsa adopt --replace\` (docs/esp32.md#change-the-layout)`;
 }
