@@ -73,6 +73,8 @@ describe("a board with the spare path and no router", () => {
 		const scans = scansOf(all[0]).short - before;
 		assert.ok(scans > 30 && scans <= 40, `${scans} scans`);
 		assert.equal(site.stoppedMs, 0);
+		// Without true hints, each scan that is lost would cost a board another round of all channels, or half a minute.
+		for (const board of all) board.setLink({ loss: 0 });
 		site.boards.setWifi(true, 9);
 		await forgeUntil(haveJoined);
 	});
