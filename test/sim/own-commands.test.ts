@@ -8,6 +8,7 @@ import { configurationOf } from "../../host/exports/replica-state";
 import { CALM } from "../../sim/options/links";
 import { Random } from "../../sim/random";
 import { clientAddress } from "../../sim/world/client-end";
+import type { SimulatedNode } from "../../sim/world/world";
 import { commandOf, STATE_BYTES_MAX, Tally } from "./tally";
 import { TallySite, tallyOf } from "./tally-site";
 
@@ -94,6 +95,26 @@ describe("a command to a state machine of one's own", () => {
 			const { refused, revision } = site.settle();
 			assert.equal(refused + revision, 1);
 		});
+
+	it("is not appended again by a new leader that has it in its log, and cannot commit it yet", () => {
+		const site = new TallySite();
+		const { links, nodes } = site.world;
+		const cutAnswersTo = ({ home }: SimulatedNode) => {
+			for (const node of nodes) links.cut(node.home, home);
+		};
+		site.end(site.begin(0));
+		const old = site.leader;
+		cutAnswersTo(old);
+		const call = site.begin(0);
+		site.world.run(site.world.nowMs + 200);
+		site.world.crash(old);
+		site.until(() => site.world.leader() !== undefined);
+		cutAnswersTo(site.leader);
+		site.world.run(site.world.nowMs + 1000);
+		assert.equal(tallyOf(site.leader).revision, 1);
+		links.calm();
+		assert.deepEqual([site.end(call), site.settle().revision], [DONE, 2]);
+	});
 
 	it("gets its reply after a restart of all members, which read their logs", () => {
 		const site = new TallySite();
