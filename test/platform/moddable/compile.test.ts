@@ -22,7 +22,7 @@ const C3_WITH_USB = [...WATCHDOG, "IDF_TARGET_ESP32C3", "ESP_BROWNOUT_DET_LVL=5"
 const C6 = [...WATCHDOG, "IDF_TARGET_ESP32C6", "ESP_BROWNOUT_DET_LVL=5", "ESP_CONSOLE_UART_NUM=0"];
 /** What XS, its host, lwIP, mbed TLS, FreeRTOS, ESP-IDF and the C library have on every chip. */
 const OF_LIBRARIES =
-	/^(_?xs|fx|mod|pbuf_|udp_|dns_|igmp_|tcpip_|ip_addr_|lwip_|sys_now$|psa_|mbedtls_|ux|esp_|heap_caps_|gpio_|vPort|uart_|usb_serial_jtag_|(mem(cmp|cpy|move|set)|strlen|malloc|setjmp)$)/;
+	/^(_?xs|fx|mod|pbuf_|udp_|dns_|igmp_|tcpip_|ip_addr_|lwip_|sys_now$|psa_|mbedtls_|ux|esp_|heap_caps_|gpio_|REG_READ$|vPort|uart_|usb_serial_jtag_|(mem(cmp|cpy|move|set)|strlen|malloc|setjmp)$)/;
 /** The arithmetic of libgcc, such as `__adddf3`. */
 const OF_COMPILER = /^__[a-z]+[sd][fi]\d?$/;
 /** ESP-IDF has these functions only for a chip without atomic instructions (esp_libc/src/stdatomic.c). */
