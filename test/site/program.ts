@@ -250,6 +250,7 @@ const readings: Feature = ({ ageOf, cluster }, world, id) => {
 		const [key, startMs] = [`reading/${id}`, world.nowMs];
 		const mustSucceed = () => health.isSpared(id, startMs);
 		world.noteWork();
+		if (id === 1) log.begin(String(startMs));
 		cluster.put(key, String(startMs)).then(
 			() => log.finish(key, startMs, mustSucceed() ? world.nowMs - startMs : 0),
 			(error) =>

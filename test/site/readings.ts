@@ -9,6 +9,13 @@ export class Readings {
 	readonly finished = new Map<string, number>();
 	/** By value: when the first board saw it, which was after its write. */
 	readonly #seenMs = new Map<string, number>();
+	#lastValue = "";
+
+	/** After a hang, overdue timers write one time several times. A value then does not tell which write it is from. */
+	begin(value: string): void {
+		if (value === this.#lastValue) this.#seenMs.set(value, Infinity);
+		this.#lastValue = value;
+	}
 
 	finish(key: string, value: number, durationMs: number): void {
 		this.writes++;
