@@ -4,6 +4,7 @@
  */
 import {
 	MEMBER_HEAD_BYTES,
+	MEMBER_HEARD,
 	MEMBER_KNOWN,
 	MEMBER_SILENT,
 	MEMBER_UNHEARD,
@@ -22,14 +23,17 @@ export function reportBytesAt(answer: Uint8Array, at: number): number {
 /**
  * Classifies each member that the leader's `answer` lists as missing heartbeats (MEMBER_UNHEARD), in place. It becomes
  * MEMBER_SILENT if no leader has heard from it for SILENT_MS, and otherwise MEMBER_UNSURE, as it may be restarting.
+ * MEMBER_HEARD ends a silence, and becomes MEMBER_UNSURE too.
  * @param known when each member fell silent, as the previous call returned it. It is changed in place, so that a dead
  * member causes no allocation on each call
  */
 export function timeSilences(answer: Uint8Array, offset: number, end: number, nowMs: number, known?: Silences) {
 	let silences: Silences | undefined;
 	for (let at = offset; at + MEMBER_HEAD_BYTES <= end; at += MEMBER_HEAD_BYTES + reportBytesAt(answer, at)) {
-		if (known && answer[at + 1] === MEMBER_KNOWN) known[answer[at]] = undefined;
-		const isUnheard = answer[at + 1] === MEMBER_UNHEARD;
+		const state = answer[at + 1];
+		if (known && (state === MEMBER_KNOWN || state === MEMBER_HEARD)) known[answer[at]] = undefined;
+		if (state === MEMBER_HEARD) answer[at + 1] = MEMBER_UNSURE;
+		const isUnheard = state === MEMBER_UNHEARD;
 		const sinceMs = known?.[answer[at]] ?? (isUnheard ? nowMs - UNHEARD_MS : undefined);
 		if (sinceMs === undefined) continue;
 		silences ??= known ?? {};

@@ -123,8 +123,7 @@ describe("the list of problems and the fault contacts", () => {
 		const listeners = s.boards.all.slice(0, 3);
 		const changeLeaders = async (count: number) => {
 			for (let round = 0; round < count; round++) {
-				// Shorter than UNHEARD_MS less a heartbeat, so that no living board ever counts as unheard.
-				s.leader?.pause(1800);
+				s.leader?.pause(2500);
 				await s.boards.advance(8000);
 			}
 		};
