@@ -16,7 +16,7 @@
  * terms, and each unapplied entry has a call, which a copy joins. If it has forgotten one, it refuses the command.
  */
 import { readIntegers, writeIntegers } from "../../bytes";
-import { commandLength, ENTRY_HEADER_BYTES, entryLength, entryType, setTagLength } from "../../entry";
+import { commandLength, ENTRY_HEADER_BYTES, entryLength, entryType } from "../../entry";
 import { TAGS_LEVEL } from "../../level";
 import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES, type Limits } from "../../limits";
 import { OWNER_UNIT } from "../../opening";
@@ -156,7 +156,7 @@ export class CommandFilter {
 		const end = writeIntegers(bytes, offset + length, bytes.length, row, NONCE_HIGH, TAG_INTEGERS);
 		if (end < 0) return this.writes.refuseWrite(REQUEST_TOO_LARGE);
 		this.writes.append(bytes, offset, end - offset);
-		if (log.lastIndex > lastIndex) setTagLength(log.bytes, log.startOf(log.lastIndex), end - offset - length);
+		if (log.lastIndex > lastIndex) this.raft.tagProposal(end - offset - length);
 	}
 
 	/** Answers a copy of the session's last command. */
