@@ -82,12 +82,18 @@ export class Computer {
 		this.#network = network;
 		this.#random = random;
 		const modules = this.#modules();
+		const now = () => network.startMs + network.nowMs;
 		const scope = {
 			module: { exports: {} as { main: typeof main } },
 			require: (name: string) => modules[name.replace(/^node:|^\..*\//, "") as "os"] ?? realModule(name),
 			process: modules.process,
 			performance: modules.perf_hooks.performance,
-			Date: Object.assign(class extends Date {}, { now: () => network.startMs + network.nowMs }),
+			Date: class extends Date {
+				static override now = now;
+				constructor(value: number | string = now()) {
+					super(value);
+				}
+			},
 			setTimeout: (ring: () => void, delayMs: number) => this.#set(ring, Math.max(1, delayMs)),
 			setImmediate: (ring: () => void) => this.#set(ring, 0),
 			clearTimeout: (timer: Timer) => this.#timers.delete(timer),
