@@ -168,7 +168,7 @@ describe("connect", () => {
 		assert.throws(() => [...cluster.list("a/")], /write `await cluster.list/);
 		assert.throws(() => cluster.get(), /use `await cluster.read/);
 		assert.throws(() => cluster.watch("a/", undefined as never), /needs a function/);
-		assert.throws(() => compete(cluster, "job", "", [], 1), /seconds must be a whole number from 3/);
+		assert.throws(() => compete(cluster, "job", "", [], 1), /seconds must be a whole number from 2/);
 		const lastWrite = cluster.put("a", "last");
 		await cluster.close();
 		await lastWrite;
