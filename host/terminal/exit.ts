@@ -43,7 +43,7 @@ export function refused(message: string): CommandFailure {
 /** For each reason: what happened, and what to do next. */
 const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	BAD_REQUEST:
-		"the member does not understand this request, or an argument is invalid; check the arguments, and run the same version of Balsa here and on the members",
+		"the member does not understand this request, or an argument is invalid; check the arguments, and run the same version of Balsa here and on the members. A state machine of your own has no keys",
 	KEY_TOO_LARGE: `the key is longer than the cluster allows (profile M: ${PROFILE_M.keyBytes} bytes, A and F: ${PROFILE_F.keyBytes}); use a shorter one`,
 	VALUE_TOO_LARGE: `the value is longer than the cluster allows (profile M: ${PROFILE_M.valueBytes} bytes, A and F: ${PROFILE_F.valueBytes}); divide it among keys`,
 	NO_SPACE:

@@ -315,6 +315,7 @@ export class Board implements Connections {
 
 	/** Returns the duty cycle of an output, from 0 to 1. A digital output has 0 or 1. */
 	duty(number: number): number {
+		if (typeof number !== "number") throw new TypeError(`a pin must be a number, not ${JSON.stringify(number)}`);
 		// A serial device gets its bytes at the program's time, which `Timer.delay` puts ahead of the test's.
 		const ahead = this.#wiring.isTransmitting && this.#writes.filter(({ pin }) => pin === number).pop();
 		if (ahead) return ahead.level;

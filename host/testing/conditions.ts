@@ -7,6 +7,7 @@ type Condition<Boards> = (boards: Boards) => unknown;
  * @throws TypeError if it returns a promise, which would always count as true
  */
 export function ask<Given extends unknown[]>(rule: (...given: Given) => unknown, ...given: Given): unknown {
+	if (typeof rule !== "function") throw new TypeError(`a condition must be a function, not ${rule}: write () => …`);
 	const answer = rule(...given);
 	if (typeof (answer as Promise<unknown> | undefined)?.then !== "function") return answer;
 	Promise.resolve(answer).catch(() => {});

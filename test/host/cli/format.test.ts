@@ -82,7 +82,7 @@ describe("balsa format", () => {
 
 	it("gives the highest level, and a member that the others refuse names the level of 0.8.0", async () => {
 		const fingerprint = async (...more: string[]) =>
-			/fingerprint (\w+): it must be the same on all\n$/.exec(
+			/fingerprint (\w+): it and the cluster id must be the same on all\n$/.exec(
 				(await format("1=127.0.0.1:1", "--force", ...more)).out,
 			)![1];
 		assert.equal(await fingerprint(), await fingerprint("--level", `${HIGHEST_LEVEL}`));

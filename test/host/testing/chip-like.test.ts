@@ -59,6 +59,12 @@ describe("a simulated board", () => {
 		);
 	});
 
+	it("refuses a pin that is no number, and a condition that is no function", async () => {
+		const boards = await start(IDLE);
+		assert.throws(() => boards.high("4" as never), /a pin must be a number, not "4"/);
+		await assert.rejects(boards.until(false as never), /a condition must be a function, not false/);
+	});
+
 	it("fails a test for an exception in a callback, with its line of TypeScript, unless the test expects it", async () => {
 		const text = `${IMPORTS}\ninterface Unused {\n}\nnew Cluster().lead("a", { onStop() {},\nonStart: (): void => drvie() });`;
 		await assert.rejects(traced({ "main.ts": text }), /board 1: onStart has thrown ReferenceError.*\n.*main\.ts:5:/);
