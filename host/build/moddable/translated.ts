@@ -18,8 +18,12 @@ import { type Contents, isBalsas } from "./manifest";
 
 const RUNTIME = join(ROOT, "platform/moddable/translated");
 /** The files whose classes no user of the module "balsa" sees, and which get no object of the SDK. */
-const INNER =
-	/^core\/(client|journal|lsm|raft|replica|secure|store|wire|application\/(alerts|events|member|page|problems))\/(?!recipes)/;
+const INNER = [
+	/^core\/(client|journal|lsm|raft|replica|secure|store|wire)\/(?!recipes)/,
+	/^core\/application\/(alerts|events|member|page|problems|time)\//,
+	/^core\/application\/(background-request|calls|expiry|key-set|presence|promised|token-bucket|waiting)\.ts/,
+	/^core\/application\/job\/(drain|fitness|guesses|lease|rests|saved-faults)\.ts/,
+];
 
 /** A module with natives stays as it is. So does one without exports, which is there only for what its top level does. */
 function isBundled(path: string): boolean {
@@ -166,7 +170,8 @@ export async function writeModules(folder: string, contents: Contents, program: 
 	const overrides = outside.flatMap((each) => each.overrides);
 	// A program that imports from the core holds its objects, and may call their methods by computed names.
 	const hasCore = Object.keys(modules).some((name) => /^(core|platform)\//.test(name));
-	const natives = translateToNatives(bundled, chooses, isPreloaded, words, (file) => !hasCore && INNER.test(file));
+	const isInner = (file: string) => !hasCore && INNER.some((pattern) => pattern.test(file));
+	const natives = translateToNatives(bundled, chooses, isPreloaded, words, isInner);
 	const { c, code } = natives.withFewerNames();
 	// The function leaves the list when it runs, so that neither it nor the variables that it names stay in the image.
 	const install = `export const $install = [() => {\n${natives.install}\nObject.freeze($install);\n}];`;
