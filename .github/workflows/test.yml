@@ -1,4 +1,4 @@
-# Runs all tests on a fresh Debian 12 and 13 with Node.js 20, and the quick set on other systems with newer Node.js.
+# Runs all tests on a fresh Debian 12 and 13, and the quick set on other systems.
 name: test
 on:
   push:
@@ -14,7 +14,7 @@ jobs:
         debian: [bookworm, trixie]
     runs-on: ubuntu-latest
     container:
-      image: node:20-${{ matrix.debian }}
+      image: node:26-${{ matrix.debian }}
       # Tests kill launchers, and only an init process removes their dead children.
       options: --init
     timeout-minutes: 90
@@ -37,7 +37,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       # On Ubuntu, the set-up installs the packages itself.
       - if: runner.os == 'macOS'
         run: |
@@ -54,7 +54,10 @@ jobs:
       options: --init
     timeout-minutes: 30
     steps:
-      - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git nodejs npm
+      - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git libatomic1
       - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm test

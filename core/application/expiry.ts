@@ -102,7 +102,7 @@ export class Expiry extends Wait {
 	private async lease(seconds: number): Promise<number> {
 		const { runtime } = this;
 		const key = bytesOf(`${runtime.prefix}${RECEIPTS}t${31 - Math.clz32(seconds)}`);
-		for (let seen = -1, dueMs = 0; ; ) {
+		for (let seen = -1, dueMs = 0; ;) {
 			const askedMs = runtime.nowMs;
 			const found = await this.read(key);
 			const readMs = runtime.nowMs - askedMs;

@@ -200,7 +200,7 @@ export class Wait {
 		const to = endOf(prefix);
 		let from = prefix;
 		const readPage = ({ answer, answerLength, answerOffset, more }: Call) => {
-			for (reader.begin(answerOffset, answerLength); reader.next(answer) === PAGE_PAIR; ) {
+			for (reader.begin(answerOffset, answerLength); reader.next(answer) === PAGE_PAIR;) {
 				const entry = entryAt(answer, reader);
 				from = nextKey(entry.key);
 				visit(entry);

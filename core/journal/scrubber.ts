@@ -74,7 +74,7 @@ export class Scrubber {
 		if (this.sector < ring.keptSequence) this.enter(ring.keptSequence);
 		if (this.sector < ring.tailSequence && this.offset === SECTOR_HEADER_BYTES && !this.findLink())
 			return this.giveUp();
-		for (let read = 0; read < STEP_BYTES && !this.isAtEnd; ) {
+		for (let read = 0; read < STEP_BYTES && !this.isAtEnd;) {
 			const found = this.readRecord();
 			if (found !== WHOLE) return found;
 			read += recordBytes(this.header.length);

@@ -122,7 +122,7 @@ export class Runs {
 		// ascending order, with one wrap-around.
 		const wanted = (sector - sectors[used] + length) % length;
 		let low = used;
-		for (let high = length - 1; low < high; ) {
+		for (let high = length - 1; low < high;) {
 			const middle = (low + high) >> 1;
 			if ((sectors[middle] - sectors[used] + length) % length < wanted) low = middle + 1;
 			else high = middle;

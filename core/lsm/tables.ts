@@ -172,7 +172,7 @@ export class Tables {
 		let flashOffset = this.offsetOf(sector);
 		const end = flashOffset + this.dataBytes;
 		let checksum = 0;
-		for (let at = 0, filled = 0, head = 0; head < LAST_BLOCK; ) {
+		for (let at = 0, filled = 0, head = 0; head < LAST_BLOCK;) {
 			if (at + blockBytesMax > filled && flashOffset - at + filled < end) {
 				filled = Math.min(buffer.length, end - flashOffset);
 				at = 0;

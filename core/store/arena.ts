@@ -333,7 +333,7 @@ export class Arena implements Engine {
 		bookmark.resume(range);
 		let index = range.start(keys);
 		let removed = 0;
-		for (let end = range.end(keys, index); index < end; ) {
+		for (let end = range.end(keys, index); index < end;) {
 			const slot = keys.sorted[index];
 			if (keys.versions[slot] === 0 || (lease !== NO_LEASE && keys.leases[slot] !== lease) || range.hides(keys, slot)) {
 				keys.work.left -= WORK_LOOK >> 1;

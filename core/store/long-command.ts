@@ -250,7 +250,7 @@ export class LongCommand {
 	private countRange(isRange: boolean): void {
 		const { commandKeys, range, view } = this.store;
 		if (!isRange) return;
-		for (view.seek(range, 0, NO_LEASE, this.bookmark); this.keys <= commandKeys && view.next(); ) this.keys++;
+		for (view.seek(range, 0, NO_LEASE, this.bookmark); this.keys <= commandKeys && view.next();) this.keys++;
 		if (this.keys > commandKeys) this.refuse(TOO_MANY_OPERATIONS);
 	}
 

@@ -71,7 +71,7 @@ export function encodeReport(findings: readonly Finding[], bytesMax: number, wan
 /** The leader may have cut the report off anywhere. A finding counts if its name is whole. */
 export function decodeReport(bytes: Uint8Array, offset: number, end: number): Finding[] {
 	const findings: Finding[] = [];
-	for (let at = offset; at + 2 <= end && at + 2 + bytes[at + 1] < end; ) {
+	for (let at = offset; at + 2 <= end && at + 2 + bytes[at + 1] < end;) {
 		const textAt = at + 3 + bytes[at + 1];
 		const textLength = Math.min(bytes[textAt - 1], end - textAt);
 		const name = textFrom(bytes, at + 2, bytes[at + 1]);

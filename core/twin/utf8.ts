@@ -7,7 +7,7 @@ const REPLACEMENT = 0xfffd;
 export function textFrom(bytes: Uint8Array, offset: number, length: number): string {
 	check(bytes, offset, length);
 	let text = "";
-	for (let at = offset, end = offset + length; at < end; ) {
+	for (let at = offset, end = offset + length; at < end;) {
 		const first = bytes[at++];
 		const later = first < 0xc0 ? 0 : first < 0xe0 ? 1 : first < 0xf0 ? 2 : 3;
 		let code = later === 0 ? first : first & (0x3f >> later);

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { ROOT } from "../paths";
-import { isProgram, npmCommand } from "../terminal/npm-command";
+import { npmCommand } from "../terminal/npm-command";
 import { type BoardProfile, boardProfileOption, INTERPRETER_HELP, type LocalProfile } from "./board-options";
 import { onDevice } from "./emulated/device";
 import { keptImage } from "./emulated/kept-image";
@@ -63,7 +63,7 @@ export function buildProgress(line: string): void {
 	if (line.startsWith("compiled")) console.error(`firmware: ${line}`);
 }
 
-if (isProgram(import.meta.filename)) {
+if (import.meta.main) {
 	const { interpreter, profile, update } = npmCommand("build", "Builds the firmware of the emulated board.")
 		.option("--update", "build a file for `balsa update`, and leave the one that running boards restart from")
 		.option("--interpreter", INTERPRETER_HELP)

@@ -10,7 +10,7 @@ export const FOR_NODE = {
 	bundle: true,
 	format: "esm",
 	platform: "node",
-	target: "node20",
+	target: "node26",
 	// Puts the values of constants in their places.
 	minifySyntax: true,
 	// A field that is first defined as undefined hides its type from V8.

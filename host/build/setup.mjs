@@ -35,9 +35,8 @@ exit code: 0 done, 1 failed, 2 you have to do something first (the message says 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
 function checkNodeVersion() {
-	const [major, minor] = process.versions.node.split(".").map(Number);
-	if (major > 20 || (major === 20 && minor >= 19)) return;
-	throw new SetupFailure(`Node.js 20.19 or newer is needed; this is ${process.versions.node}`, EXIT_ACTION_NEEDED);
+	if (Number.parseInt(process.versions.node, 10) >= 26) return;
+	throw new SetupFailure(`Node.js 26 or newer is needed; this is ${process.versions.node}`, EXIT_ACTION_NEEDED);
 }
 
 function setUpCache(folder) {

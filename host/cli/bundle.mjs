@@ -3,7 +3,7 @@
  * commands run, so this happens only after a source has changed. The gateway, the bridge to MQTT and the launcher have
  * files of their own, because reading them takes longer than most commands, too.
  *
- * The files are CommonJS, because Node.js 20 takes V8's bytecode from a cache only for scripts.
+ * The files are CommonJS, because only a script can be given the bytecode that V8 made while it ran.
  */
 import { createRequire } from "node:module";
 
@@ -105,7 +105,12 @@ async function make() {
 		supported: { "dynamic-import": false },
 		// What the sources had as ES modules.
 		banner: { js: '"use strict"; const __url = require("node:url").pathToFileURL(__dirname + "/").href;' },
-		define: { "import.meta.dirname": "__dirname", "import.meta.filename": "__dirname", "import.meta.url": "__url" },
+		define: {
+			"import.meta.dirname": "__dirname",
+			"import.meta.filename": "__dirname",
+			"import.meta.main": "false",
+			"import.meta.url": "__url",
+		},
 		write: false,
 		metafile: true,
 		logLevel: "silent",

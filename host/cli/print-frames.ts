@@ -11,7 +11,7 @@ const LOOK_MS = 100;
 
 /** Prints a file as it grows. */
 async function follow(path: string, output: Output, signal: AbortSignal): Promise<void> {
-	for (let start = 0; !signal.aborted; ) {
+	for (let start = 0; !signal.aborted;) {
 		await sleep(LOOK_MS);
 		for await (const bytes of createReadStream(path, { start })) {
 			output.out(bytes);

@@ -127,7 +127,7 @@ export class OldLog {
 		if (bytes.readUIntLE(8, 6) !== this.lastIndex + 1) throw new Unreadable("its log has lost a write");
 		const link = sequence === head ? undefined : this.#sector(sequence + 1).bytes.readUInt32LE(24);
 		let chain = bytes.readUInt32LE(28);
-		for (let at = HEADER_BYTES; chain !== link; ) {
+		for (let at = HEADER_BYTES; chain !== link;) {
 			const end = endOfRecord(sector, at);
 			if (end === undefined && link === undefined) return;
 			if (end === undefined) throw new Unreadable("a record of its log is damaged");

@@ -1,5 +1,4 @@
 /** The command line of a program that people start as `npm run NAME -- …`, or as `npm run check -- NAME …`. */
-import { realpathSync } from "node:fs";
 import { Command } from "commander";
 
 /** @returns the command without options; as in `balsa`, a mistake on the command line ends the process with 2 */
@@ -8,9 +7,4 @@ export function npmCommand(name: string, description: string): Command {
 	return new Command(name.startsWith("check -- ") ? words : `${words} --`)
 		.description(description)
 		.exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2));
-}
-
-/** @param filename `import.meta.filename` @returns false if the module was only imported */
-export function isProgram(filename: string): boolean {
-	return process.argv[1] !== undefined && realpathSync(process.argv[1]) === filename;
 }

@@ -2,7 +2,7 @@
  * The block function of AES-128 (FIPS 197) for cipher.ts. The library's own has 640 KB of tables, which push the firmware
  * out of the processor's cache. This one has 1 KB. It does not run in constant time: never use it for real keys.
  */
-import { unsafe as aes } from "@noble/ciphers/aes";
+import { unsafe as aes } from "@noble/ciphers/aes.js";
 
 /** The index of the last round's key. */
 const LAST_KEY = 40;

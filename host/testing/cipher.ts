@@ -61,7 +61,7 @@ function begin(key: Int32Array, block: Int32Array, flags: number, frame: Uint8Ar
 
 /** Adds bytes to the MAC, padded to whole blocks. @param filled the bytes that the first block has already */
 function absorb(key: Int32Array, bytes: Uint8Array, offset: number, length: number, filled: number): void {
-	for (let i = 0; i < length; ) {
+	for (let i = 0; i < length;) {
 		const at = (filled + i) & (BLOCK_BYTES - 1);
 		const isWord = (at & 3) === 0 && i + 4 <= length;
 		mac[at >> 2] ^= isWord ? wordAt(bytes, offset + i) : bytes[offset + i] << (8 * (at & 3));

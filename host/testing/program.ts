@@ -89,7 +89,9 @@ export async function compileProgram(
 function loaded(path: string, bundle: string, map: SourceMap, probing: Language["probing"]): Program {
 	const folder = dirname(path);
 	const pathOf = (source: string) => resolve(folder, decodeURIComponent(source).replace(/^sdk:/, ""));
-	const files = map.payload.sources.filter((source) => !SIMULATION.test(source)).map(pathOf);
+	const files = map.payload.sources.flatMap((source) =>
+		source === null || SIMULATION.test(source) ? [] : pathOf(source),
+	);
 	const originOf = (position: string, line: string, column: string) => {
 		const entry = map.findEntry(Number(line) - 1, Number(column) - 1);
 		if (!("originalSource" in entry)) return position;

@@ -71,7 +71,7 @@ export class Timers {
 		// Most often only one timer is due, and on an emulated board each pass over all of them counts.
 		let first = 0;
 		let end = 0;
-		for (let at = timers.length; at-- > 0; ) {
+		for (let at = timers.length; at-- > 0;) {
 			const timer = timers[at];
 			if (timer === null || !(timer.dueMs <= nowMs || timer.isFiring)) continue;
 			timer.isFiring = true;
@@ -109,7 +109,7 @@ export class Timers {
 	/** Milliseconds until the next timer is due, or Infinity. */
 	get idleMs(): number {
 		let dueMs = Infinity;
-		for (let timers = this.#timers, at = timers.length; at-- > 0; ) {
+		for (let timers = this.#timers, at = timers.length; at-- > 0;) {
 			const timer = timers[at];
 			if (timer !== null && timer.dueMs < dueMs) dueMs = timer.dueMs;
 		}

@@ -1,11 +1,11 @@
 /** `npm run build:espruino`: makes one module in ES5 of examples/espruino and core/client. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
-import { type PluginObj, transformSync } from "@babel/core";
+import { type PluginObject, transformSync } from "@babel/core";
 import { build, type Plugin, transform } from "esbuild";
 import { inlineConstants } from "../../host/build/toolchain/rewrite";
 import { BUILD, ROOT } from "../../host/paths";
-import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { npmCommand } from "../../host/terminal/npm-command";
 
 const FOLDER = join(ROOT, "examples/espruino");
 const ENTRY = 'import { connect } from "./balsa"; EXPORTS.connect = connect;';
@@ -18,8 +18,22 @@ const REPLACEMENTS: Plugin = {
 		})),
 };
 
+/** What the client does not rely on. Without these, Babel adds helpers that Espruino has no room for. */
+const ASSUMPTIONS = {
+	constantSuper: true,
+	ignoreFunctionLength: true,
+	iterableIsArray: true,
+	noClassCalls: true,
+	noClassPrototypeAssign: true,
+	noConstructorPrimitiveReturn: true,
+	objectRestNoSymbols: true,
+	setClassMethods: true,
+	setComputedProperties: true,
+	superIsCallableConstructor: true,
+};
+
 /** Espruino knows a function only after its declaration has run. */
-const FUNCTIONS_FIRST: PluginObj = {
+const FUNCTIONS_FIRST: PluginObject = {
 	visitor: {},
 	post({ ast }) {
 		ast.program.body.sort(
@@ -53,11 +67,12 @@ export async function espruinoModule(): Promise<string> {
 		"shorthand-properties",
 		"computed-properties",
 		"block-scoping",
-	].map((name) => [`@babel/plugin-transform-${name}`, name === "for-of" ? { assumeArray: true } : { loose: true }]);
+	].map((name) => `@babel/plugin-transform-${name}`);
 	const lowered = transformSync(inlined.code, {
 		cwd: ROOT,
 		sourceType: "script",
-		plugins: [...lowerings, FUNCTIONS_FIRST],
+		assumptions: ASSUMPTIONS,
+		plugins: [...lowerings, () => FUNCTIONS_FIRST],
 	});
 	const { code } = await transform(`(function (EXPORTS) {${lowered?.code}})(exports);`, {
 		target: "es5",
@@ -66,7 +81,7 @@ export async function espruinoModule(): Promise<string> {
 	return code;
 }
 
-if (isProgram(import.meta.filename)) {
+if (import.meta.main) {
 	npmCommand("build:espruino", "Builds the client for Espruino (examples/espruino/README.md).").parse();
 	const path = join(BUILD, "espruino", "balsa.js");
 	const code = await espruinoModule();

@@ -5,7 +5,7 @@
 import { PROFILE_M } from "../../core/limits";
 import { expect } from "../../host/emulator/expect";
 import { MEMBERS } from "../../host/emulator/local-cluster";
-import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import type { Status } from "../../platform/node/client/client";
 import { type Boards, withBoards } from "./boards/boards";
@@ -79,7 +79,7 @@ export async function expectNothingAllocated(boards: Boards, entries: number) {
 	return { entries, reads, events, keepAlives, milliseconds, boards: reports };
 }
 
-if (isProgram(import.meta.filename)) {
+if (import.meta.main) {
 	const command = npmCommand(
 		"check -- allocation",
 		"Commits entries on five emulated boards, with some reads, and checks that nothing is allocated.",

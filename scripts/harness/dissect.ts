@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { decode } from "cbor-x";
 import { BODY_OFFSET, CLIENT_ID, TAG_BYTES } from "../../core/wire/frame";
 import { MEMBER_PORT } from "../../host/emulator/switch/addresses";
-import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { npmCommand } from "../../host/terminal/npm-command";
 
 const PCAP_HEADER_BYTES = 24;
 const PACKET_HEADER_BYTES = 16;
@@ -118,4 +118,4 @@ function main(): void {
 	}
 }
 
-if (isProgram(import.meta.filename)) main();
+if (import.meta.main) main();

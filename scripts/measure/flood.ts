@@ -6,7 +6,7 @@
 
 import { expect, pause } from "../../host/emulator/expect";
 import { MEMBERS } from "../../host/emulator/local-cluster";
-import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { type Boards, type Statuses, withBoards } from "../harness/boards/boards";
 import { Flooder } from "../harness/boards/flooder";
@@ -125,7 +125,7 @@ function median(values: readonly number[]): number {
 	return sorted.length % 2 === 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
 }
 
-if (isProgram(import.meta.filename)) {
+if (import.meta.main) {
 	const command = npmCommand(
 		"check -- flood",
 		"Floods five emulated boards with datagrams that they must drop, and measures the throughput of clients.",

@@ -14,7 +14,7 @@ import { Frame } from "../../core/wire/frame";
 import { dropsOf } from "../../host/admin/drops";
 import { expect, pause } from "../../host/emulator/expect";
 import { MEMBERS } from "../../host/emulator/local-cluster";
-import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { Random } from "../../sim/random";
 import { type Boards, withBoards } from "../harness/boards/boards";
@@ -249,7 +249,7 @@ export async function attack(boards: Boards, options: AttackOptions, say: Say) {
 	return { sent, kinds, dropped };
 }
 
-if (isProgram(import.meta.filename)) {
+if (import.meta.main) {
 	const command = npmCommand("check -- attack", "Attacks five emulated boards that have a key, from their own network.")
 		.option("--count <n>", "datagrams of each kind to each board, in each round", integer(1, 10_000_000), 20_000)
 		.option("--rounds <n>", "how often all kinds are sent; each round records new datagrams", integer(1, 1000), 1)

@@ -7,7 +7,7 @@
 import { expect, pause, waitFor } from "../../host/emulator/expect";
 import { writeTornByte } from "../../host/emulator/flash-file";
 import { MEMBERS } from "../../host/emulator/local-cluster";
-import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { Random } from "../../sim/random";
 import { type Boards, SMALL_JOURNAL, withBoards } from "../harness/boards/boards";
@@ -169,7 +169,7 @@ export async function chaos(boards: Boards, options: Options, say: Say) {
 	};
 }
 
-if (isProgram(import.meta.filename)) {
+if (import.meta.main) {
 	const command = npmCommand(
 		"check -- chaos",
 		"Kills boards at random moments under load, restarts them, and checks that no acknowledged write is lost.",

@@ -24,7 +24,7 @@ function count(folder: string): coverage.CoverageMap | undefined {
 		process.execPath,
 		[
 			"--import",
-			"./scripts/verify/coverage/register.mjs",
+			"./scripts/verify/coverage/hooks.mjs",
 			mocha,
 			"--no-config",
 			"--reporter=list",

@@ -7,7 +7,7 @@
 
 import { expect, pause, waitFor } from "../../host/emulator/expect";
 import { MEMBERS } from "../../host/emulator/local-cluster";
-import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { type Boards, ELECTION_MS_MAX, ELECTION_TIMEOUT_MS, type Statuses, withBoards } from "../harness/boards/boards";
 import { balsa, type CommandReport } from "../harness/boards/command";
@@ -222,7 +222,7 @@ function inWords(what: string, { all, count, longest, median, p90 }: Interruptio
 	return `${what}: ${count} times, median ${median} ms, 90 % within ${p90} ms, longest ${longest} ms\n  ${sorted}`;
 }
 
-if (isProgram(import.meta.filename)) {
+if (import.meta.main) {
 	const command = npmCommand(
 		"check -- rolling",
 		"Changes five emulated boards under load: replaces each in turn by a fresh one, adds and removes a sixth and a process of this machine, moves leadership again and again, and drains each board. Checks that nothing is lost and that the service is not interrupted.",

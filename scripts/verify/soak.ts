@@ -9,7 +9,7 @@ import { InvalidArgumentError } from "commander";
 import { PROFILE_M } from "../../core/limits";
 import { expect, pause } from "../../host/emulator/expect";
 import { MEMBERS } from "../../host/emulator/local-cluster";
-import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { Random } from "../../sim/random";
 import { expectNothingAllocated } from "../harness/allocation";
@@ -146,7 +146,7 @@ export async function soak(boards: Boards, { hours, pause: pauseMs, seed }: Opti
 	};
 }
 
-if (isProgram(import.meta.filename)) {
+if (import.meta.main) {
 	const command = npmCommand(
 		"check -- soak",
 		"Runs five boards for hours under load and faults, and checks that nothing is lost.",

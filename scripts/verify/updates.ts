@@ -10,7 +10,7 @@ import { main } from "../../host/cli/main";
 import { expect, pause } from "../../host/emulator/expect";
 import { MEMBERS } from "../../host/emulator/local-cluster";
 import { statePath } from "../../host/emulator/state";
-import { isProgram, npmCommand } from "../../host/terminal/npm-command";
+import { npmCommand } from "../../host/terminal/npm-command";
 import { integer } from "../../host/terminal/parse";
 import { Random } from "../../sim/random";
 import { type Boards, SMALL_JOURNAL, withBoards } from "../harness/boards/boards";
@@ -159,7 +159,7 @@ async function updates(boards: Boards, { eraseMs, rounds, seed, smallJournal }: 
 	return { ...totals, acknowledged: writers.acknowledged };
 }
 
-if (isProgram(import.meta.filename)) {
+if (import.meta.main) {
 	const command = npmCommand(
 		"check -- updates",
 		"Updates the firmware of five emulated boards under load, again and again, with bad images and power cuts. Checks that no write is lost and that each board boots.",

@@ -35,7 +35,7 @@ function sum(numbers: ArrayLike<number>): number {
 
 function takeSnapshot(journal: Journal, bytes: Uint8Array): void {
 	journal.beginSnapshot(journal.lastIndex, journal.lastTerm);
-	for (let at = 0; at < bytes.length; ) {
+	for (let at = 0; at < bytes.length;) {
 		journal.prepare();
 		at += journal.writeSnapshot(bytes, at, Math.min(1024, bytes.length - at));
 	}

@@ -91,7 +91,7 @@ export class WearingNode extends BenchNode<MemoryFlash> {
 	/** Puts until the ring has gone round so often. */
 	goRound(rounds: number): void {
 		const { ring } = this.member.journal.log;
-		for (const end = ring.headSequence + rounds * ring.sectors; ring.headSequence < end; ) this.put();
+		for (const end = ring.headSequence + rounds * ring.sectors; ring.headSequence < end;) this.put();
 	}
 
 	/** Puts until the slots have moved so often, and the log has passed the last gap. */

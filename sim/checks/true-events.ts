@@ -50,7 +50,7 @@ export class TrueEvents {
 		const gone = new Set(this.live.keys());
 		const changes: [string, string | null][] = [];
 		this.revision = revision;
-		for (view.seek(everyKey, 0, NO_LEASE); view.next(); ) {
+		for (view.seek(everyKey, 0, NO_LEASE); view.next();) {
 			const key = hexOf(keys.bytes, found.keyOffset, found.keyLength);
 			gone.delete(key);
 			if (found.modRevision === revision)

@@ -85,7 +85,7 @@ export function recordsOf(journal: Journal, flash: MemoryFlash): FlashRecord[] {
 	for (let sector = log.ring.tailSequence; sector <= log.ring.headSequence; sector++) {
 		const start = locate(journal, log.ring.placeOf(sector));
 		const seed = log.seedOf(sector);
-		for (let offset = RECORD_HEADER_BYTES; offset < log.endOf(sector); ) {
+		for (let offset = RECORD_HEADER_BYTES; offset < log.endOf(sector);) {
 			if (!identify(medium, header, start, seed, offset, log.lastIndex)) return records;
 			const bytes = recordBytes(header.length);
 			medium.load(start + offset, bytes);

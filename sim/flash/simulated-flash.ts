@@ -10,12 +10,7 @@ const BLANK = 0xff;
 
 /** What a cut operation leaves, by the names under which the faults are counted. */
 export type TornFault =
-	| "lost program"
-	| "torn program"
-	| "unfinished program"
-	| "unsettled program"
-	| "torn erase"
-	| "unsettled erase";
+	"lost program" | "torn program" | "unfinished program" | "unsettled program" | "torn erase" | "unsettled erase";
 export const TORN_FAULTS: readonly TornFault[] = Object.freeze([
 	"lost program",
 	"torn program",

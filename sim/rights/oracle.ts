@@ -138,7 +138,7 @@ function stateOf({ everyKey, keys, view }: Store): State {
 	const state = new Map<string, { value: string; revision: number }>();
 	const { found } = view;
 	const { left } = keys.work;
-	for (view.seek(everyKey, 0, NO_LEASE); view.next(); ) {
+	for (view.seek(everyKey, 0, NO_LEASE); view.next();) {
 		const value = textOf(keys.bytes, found.valueOffset, found.valueLength);
 		state.set(textOf(keys.bytes, found.keyOffset, found.keyLength), { value, revision: found.modRevision });
 	}

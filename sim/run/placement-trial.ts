@@ -51,7 +51,7 @@ function expect(world: World, isSo: () => boolean, withinMs: number, otherwise: 
 
 function awaitRest(world: World): void {
 	const termNow = () => raftOf(world.leader())?.term;
-	for (const endMs = world.nowMs + LIMIT_MS; world.nowMs < endMs; ) {
+	for (const endMs = world.nowMs + LIMIT_MS; world.nowMs < endMs;) {
 		const term = termNow();
 		if (!world.runUntil(() => termNow() !== term, world.nowMs + REST_MS)) return;
 	}

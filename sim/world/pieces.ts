@@ -34,7 +34,7 @@ export function writeInPieces(store: Store, isRight: () => boolean = () => true)
 	};
 	store.writeItems = (target, offset, limit) => {
 		let after = offset;
-		for (let end = offset; after === offset && end < limit; ) {
+		for (let end = offset; after === offset && end < limit;) {
 			end = Math.min(end + 8, limit);
 			after = writeItems(target, offset, end);
 		}

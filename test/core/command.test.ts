@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
 	CLOSE,
 	COMPARE_AND_PUT,
@@ -28,9 +28,9 @@ const U48 = fc.oneof(
 const BYTES = fc.oneof(fc.uint8Array({ maxLength: 30 }), fc.uint8Array({ minLength: 20, maxLength: 600 }));
 
 describe("core/command", () => {
-	it("writes what another CBOR library writes, and reads it back", () => {
+	it("writes what another CBOR library writes, and reads it back", async () => {
 		const command = fc.record({ operation: fc.integer({ min: REGISTER, max: CLOSE }), a: U32, b: U32, s: U48, e: U48 });
-		fc.assert(
+		await fc.assert(
 			fc.property(command, BYTES, BYTES, ({ operation, a, b, s, e }, key, value) => {
 				const fields = { operation, nonceHigh: a, nonceLow: b, session: s, sequence: b, number: e };
 				const bytes = encode(fields, key, value);

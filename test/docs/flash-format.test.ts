@@ -166,7 +166,7 @@ class Reader {
 		number.writeUInt32LE(header["sequence"]);
 		const seed = crc32c(this.identity, number, 0, 4);
 		let name = header["checksum"];
-		for (let at = FIRST_RECORD; name !== link && at + HEADER_BYTES + TRAILER_BYTES <= this.sectorBytes; ) {
+		for (let at = FIRST_RECORD; name !== link && at + HEADER_BYTES + TRAILER_BYTES <= this.sectorBytes;) {
 			const record = this.read(RECORD, place + at, (seed ^ at) >>> 0);
 			if (record === null) break;
 			assert.equal(record["previous"], name);

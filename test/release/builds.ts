@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { setUpModules } from "../../host/build/setup/modules.mjs";
 import type { main } from "../../host/cli/main";
 import { firstSeed } from "../cases";
 import { LAST_RELEASE, type Release } from "../stored/releases";
@@ -25,7 +26,7 @@ export interface Build {
 	readonly main: typeof main;
 }
 
-/** @param root of the sources, which bundle themselves with today's node_modules */
+/** @param root of the sources, which bundle themselves */
 async function buildIn(root: string): Promise<Build> {
 	const path = realpathSync(join(root, "balsa"));
 	const { loadCommand } = await import(new URL("bundle.mjs", pathToFileURL(path)).href);
@@ -49,7 +50,7 @@ export function inHistory(releases: readonly Release[], declare: () => void): vo
 	});
 }
 
-/** @returns a folder in build/releases, with the files of the commit */
+/** @returns a folder in build/releases, with the files of the commit and the libraries that it pins */
 export function checkOut(commit: string): string {
 	const root = join(FOLDER, commit);
 	if (!existsSync(root)) {
@@ -58,6 +59,7 @@ export function checkOut(commit: string): string {
 		const draft = mkdtempSync(`${root}-`);
 		const input = execFileSync("git", ["archive", commit], { cwd: ROOT, maxBuffer: Infinity });
 		execFileSync("tar", ["-xf", "-", "-C", draft], { input });
+		setUpModules(draft, false);
 		try {
 			renameSync(draft, root);
 		} catch (error) {

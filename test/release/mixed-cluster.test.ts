@@ -72,7 +72,7 @@ function describeMix(profile: string, hasKey: boolean): void {
 		const value = `${id}`.repeat(VALUE_BYTES[profile]);
 		const writes = Array.from({ length: 200 }, (_, at) => `put long/${at % 10} ${value}\n`).join("");
 		// The log keeps the entries after the older of two snapshots.
-		for (const wanted = (await taken()) + 2; (await taken()) < wanted; ) await cluster.done(build, "batch", writes);
+		for (const wanted = (await taken()) + 2; (await taken()) < wanted;) await cluster.done(build, "batch", writes);
 		await cluster.serve(id, build);
 		assert.ok((await cluster.agree(build))[id - 1].snapshotsInstalled > 0, "the log was enough");
 		assert.equal((await cluster.json(build, `get before --local --from ${id}`)).value, `${id}`);

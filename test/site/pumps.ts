@@ -46,7 +46,7 @@ async function sweepExample(first: number, seeds: number, isLoud: boolean): Prom
 	const pauseMs = mixed && plain ? 900 : goalMs;
 	const site = { ...PUMPS, ...(plain && { program: PLAIN }), ...(mixed && { wire: mix }), goal, goalMs, pauseMs };
 	let failures = 0;
-	for (let seed = first; seed < first + seeds; ) {
+	for (let seed = first; seed < first + seeds;) {
 		try {
 			const options = { ...site, seed, seeds: first + seeds - seed, thorough: false };
 			await tryQuietly({ ...options, ...(isLoud ? { log: console.log } : {}) });

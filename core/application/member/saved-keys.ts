@@ -112,7 +112,7 @@ export class SavedKeys {
 		if (isUnchangedIn(store, this.range.bytes, lookedAt)) return false;
 		this.checksum = this.latest = 0;
 		this.hasLeases = false;
-		for (view.seek(this.range, 0, NO_LEASE); view.next(); ) {
+		for (view.seek(this.range, 0, NO_LEASE); view.next();) {
 			const { lease, modRevision, pairLength, pairOffset } = view.found;
 			// A boot hides a value with a lease, so to gain or lose the lease is a change too.
 			this.checksum = crc32c((this.checksum ^ Math.sign(lease)) >>> 0, keys.bytes, pairOffset, pairLength);

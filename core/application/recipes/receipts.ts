@@ -174,7 +174,7 @@ export class Receipts {
 		const stamp = halfStamp(entropy.random32()) + halfStamp(entropy.random32());
 		let receipt = runtime.side.local()?.get(key) ?? (await wait.read(key));
 		let result: Result | undefined;
-		for (let losses = 0; !hasStamp(receipt, stamp); ) {
+		for (let losses = 0; !hasStamp(receipt, stamp);) {
 			const needsTicket = losses > 0 || (this.count > 1 && tickets.hasLost(runtime.nowMs));
 			if (receipt && needsTicket && isContested)
 				receipt = (await this.mark(wait, receipt, ticketFor(write.contested))) ?? (await wait.read(key));

@@ -67,7 +67,7 @@ export class Taker {
 		const view = runtime.view(this.prefix);
 		view.skim?.((key) => endOfForeign(key, this.prefix));
 		try {
-			for (let hasWarned = false; ; ) {
+			for (let hasWarned = false; ;) {
 				const found = await this.next(wait, view, terms);
 				try {
 					const claim = "item" in found ? await this.claim(wait, found, terms) : await this.drop(wait, found);

@@ -42,7 +42,7 @@ export class Barrier {
 	async pass(options: WaitOptions = {}): Promise<boolean> {
 		const { driver, key } = this;
 		const wait = new Wait(driver, options);
-		for (let closedAt = 0; ; ) {
+		for (let closedAt = 0; ;) {
 			const { createRevision, reason, revision } = await insist(
 				driver,
 				(client, call) => client.get(call, key, 0, key.length),

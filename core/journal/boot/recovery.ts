@@ -143,7 +143,7 @@ export class Recovery {
 	 */
 	private *replayAll(start: number, head: number): Slices<number> {
 		let lost = READY;
-		for (let first = start; ; ) {
+		for (let first = start; ;) {
 			const status = yield* between(0, 1, this.replayFrom(first, head));
 			const damaged = this.unreadable === 0 ? this.log.ring.headSequence : this.unreadable;
 			const isCovered = this.terms[0] !== NO_TERM || this.terms[1] !== NO_TERM;

@@ -27,7 +27,7 @@ export class SparedFlash implements Flash {
 	}
 
 	read(offset: number, target: Uint8Array, targetOffset: number, length: number): void {
-		for (let done = 0; done < length; ) {
+		for (let done = 0; done < length;) {
 			const part = this.inSector(offset + done, length - done);
 			this.chip.read(this.locate(offset + done), target, targetOffset + done, part);
 			done += part;
@@ -35,7 +35,7 @@ export class SparedFlash implements Flash {
 	}
 
 	program(offset: number, source: Uint8Array, sourceOffset: number, length: number): void {
-		for (let done = 0; done < length; ) {
+		for (let done = 0; done < length;) {
 			const part = this.inSector(offset + done, length - done);
 			this.chip.program(this.locate(offset + done), source, sourceOffset + done, part);
 			done += part;

@@ -66,7 +66,7 @@ function screenRange(backlog: Backlog, { appliedIndex, log, termStartIndex }: Ra
 	// Keys in RAM take one pass. Keys on flash take one for each lease, which skips all others, and the deleted ones.
 	let lease = commandKeys > 0 ? store.limits.leases : NO_LEASE;
 	do {
-		for (view.seek(range, 0, lease); view.next(); ) {
+		for (view.seek(range, 0, lease); view.next();) {
 			if (count++ === commandKeys && commandKeys > 0) return TOO_MANY_OPERATIONS;
 			if (isWaiter(keys.bytes, found.keyOffset, found.keyLength, found.lease)) return KEY_HELD;
 		}

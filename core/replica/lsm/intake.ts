@@ -114,7 +114,7 @@ export class TreeIntake implements Intake, KeySink {
 	private toSlot(bytes: Uint8Array, length: number): boolean {
 		const { journal } = this.member;
 		if (this.size + length > journal.snapshotCapacity) return false;
-		for (let at = journal.writeSnapshot(bytes, 0, length); at < length; ) {
+		for (let at = journal.writeSnapshot(bytes, 0, length); at < length;) {
 			journal.snapshots.prepare();
 			at += journal.writeSnapshot(bytes, at, length - at);
 		}

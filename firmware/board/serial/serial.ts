@@ -47,7 +47,7 @@ export class Serial {
 	/** Handles the bytes that have come. Without any, it allocates nothing. */
 	step(nowMs: number): void {
 		const { improv, lines, typed } = this;
-		for (let reads = 0; this.held === null || this.release(this.held, nowMs); ) {
+		for (let reads = 0; this.held === null || this.release(this.held, nowMs);) {
 			if (this.at === this.count) {
 				this.at = 0;
 				this.count = reads++ < READS_PER_STEP ? consoleRead(typed) : 0;

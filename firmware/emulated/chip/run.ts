@@ -188,7 +188,7 @@ export function boot(first: string, connect?: (board: Connections) => void, Memb
 	const { clock, platform } = wiring;
 	import(first).then((module) => platform.timers.set(() => module.default?.()));
 	for (let period = 1, sampleMs = 0, inputMs = INPUT_MS; period <= plan.periods; period++) {
-		for (const endMs = (60_000 * plan.minutes * period) / plan.periods; clock.nowMs < endMs; ) {
+		for (const endMs = (60_000 * plan.minutes * period) / plan.periods; clock.nowMs < endMs;) {
 			runJobs(onUnhandled);
 			platform.timers.fire();
 			run.member?.turn();

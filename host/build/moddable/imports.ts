@@ -35,9 +35,7 @@ export function nativesOf(path: string): string[] {
 
 /** @returns the expression that names a module, if the node imports one */
 function specifierOf(node: Node): Node | null | undefined {
-	if ("source" in node) return node.source;
-	if (node.type === "TSImportType") return node.argument;
-	return undefined;
+	return "source" in node ? node.source : undefined;
 }
 
 function stringOf(node: Node): string | undefined {
@@ -71,7 +69,7 @@ function nameOf(specifier: string, importer: string): string {
 /** @param importer the module's name @throws SyntaxError */
 export function importsOf(importer: string, text: string, isTyped = false): Imports {
 	const standard = text.replace(NATIVE, (all, head) => (head === ")" ? "){}" : head).padEnd(all.length));
-	const options = { sourceType: "module", createImportExpressions: true, errorRecovery: true } as const;
+	const options = { sourceType: "module", errorRecovery: true } as const;
 	const specifiers = new Map<Node, Import["taken"]>();
 	const found = { certain: [] as Import[], possible: [] as Import[], hasComputed: false, words: new Set<string>() };
 	const overrides: string[] = [];

@@ -38,6 +38,10 @@ export function refuse(node: t.Node): never {
 	throw new Untranslatable(`it has a ${node.type} of a kind that is not translated`);
 }
 
+function isOptional(node: Call | Member): boolean {
+	return "optional" in node && node.optional;
+}
+
 function nameOf(key: t.Node): { name: string } {
 	if (!isIdentifier(key) || /\W/.test(key.name)) refuse(key);
 	return { name: key.name };
@@ -338,10 +342,10 @@ export class Expressions {
 		const { read, register, write } = this.reference(left, [right]);
 		let result: Operand;
 		if (operator === "=") result = this.value(right, register);
-		else if (["&&=", "||=", "??="].includes(operator)) {
+		else if (operator === "&&=" || operator === "||=" || operator === "??=") {
 			const end = new Label();
 			result = this.body.move(register ?? this.body.allocate(), read());
-			this.body.jump(end, { "&&=": "UNLESS_TRUE", "||=": "IF_TRUE" }[operator] ?? "UNLESS_NULLISH", result);
+			this.body.jump(end, { "&&=": "UNLESS_TRUE", "||=": "IF_TRUE", "??=": "UNLESS_NULLISH" }[operator], result);
 			write(this.value(right, result));
 			this.body.mark(end);
 			return result;
@@ -386,7 +390,7 @@ export class Expressions {
 
 	private receiver(node: Member, later: readonly t.Node[], skip?: Label): number {
 		const object = this.object(node.object, [node.property, ...later], skip);
-		if (node.optional && skip) this.body.jump(skip, "IF_NULLISH", object);
+		if (isOptional(node) && skip) this.body.jump(skip, "IF_NULLISH", object);
 		return object;
 	}
 
@@ -417,11 +421,11 @@ export class Expressions {
 		if (known !== undefined) return this.invoke("CALL_CODE", [{ place: known }], words, out, receiver);
 		// CALL_METHOD finds the method after its arguments are computed, which the program must not notice.
 		const isDirect =
-			isMember(callee) && !callee.computed && !node.optional && words.every((word) => this.isInert(word));
+			isMember(callee) && !callee.computed && !isOptional(node) && words.every((word) => this.isInert(word));
 		const place = isDirect ? this.listOf("method", callee) : undefined;
 		if (place !== undefined) return this.invoke("CALL_METHOD", [{ place }], words, out, receiver);
 		const target = isMember(callee) ? this.method(callee, receiver) : this.object(callee, words, skip);
-		if (node.optional && skip) body.jump(skip, "IF_NULLISH", target);
+		if (isOptional(node) && skip) body.jump(skip, "IF_NULLISH", target);
 		return this.invoke("CALL", [target], words, out, receiver);
 	}
 

@@ -1,6 +1,6 @@
 /** Translates a function, statement by statement. */
 import type * as t from "@babel/types";
-import { getBindingIdentifiers, identifier, isBooleanLiteral, isIdentifier } from "@babel/types";
+import { getBindingIdentifiers, isBooleanLiteral, isIdentifier } from "@babel/types";
 import { assignedNames } from "../toolchain/source";
 import { Body, Label, type Part, type Program, UNDEFINED } from "./body";
 import { guessIn } from "./classes";
@@ -33,7 +33,7 @@ class Statements {
 
 	function(params: readonly t.Node[], block: t.BlockStatement): void {
 		// A pattern's argument has a register too, with a name that no variable can have.
-		const plain = params.map((node, i) => (node.type === "ObjectPattern" ? identifier(`#${i}`) : node));
+		const plain = params.map((node, i) => (node.type === "ObjectPattern" ? hidden(`${i}`) : node));
 		const names = plain.map((node) => (node.type === "AssignmentPattern" ? node.left : node));
 		const inner = params.flatMap((node) =>
 			node.type === "ObjectPattern" ? Object.keys(getBindingIdentifiers(node)) : [],
@@ -187,6 +187,11 @@ class Statements {
 	}
 }
 
+/** @returns a parameter with a name that no source can have */
+function hidden(name: string): t.Identifier {
+	return { type: "Identifier", name: `#${name}` };
+}
+
 function isFailure(node: t.Node): boolean {
 	return node.type === "CallExpression" && isBooleanLiteral(node.arguments[0], { value: false });
 }
@@ -198,7 +203,7 @@ function targetOf(node: t.BreakStatement | t.ContinueStatement, { again, end }: 
 /** @returns the function's code @throws Untranslatable with the reason why it stays with the engine's interpreter */
 export function translateFunction(node: t.FunctionDeclaration | t.ClassMethod, program: Program): Part[] {
 	const body = new Body(program);
-	const params = node.type === "ClassMethod" ? [identifier("#this"), ...node.params] : node.params;
+	const params = node.type === "ClassMethod" ? [hidden("this"), ...node.params] : node.params;
 	const [first] = params;
 	const keepsFirst = isIdentifier(first) ? !assignedNames(node).has(first.name) : first?.type === "ObjectPattern";
 	new Statements(body, new Expressions(body, guessIn(node, program.owners), keepsFirst)).function(params, node.body);

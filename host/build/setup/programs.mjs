@@ -151,7 +151,7 @@ export function setUpNtfy(build) {
 	}
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
 	const name = process.argv[2];
 	const folders = name in ON_DEMAND ? { [name]: ON_DEMAND[name] } : FOLDERS;
 	setUpPrograms(fileURLToPath(new URL("../../../build", import.meta.url)), folders);

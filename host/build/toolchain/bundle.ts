@@ -128,7 +128,8 @@ export async function bundle(
 export function originsOf(code: string, sourceMap: string, folder: string): Bundle["origin"] {
 	const map = new SourceMap(JSON.parse(sourceMap) as SourceMapPayload);
 	const lines = code.split("\n");
-	const files = new Map(map.payload.sources.map((source) => [source, relative(folder, resolve(folder, source))]));
+	const sources = map.payload.sources.filter((source) => source !== null);
+	const files = new Map(sources.map((source) => [source, relative(folder, resolve(folder, source))]));
 	return (line) => {
 		const text = lines[line - 1] ?? "";
 		const entry = map.findEntry(line - 1, Math.max(0, text.search(/\S/)));

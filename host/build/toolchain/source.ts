@@ -40,7 +40,7 @@ export function assignedNames(root: Node): Set<string> {
 	traverseFast(root, (node) => {
 		if (/^(AssignmentExpression|UpdateExpression|For(In|Of)Statement)$/.test(node.type))
 			for (const name of Object.keys(getAssignmentIdentifiers(node))) names.add(name);
-		if (node.type === "ExportSpecifier") names.add(node.local.name);
+		if (node.type === "ExportSpecifier" && isIdentifier(node.local)) names.add(node.local.name);
 	});
 	return names;
 }

@@ -102,7 +102,7 @@ export class Line {
 	/** @param mayEnd says whether a comment may follow these words. Elsewhere # is data, as in `put colour #ff0000` */
 	words(mayEnd: (words: readonly string[]) => boolean): string[] {
 		const words: string[] = [];
-		for (let at = 0; at < this.text.length && !(this.isComment(at) && mayEnd(words)); ) {
+		for (let at = 0; at < this.text.length && !(this.isComment(at) && mayEnd(words));) {
 			WORD.lastIndex = at;
 			const match = WORD.exec(this.text);
 			if (match === null) {

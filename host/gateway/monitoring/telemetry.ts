@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type HrTime, ROOT_CONTEXT, SpanKind, type Tracer, trace } from "@opentelemetry/api";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-http";
 import { resourceFromAttributes } from "@opentelemetry/resources";
-import { BasicTracerProvider, BatchSpanProcessor } from "@opentelemetry/sdk-trace-base";
+import { BatchSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { Traces, type WriteTrace } from "../../admin/traces";
 import type { Backend } from "../backend";
 
@@ -25,7 +25,7 @@ function exportWrite(tracer: Tracer, { beginMs, copies, endMs, id, index, node, 
 }
 
 export class Telemetry {
-	readonly #provider: BasicTracerProvider;
+	readonly #provider: TracerProvider;
 	readonly #ending = new AbortController();
 	readonly #running: Promise<void>;
 
@@ -35,9 +35,9 @@ export class Telemetry {
 			url: `${endpoint.replace(/\/$/, "")}/v1/traces`,
 			timeoutMillis: 2 * EVERY_MS,
 		});
-		this.#provider = new BasicTracerProvider({
+		this.#provider = new TracerProvider({
 			resource: resourceFromAttributes({ "service.name": "balsa", "balsa.cluster": backend.clusterName }),
-			spanProcessors: [new BatchSpanProcessor(exporter, { scheduledDelayMillis: EVERY_MS })],
+			spanProcessors: [new BatchSpanProcessor({ exporter, scheduledDelayMillis: EVERY_MS })],
 		});
 		this.#running = this.#run(backend, this.#ending.signal);
 	}

@@ -46,7 +46,7 @@ export class Listener {
 	constructor(router: Router, tls: TlsOptions | undefined) {
 		this.#router = router;
 		this.#http1.on("request", (request, response) => this.#takeHttp1(request, response));
-		this.#http2.on("stream", (stream, headers) => this.#takeHttp2(stream, headers));
+		this.#http2.on("stream", (stream, headers) => this.#takeHttp2(stream as ServerHttp2Stream, headers));
 		if (tls === undefined) return;
 		this.#tls = createTlsServer({ ...tls, ALPNProtocols: ["h2", "http/1.1"] }, (socket) =>
 			this.#serve(socket.on("error", ignore), socket.alpnProtocol === "h2"),

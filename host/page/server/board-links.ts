@@ -103,9 +103,7 @@ export async function linksOf(
 	const [read, write] = tokensOf(NODE_CIPHER, clientKey(NODE_CIPHER, target, target.key), salt) as [string, string];
 	const addresses = await addressesOf(client, target, options);
 	const search = new AbortController();
-	const { signal } = search;
-	// Node.js 20 may collect an AbortSignal.timeout that only AbortSignal.any refers to, which then never fires.
-	setTimeout(() => search.abort(), options.timeout).unref();
+	const signal = AbortSignal.any([search.signal, AbortSignal.timeout(options.timeout)]);
 	let hasPage = false;
 	const onRefusal = () => (hasPage = true);
 	const { address, name } = await Promise.any(addresses.map((each) => nameAt(each, read, signal, onRefusal)))

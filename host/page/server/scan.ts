@@ -16,7 +16,7 @@ const later = (one: Uint8Array, other: Uint8Array) => (Buffer.compare(one, other
 async function scanLane(ranges: readonly Range[], start: Uint8Array, read: ReadPage): Promise<Pair[]> {
 	const end = ranges.map(([, to]) => to).reduce(later, start);
 	const found: Pair[] = [];
-	for (let from = start; ; ) {
+	for (let from = start; ;) {
 		const next = ranges.find(([, to]) => Buffer.compare(to, from) > 0);
 		if (next === undefined) return found;
 		const { more, pairs } = await read(later(from, next[0]), end);

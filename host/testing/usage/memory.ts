@@ -62,7 +62,7 @@ export class Variables {
 
 	#bytesOf(root: unknown, seen: Set<unknown>, isInFlash: (value: unknown) => boolean): number {
 		let bytes = 0;
-		for (const left = [root]; left.length > 0; ) {
+		for (const left = [root]; left.length > 0;) {
 			const value = left.pop();
 			if (!value || seen.has(value) || isProxy(value) || (typeof value !== "object" && typeof value !== "string"))
 				continue;

@@ -180,7 +180,7 @@ export function integersOf(call: Call): number[] {
 	const integers: number[] = [];
 	const number = new DataView(new ArrayBuffer(8));
 	const end = call.answerOffset + call.answerLength;
-	for (let at = call.answerOffset; at >= 0 && at < end; ) {
+	for (let at = call.answerOffset; at >= 0 && at < end;) {
 		at = readIntegers(call.answer, at, end, number, 0, 1);
 		if (at >= 0) integers.push(number.getFloat64(0, true));
 	}

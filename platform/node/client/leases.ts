@@ -93,7 +93,7 @@ function rowsOf(call: Call): Lease[] {
 	const row = new DataView(new ArrayBuffer(3 * 8));
 	const end = call.answerOffset + call.answerLength;
 	const found: Lease[] = [];
-	for (let at = call.answerOffset; at < end; ) {
+	for (let at = call.answerOffset; at < end;) {
 		at = readIntegers(call.answer, at, end, row, 0, 3);
 		if (at < 0) throw new Error("a node sent a page of leases that is not in its one encoding");
 		const [lease, seconds, remainingMs] = [0, 8, 16].map((offset) => row.getFloat64(offset, true));

@@ -166,7 +166,7 @@ export async function readJobs(connection: Connection, member: number, timeoutMs
  */
 export async function readWork(connection: Connection, member: number, timeoutMs?: number) {
 	const work: (Work & { faults: Fault[] })[] = [];
-	for (let rows = 0, total: number | undefined; rows !== total && rows <= 0xff; ) {
+	for (let rows = 0, total: number | undefined; rows !== total && rows <= 0xff;) {
 		const rest = await ask(connection, member, OPERATION_RECORDS, RECORD_WORK + rows, timeoutMs);
 		if (rest === undefined) return undefined;
 		if (rest.length === 0) return null;
@@ -211,7 +211,7 @@ export async function readRing(
 	const { boot, taken } = first;
 	const wanted = since?.boot === boot && since.taken <= taken ? taken - since.taken : taken;
 	const rows = [...first.rows];
-	for (let page = first; rows.length < wanted && page.rows.length === PAGE_ROWS; ) {
+	for (let page = first; rows.length < wanted && page.rows.length === PAGE_ROWS;) {
 		// Rows that came meanwhile shift the pages.
 		const skip = rows.length + page.taken - taken;
 		if (skip >= EVENT_ROWS) break;

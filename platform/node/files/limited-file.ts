@@ -26,7 +26,7 @@ export function readUpTo(file: number, bytesMax: number): Buffer | undefined {
 	const { size } = fstatSync(file);
 	if (size > bytesMax) return undefined;
 	let bytes = Buffer.alloc(size + 1);
-	for (let length = 0; length <= bytesMax; ) {
+	for (let length = 0; length <= bytesMax;) {
 		if (length === bytes.length) {
 			// The system gives memory only to the pages that are written.
 			const larger = Buffer.alloc(bytesMax + 1);

@@ -10,7 +10,7 @@ const POLL_MS = 10;
 
 /** Holds up the whole board, as on a chip. */
 function delay(delayMs: number): void {
-	for (const endMs = milliseconds() + delayMs; milliseconds() < endMs; );
+	for (const endMs = milliseconds() + delayMs; milliseconds() < endMs;);
 }
 
 /** Prints lines that the launcher shows as the program's own (host/emulator/application-lines.ts). */

@@ -108,7 +108,7 @@ function exportedBy(source: Source, statement: Statement): [string, Declaration 
 	if (statement.type === "ExportAllDeclaration") return [...(theirs ?? [])].filter(([name]) => name !== "default");
 	if (statement.declaration) return declaredBy(statement).map(([name]) => [name, lookUp(source, name)]);
 	return statement.specifiers.map((specifier) => {
-		const local = specifier.type === "ExportSpecifier" ? specifier.local.name : "";
+		const local = specifier.type === "ExportSpecifier" ? nameOf(specifier.local) : "";
 		return [nameOf(specifier.exported), theirs ? theirs.get(local) : lookUp(source, local)];
 	});
 }

@@ -76,7 +76,7 @@ export class FlashDamage {
 		if (damage === "the flash of another board") return this.#read(other);
 		const bytes = this.#read(id);
 		if (damage === "random bytes") return bytes.map(() => random.below(256));
-		for (let flips = random.between(1, FLIPS_MAX); flips > 0; ) {
+		for (let flips = random.between(1, FLIPS_MAX); flips > 0;) {
 			const at = random.below(bytes.length);
 			// Most of the flash is blank, where a flip is of little interest.
 			if (bytes[at] === 0xff && !random.chance(10)) continue;

@@ -127,7 +127,7 @@ class Sender {
 	}
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url) && process.send !== undefined) {
+if (import.meta.main && process.send !== undefined) {
 	const sender = new Sender();
 	process.on("message", (order: Order) => sender.obey(order));
 	process.on("disconnect", () => process.exit(0));

@@ -93,7 +93,7 @@ const functionsOf = (natives: Natives | undefined): Named[] =>
 /** @param names from the highest address down */
 function nameAt(names: readonly Named[], address: number): string {
 	let low = 0;
-	for (let high = names.length; low < high; ) {
+	for (let high = names.length; low < high;) {
 		const middle = (low + high) >> 1;
 		if (names[middle].address <= address) high = middle;
 		else low = middle + 1;

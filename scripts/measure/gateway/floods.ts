@@ -3,7 +3,6 @@ import { once } from "node:events";
 import type { ClientHttp2Session } from "node:http2";
 import type { Writable } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
-import { isProgram } from "../../../host/terminal/npm-command";
 import { Caller, call, frameOf, postOf, streamOf } from "./caller";
 
 const key = Buffer.from("flood");
@@ -96,7 +95,7 @@ export const FLOODS: { readonly [name: string]: (caller: Caller) => unknown } = 
 	},
 };
 
-if (isProgram(import.meta.filename)) {
+if (import.meta.main) {
 	const [name, port, certFile] = process.argv.slice(2);
 	console.log("begins");
 	FLOODS[name](new Caller(Number(port), certFile));

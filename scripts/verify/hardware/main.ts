@@ -13,7 +13,7 @@ import { checkIds, rehearsalAt } from "../../../host/cli/boards/adopt/emulated";
 import { BUILD, ROOT, VERSION } from "../../../host/paths";
 import { run } from "../../../host/system/process";
 import { CommandFailure, EXIT_REFUSED, refused, usage } from "../../../host/terminal/exit";
-import { isProgram, npmCommand } from "../../../host/terminal/npm-command";
+import { npmCommand } from "../../../host/terminal/npm-command";
 import { integer } from "../../../host/terminal/parse";
 import { BalsaClient } from "../../../platform/node/client/client";
 import { type Bench, emulatedBench, realBench } from "./bench";
@@ -157,7 +157,7 @@ async function check(ports: readonly string[], options: Options): Promise<boolea
 	return !report.hasFailed;
 }
 
-if (isProgram(import.meta.filename)) {
+if (import.meta.main) {
 	const names = STEPS.map(({ name }) => name);
 	const command = npmCommand(
 		"check -- hardware",

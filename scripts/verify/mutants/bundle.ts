@@ -57,7 +57,7 @@ export async function bundle(
 		write: false,
 		format: "esm",
 		platform: "node",
-		target: "node20",
+		target: "node26",
 		minifySyntax: true,
 		packages: "external",
 		logLevel: "silent",

@@ -83,7 +83,7 @@ export function narrowed(program: TestProgram, title: string): TestProgram {
 /** @returns undefined if the program has none of the mutant's files */
 export function bundleTests(mutant: Mutant | undefined, program: TestProgram): Promise<Bundle | undefined> {
 	// A failed property test is enough, so fast-check does not look for the smallest case.
-	const shrinkless = 'import fc from "fast-check";\nfc.configureGlobal({ endOnFailure: true });\n';
+	const shrinkless = 'import * as fc from "fast-check";\nfc.configureGlobal({ endOnFailure: true });\n';
 	const imports = program.files.map((file) => `import "./${file}";`).join("\n");
 	const text = program.files.includes(SCENARIOS) ? imports : shrinkless + imports;
 	return bundle(mutant, program.name, text, program.extra + (program.only ?? ""));

@@ -40,7 +40,7 @@ export async function bundleSimulator(changed: ReadonlyMap<string, string> = new
 		write: false,
 		format: "esm",
 		platform: "node",
-		target: "node20",
+		target: "node26",
 		sourcemap: "inline",
 		logLevel: "silent",
 		plugins: [sources(marks, changed)],

@@ -32,7 +32,7 @@ export async function shrink(
 ): Promise<Candidate> {
 	let best = shortened(first, failure);
 	if (best !== first) say(best);
-	for (let found: Candidate | undefined = best; found !== undefined; ) {
+	for (let found: Candidate | undefined = best; found !== undefined;) {
 		found = undefined;
 		for (const overrides of smaller(best)) {
 			const from = best.seed;

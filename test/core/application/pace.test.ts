@@ -25,7 +25,7 @@ function postsOf(minutes: number, source: Source, senders = 1, downMinutes = 0) 
 	const posts: { minute: number; name: string; kind: string }[] = [];
 	for (let minute = 0; minute < minutes; minute++) {
 		const nowMs = (minute + 1) * MINUTE_MS;
-		for (let isWhole = false; !isWhole; ) isWhole = ledger.see(source(minute), () => "cleared", nowMs);
+		for (let isWhole = false; !isWhole;) isWhole = ledger.see(source(minute), () => "cleared", nowMs);
 		while (ledger.countNext(nowMs));
 		ledger.pace.tick(nowMs);
 		ledger.closeEnded(END_MS, nowMs + END_MS);

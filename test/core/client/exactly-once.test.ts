@@ -129,9 +129,9 @@ function checkRead(world: World, made: Made): void {
 }
 
 describe("a client on a bad network", () => {
-	it("answers each call once and correctly when datagrams are lost, duplicated or late and the leader changes", () => {
+	it("answers each call once and correctly when datagrams are lost, duplicated or late and the leader changes", async () => {
 		const outcomes = { done: 0, refused: 0, unknown: 0 };
-		fc.assert(
+		await fc.assert(
 			fc.property(weather, steps, (sky, list) => {
 				const world = new World(5, sky.seed % 16);
 				storm(world, sky);
@@ -161,8 +161,8 @@ describe("a client on a bad network", () => {
 		for (const [name, count] of Object.entries(outcomes)) assert.ok(IS_QUICK || count > 0, `${name}: ${count}`);
 	});
 
-	it("answers every call with DONE on a good network while leaders change", () => {
-		fc.assert(
+	it("answers every call with DONE on a good network while leaders change", async () => {
+		await fc.assert(
 			fc.property(fc.integer({ min: 0, max: 0xffffffff }), steps, (seed, list) => {
 				const world = new World(5, seed % 16);
 				const roll = dice(seed);

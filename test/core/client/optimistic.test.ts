@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Optimistic, SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../../core/client/optimistic";
 import { TransactionBuilder } from "../../../core/client/transaction-builder";
 import * as commands from "../../../core/command";
@@ -115,9 +115,9 @@ function run(isolation: number, { before, keys, ranges, since, written }: Case):
 
 describe("optimistic transactions", () => {
 	for (const [name, isolation] of Object.entries({ SNAPSHOT_ISOLATION, SERIALIZABLE }))
-		it(`${name}: are applied exactly when what they depend on is as it was`, () => {
+		it(`${name}: are applied exactly when what they depend on is as it was`, async () => {
 			const counts = { applied: 0, refused: 0 };
-			fc.assert(
+			await fc.assert(
 				fc.property(CASE, (each) => {
 					const { holds, isRight } = run(isolation, each);
 					assert.equal(holds, isRight);

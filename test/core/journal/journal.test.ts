@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { entryLength, entryTerm } from "../../../core/entry";
 import { format } from "../../../core/journal/boot/format";
 import { planLayout, snapshotBytesMax } from "../../../core/journal/medium/layout";
@@ -304,10 +304,10 @@ describe("journal", () => {
 		assert.equal(readLog(found, 5).length, 5 * 48);
 	});
 
-	it("behaves like a plain array, also after restarts", () => {
+	it("behaves like a plain array, also after restarts", async () => {
 		let restarts = 0;
 		let steps = 0;
-		fc.assert(
+		await fc.assert(
 			fc.property(
 				fc.array(fc.tuple(fc.nat(9), fc.nat(12), fc.nat(200)), { maxLength: 300, size: "max" }),
 				(commands) => {

@@ -44,7 +44,7 @@ describe("journal without a free sector", () => {
 	it("is packed although one of its sectors is worn out", () => {
 		const full = formatted();
 		const model = new Model();
-		for (let isFull = false; !isFull; ) {
+		for (let isFull = false; !isFull;) {
 			const journal = opened(full);
 			write(journal, model, new Random(1), 0);
 			isFull = journal.log.ring.freeSectors === 0;
@@ -140,7 +140,7 @@ describe("journal without a free sector", () => {
 		const model = new Model();
 		// They are too long to be packed themselves.
 		const entries = [1, 2, 3].map((index) => entry(1, index, 0, 250));
-		for (const journal = opened(flash); journal.lastIndex < 3; )
+		for (const journal = opened(flash); journal.lastIndex < 3;)
 			append(journal, journal.lastIndex + 1, [entries[journal.lastIndex]]);
 		model.append(1, entries);
 		for (let boot = 0; boot < 100; boot++) {

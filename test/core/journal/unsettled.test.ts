@@ -178,7 +178,7 @@ function useUp(image: MemoryFlash, place: number): string {
 		journal.writeHardState(journal.term, 1, 1);
 		journal.beginSnapshot(index, journal.lastTerm);
 		const stream = new Uint8Array(2500);
-		for (let at = 0; at < stream.length; ) {
+		for (let at = 0; at < stream.length;) {
 			journal.prepare();
 			at += journal.writeSnapshot(stream, at, stream.length - at);
 		}

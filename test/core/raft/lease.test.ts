@@ -1,6 +1,6 @@
 /** The arithmetic of leases, compared with a slow and simple twin (thesis §6.4.1). */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Configuration, DRIFT_PER_MILLE, ROLE_LEARNER, ROLE_VOTER } from "../../../core/configuration";
 import { LEADER } from "../../../core/raft/data/role";
 import { heldSinceMs, holdsLease } from "../../../core/raft/rules/lease";
@@ -73,7 +73,7 @@ describe("leases", () => {
 		assert.ok(past > 50, `${past} of 100`);
 	});
 
-	it("start when the latest round was sent that a majority has answered", () => {
+	it("start when the latest round was sent that a majority has answered", async () => {
 		const steps = fc.array(
 			fc.oneof(
 				fc.record({ waitMs: fc.integer({ min: 1, max: 400 }) }),
@@ -81,7 +81,7 @@ describe("leases", () => {
 			),
 			{ maxLength: 60 },
 		);
-		fc.assert(
+		await fc.assert(
 			fc.property(fc.integer({ min: 1, max: 5 }), steps, (voters, happenings) => {
 				const world = new World(voters);
 				const { cluster } = world;

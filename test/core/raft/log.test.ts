@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ENTRY_COMMAND, ENTRY_NO_OP } from "../../../core/entry";
 import { PROFILE_S } from "../../../core/limits";
 import { Log, MALFORMED } from "../../../core/raft/data/log";
@@ -133,8 +133,8 @@ class Twins {
 }
 
 describe("log", () => {
-	it("holds the bytes and terms of its entries as an array does, when it wraps, is truncated or evicts entries", () => {
-		fc.assert(
+	it("holds the bytes and terms of its entries as an array does, when it wraps, is truncated or evicts entries", async () => {
+		await fc.assert(
 			fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
 				const twins = new Twins();
 				for (const { verb, sizes, by } of steps) {

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { APPEND_RESPONSE, COLUMNS_MAX, VOTE_REQUEST } from "../../../core/raft/data/messages";
 import { NO_SEND, Outbox } from "../../../core/raft/data/outbox";
 import { cases } from "../../cases";
 
 describe("outbox", () => {
-	it("keeps the messages that wait and the order of those that may leave, as a list does", () => {
+	it("keeps the messages that wait and the order of those that may leave, as a list does", async () => {
 		const step = fc.record({ open: fc.boolean(), after: fc.nat(3), durable: fc.nat(1) });
-		fc.assert(
+		await fc.assert(
 			fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
 				const outbox = new Outbox(3, 2);
 				let naive: { mark: number; after: number }[] = [];
@@ -36,10 +36,10 @@ describe("outbox", () => {
 		);
 	});
 
-	it("merges several responses into one, and drops all messages to one peer, wherever they stand in the ring", () => {
+	it("merges several responses into one, and drops all messages to one peer, wherever they stand in the ring", async () => {
 		const kinds = [APPEND_RESPONSE, VOTE_REQUEST];
 		const step = fc.record({ verb: fc.nat(5), kind: fc.nat(1), receiver: fc.nat(2), after: fc.nat(2) });
-		fc.assert(
+		await fc.assert(
 			fc.property(fc.array(step, { minLength: 100, maxLength: 400 }), (steps) => {
 				const outbox = new Outbox(3, 2);
 				let naive: { kind: number; receiver: number; after: number; mark: number }[] = [];

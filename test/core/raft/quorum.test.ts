@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Configuration } from "../../../core/configuration";
 import { isQuorum, quorumValue, Voters } from "../../../core/raft/data/quorum";
 import { cases } from "../../cases";
@@ -58,8 +58,8 @@ const nodes = fc
 	.filter((all) => all.every(({ outgoingRole }) => outgoingRole === 0) || all.some((node) => VOTES[node.outgoingRole]));
 
 describe("quorum", () => {
-	it("finds the value that a majority of voters, or of both halves, has reached, as its sorting twin does", () => {
-		fc.assert(
+	it("finds the value that a majority of voters, or of both halves, has reached, as its sorting twin does", async () => {
+		await fc.assert(
 			fc.property(nodes, fc.nat(12), (all, above) => {
 				const values = Float64Array.from(all.map(({ value }) => value));
 				assert.equal(quorumValue(values, votersOf(all), above), naiveQuorumValue(all, above));
@@ -74,8 +74,8 @@ describe("quorum", () => {
 		assert.equal(quorumValue(values, votersOf(all), 0), 2 ** 47);
 	});
 
-	it("counts a voter once in each half that it belongs to, and no other node", () => {
-		fc.assert(
+	it("counts a voter once in each half that it belongs to, and no other node", async () => {
+		await fc.assert(
 			fc.property(nodes, fc.array(fc.nat(14)), (all, granted) => {
 				let votes = 0;
 				for (const slot of granted) votes |= 1 << slot;

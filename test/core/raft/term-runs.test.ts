@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { TermRuns } from "../../../core/raft/data/term-runs";
 import { cases } from "../../cases";
 
@@ -24,8 +24,8 @@ const step = fc.oneof(
 );
 
 describe("term runs", () => {
-	it("find the term of every entry, and the last entry of at most a given term, as an array does", () => {
-		fc.assert(
+	it("find the term of every entry, and the last entry of at most a given term, as an array does", async () => {
+		await fc.assert(
 			fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
 				const runs = new TermRuns(64);
 				const naive = new NaiveTerms();

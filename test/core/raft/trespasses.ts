@@ -2,8 +2,8 @@
  * Finds the code that changes a node of consensus past its façade. An object belongs to a node if its class is of
  * core/raft, or if the code reaches it from such an object: by fields, rows, variables or a field that keeps it.
  */
-import * as ast from "typescript/unstable/ast";
-import { type Symbol as Name, type Project, SymbolFlags, type Type, TypeFlags } from "typescript/unstable/sync";
+import * as ast from "typescript/ast";
+import { type Symbol as Name, type Project, SymbolFlags, type Type, TypeFlags } from "typescript/sync";
 
 const FACADE = /\/core\/raft\/(raft|recovery|effects)\.ts$/;
 /** The caller owns the messages that it hands to a node. */

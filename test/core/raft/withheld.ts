@@ -27,7 +27,7 @@ export function withheldState(index: number, configuration: Uint8Array): Uint8Ar
 /** @returns the entries as a witness receives them */
 export function withheldEntries(bytes: Uint8Array): Uint8Array<ArrayBuffer> {
 	const parts: Uint8Array[] = [];
-	for (let at = 0; at < bytes.length; ) {
+	for (let at = 0; at < bytes.length;) {
 		const size = ENTRY_HEADER_BYTES + entryLength(bytes, at);
 		const entry = bytes.slice(at, at + size);
 		if (entryType(entry, 0) !== ENTRY_COMMAND) parts.push(entry);

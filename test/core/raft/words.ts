@@ -61,7 +61,7 @@ export function packetText(packet: Packet): string {
 			return `${ends} ${a === 1 ? "granted" : "refused"}`;
 		case APPEND_REQUEST: {
 			const texts: string[] = [];
-			for (let at = 0; at < packet.bytes.length; ) {
+			for (let at = 0; at < packet.bytes.length;) {
 				texts.push(entryText(packet.bytes, at));
 				at += 8 + packet.bytes[at + 2] + packet.bytes[at + 3] * 256;
 			}

@@ -53,7 +53,7 @@ class Site {
 
 	/** Causes a fault in each period, until the lease has ended or the time is over. */
 	repeat(periodMs: number, forMs: number, fault: () => void): void {
-		for (const endMs = this.w.nowMs + forMs; this.endedMs === Infinity && this.w.nowMs < endMs; ) {
+		for (const endMs = this.w.nowMs + forMs; this.endedMs === Infinity && this.w.nowMs < endMs;) {
 			this.run(periodMs - OUTAGE_MS);
 			fault();
 		}

@@ -360,7 +360,7 @@ describe("a cluster with leases", () => {
 			const { bytes, more } = ask(w, (done) => client.call((c, call) => leases(c, call, after), done));
 			assert.equal(more, false);
 			const found: number[][] = [];
-			for (let at = 0; at < bytes.length; ) {
+			for (let at = 0; at < bytes.length;) {
 				at = readIntegers(bytes, at, bytes.length, rows, 0, LEASE_COLUMNS);
 				assert.ok(at > 0);
 				found.push(Array.from({ length: LEASE_COLUMNS }, (_, i) => rows.getFloat64(8 * i, true)));

@@ -71,7 +71,7 @@ describe("a leader's table of its peers", () => {
 			const { bytes } = askNode(w, client, (asked, call) => peers(asked, call, id));
 			const numbers = new DataView(new ArrayBuffer(8 * PEER_COLUMNS));
 			const found: number[][] = [];
-			for (let at = 0; at < bytes.length; ) {
+			for (let at = 0; at < bytes.length;) {
 				at = readIntegers(bytes, at, bytes.length, numbers, 0, PEER_COLUMNS);
 				assert.ok(at > 0);
 				found.push(Array.from({ length: PEER_COLUMNS }, (_, column) => numbers.getFloat64(8 * column, true)));

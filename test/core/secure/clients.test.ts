@@ -1,6 +1,6 @@
 /** Frames between a node and clients that have a key: each counts once. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type ClientKey, ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal";
 import { clientKey, keyOfUser } from "../../../core/secure/keys";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
@@ -171,7 +171,7 @@ describe("sealed frames of clients", () => {
 		assert.deepEqual([takes(1, 2, 3), takes(9, 2, 3), takes(1, 9, 3), takes(1, 2, 9)], [true, false, false, false]);
 	});
 
-	it("takes a frame exactly when a plain model does, whatever is late, lost or repeated", () => {
+	it("takes a frame exactly when a plain model does, whatever is late, lost or repeated", async () => {
 		const ROWS = 16;
 		const step = fc.tuple(
 			fc.constantFrom("join", "write", "write", "deliver", "deliver", "deliver"),
@@ -213,7 +213,10 @@ describe("sealed frames of clients", () => {
 		};
 		// Most steps concern a few clients, so that their windows move far.
 		const few = step.map(([kind, which, count]) => [kind, which % 3 === 0 ? which : 16 * (which % 2), count] as const);
-		fc.assert(fc.property(fc.array(few, { minLength: 80, maxLength: 120 }), run), { numRuns: cases(100), seed: 34 });
+		await fc.assert(fc.property(fc.array(few, { minLength: 80, maxLength: 120 }), run), {
+			numRuns: cases(100),
+			seed: 34,
+		});
 	});
 
 	it("a client's own key works until its salt changes or it is removed", () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { CLOSE, COMPARE_AND_PUT, DELETE, PUT, REGISTER } from "../../../core/command";
 import { ENTRY_NO_OP } from "../../../core/entry";
 import * as reasons from "../../../core/reasons";
@@ -255,9 +255,9 @@ function compareAll(machines: readonly Machine[], model: Model): void {
 }
 
 describe("core/store against a model", () => {
-	it("does what a Map does, and the same after loading a snapshot", () => {
+	it("does what a Map does, and the same after loading a snapshot", async () => {
 		const reached = new Map<number, number>();
-		fc.assert(
+		await fc.assert(
 			fc.property(fc.array(STEP, { minLength: 60, maxLength: 400, size: "max" }), fc.nat(300), (steps, restoreAt) => {
 				run(steps, restoreAt, reached);
 			}),
@@ -267,8 +267,8 @@ describe("core/store against a model", () => {
 			assert.ok(IS_QUICK || (reached.get(reason) ?? 0) >= 20, `${name} was reached ${reached.get(reason)} times`);
 	});
 
-	it("does so with its keys on flash too", () => {
-		fc.assert(
+	it("does so with its keys on flash too", async () => {
+		await fc.assert(
 			fc.property(fc.array(STEP, { minLength: 60, maxLength: 400, size: "max" }), fc.nat(300), (steps, restoreAt) => {
 				run(steps, restoreAt, new Map(), onFlash(SMALL));
 			}),
@@ -276,8 +276,8 @@ describe("core/store against a model", () => {
 		);
 	});
 
-	it("keeps every pair intact through thousands of moves in a full arena", () => {
-		fc.assert(
+	it("keeps every pair intact through thousands of moves in a full arena", async () => {
+		await fc.assert(
 			fc.property(fc.nat(), (seed) => {
 				const machine = new Machine();
 				const { session } = machine.register(1, 1);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { decodeSequence } from "cbor2";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { crc32c } from "../../../core/bytes";
 import { limitsFingerprint, PROFILE_M } from "../../../core/limits";
 import { DONE } from "../../../core/reasons";
@@ -137,12 +137,12 @@ describe("core/store/snapshot", () => {
 		assert.equal(machine.store.stateHash(), new Machine().store.stateHash());
 	});
 
-	it("accepts or refuses random bytes, and never throws", () => {
+	it("accepts or refuses random bytes, and never throws", async () => {
 		const machine = new Machine();
 		const valid = filled().snapshot();
 		const reader = new SnapshotReader(machine.store, SMALL);
 		const noise = fc.tuple(fc.nat(valid.length - 1), fc.uint8Array({ maxLength: 40 }));
-		fc.assert(
+		await fc.assert(
 			fc.property(noise, fc.boolean(), ([at, bytes], load) => {
 				const stream = valid.slice();
 				stream.set(bytes.subarray(0, stream.length - at), at);

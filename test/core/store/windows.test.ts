@@ -1,6 +1,6 @@
 /** Commands with a position in their client's window (docs/internals/design.md#a-window-of-writes). */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DELETE, EXPIRE, PUT, REGISTER, WINDOW } from "../../../core/command";
 import { BAD_REQUEST, DONE, KEY_NOT_FOUND, OUT_OF_ORDER, SEQUENCE_STALE } from "../../../core/reasons";
 import { Store } from "../../../core/store/store";
@@ -81,7 +81,7 @@ describe("windows of the store", () => {
 		assert.notEqual(alone, windowed);
 	});
 
-	it("are the same in a store that has come through snapshots", () => {
+	it("are the same in a store that has come through snapshots", async () => {
 		// Two windows, each protected for four entries.
 		const limits = { ...SMALL, sessions: 40, sessionProtection: 4 / 32 };
 		const steps = fc.array(fc.tuple(fc.integer({ min: 1, max: 4 }), fc.constantFrom(-2, 0, 1, 1, 1, 2), fc.nat(4)), {
@@ -101,7 +101,7 @@ describe("windows of the store", () => {
 				assert.deepEqual(copy.snapshot(), machine.snapshot());
 			}
 		};
-		fc.assert(fc.property(steps, staysEqual), { numRuns: 30 });
+		await fc.assert(fc.property(steps, staysEqual), { numRuns: 30 });
 	});
 
 	it("are refused in a snapshot that has more of them than the store", () => {

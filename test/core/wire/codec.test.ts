@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { decode as decodeWithCbor2, encode as encodeWithCbor2 } from "cbor2";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { NO_ROOM } from "../../../core/bytes";
 import { ENTRY_HEADER_BYTES } from "../../../core/entry";
 import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES, PROFILE_M, PROFILE_S } from "../../../core/limits";
@@ -51,8 +51,8 @@ describe("core/wire/codec", () => {
 	for (const message of SAMPLES)
 		it(`reads back ${message.name}`, () => sameMessage(readBody(bodyOf(message)), message));
 
-	it("writes what cbor-x and cbor2 read, in the form that both call deterministic", () => {
-		fc.assert(
+	it("writes what cbor-x and cbor2 read, in the form that both call deterministic", async () => {
+		await fc.assert(
 			fc.property(arbitraryMessage(), (message) => {
 				const body = bodyOf(message);
 				assert.deepEqual(decodeWithCborX(body), plain(message));
@@ -63,8 +63,8 @@ describe("core/wire/codec", () => {
 		);
 	});
 
-	it("accepts what cbor-x and cbor2 write deterministically", () => {
-		fc.assert(
+	it("accepts what cbor-x and cbor2 write deterministically", async () => {
+		await fc.assert(
 			fc.property(arbitraryMessage(), (message) => {
 				sameMessage(readBody(encodeWithCborX(plain(message))), message);
 				sameMessage(readBody(encodeWithCbor2(plain(message), DETERMINISTIC)), message);
@@ -209,7 +209,7 @@ describe("core/wire/codec", () => {
 
 /** Writes one head after the other longer than needed: the body is well-formed but not deterministic. */
 function* longerForms(body: Uint8Array): Generator<Uint8Array> {
-	for (let at = 0; at < body.length; ) {
+	for (let at = 0; at < body.length;) {
 		const low = body[at] & 31;
 		const size = low < 24 ? 0 : 1 << (low - 24);
 		const argument = size === 0 ? [low] : [...body.slice(at + 1, at + 1 + size)];

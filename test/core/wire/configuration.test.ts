@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { NO_ROOM } from "../../../core/bytes";
 import { Configuration } from "../../../core/configuration";
 import { ConfigurationCodec, configurationBytesMax } from "../../../core/wire/configuration";
@@ -90,8 +90,8 @@ const EXAMPLE: Plain = [
 ];
 
 describe("core/wire/configuration", () => {
-	it("writes what cbor-x reads, and reads what cbor-x writes, byte for byte", () => {
-		fc.assert(
+	it("writes what cbor-x reads, and reads what cbor-x writes, byte for byte", async () => {
+		await fc.assert(
 			fc.property(plain, (value) => {
 				const configuration = configurationOf(value);
 				const bytes = bytesOf(configuration);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PAGE_BROKEN, PAGE_END, PAGE_PAIR, PageReader } from "../../../core/wire/page";
 import { cases } from "../../cases";
 import { encode as encodeWithCborX } from "../cbor-x";
@@ -46,8 +46,8 @@ function read(bytes: Uint8Array, offset: number, length: number): { pairs: Pair[
 }
 
 describe("core/wire/page", () => {
-	it("writes and reads the same sequence as cbor-x, with as many pairs as fit", () => {
-		fc.assert(
+	it("writes and reads the same sequence as cbor-x, with as many pairs as fit", async () => {
+		await fc.assert(
 			fc.property(fc.array(pair, { maxLength: 8 }), fc.integer({ min: 0, max: 1200 }), (pairs, room) => {
 				const target = new Uint8Array(1472).fill(0xee);
 				const writer = new PageWriter(target);

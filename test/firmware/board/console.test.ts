@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { atOnce } from "../../../core/slices";
 import { type Actions, Console, isReserved } from "../../../firmware/board/serial/console";
 import { LINE_BYTES_MAX, LineReader, words } from "../../../firmware/board/serial/line";
@@ -138,7 +138,7 @@ describe("the serial console", () => {
 		]);
 	});
 
-	it("passes on every byte of a word, or refuses the line", () => {
+	it("passes on every byte of a word, or refuses the line", async () => {
 		const byte = fc
 			.integer({ min: 0, max: 255 })
 			.filter((code) => !'\b\x7f\r\n\\"'.includes(String.fromCharCode(code)));
@@ -148,7 +148,7 @@ describe("the serial console", () => {
 			if (asked.length > 0) assert.deepEqual([...Buffer.from(asked[0][1])], bytes);
 			else assert.match(echo() + printed.join(), /refused: /);
 		};
-		fc.assert(fc.property(fc.array(byte, { maxLength: 3 }), keepsOrRefuses), { numRuns: cases(2000) });
+		await fc.assert(fc.property(fc.array(byte, { maxLength: 3 }), keepsOrRefuses), { numRuns: cases(2000) });
 	});
 
 	it("leaves the command spare to a program that has one", () => {

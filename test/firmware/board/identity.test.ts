@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { HIGHEST_LEVEL } from "../../../core/level";
 import { PROFILE_M } from "../../../core/limits";
 import { joiningConfiguration } from "../../../core/replica/format";
@@ -107,8 +107,8 @@ describe("the identity of a board", () => {
 		assert.equal(warningFor("1=192.168.1.11 2=192.168.1.12"), "");
 	});
 
-	it("is written so that it can be read back", () => {
-		fc.assert(
+	it("is written so that it can be read back", async () => {
+		await fc.assert(
 			fc.property(fc.integer({ min: 0, max: 0xffffffff }), (address) =>
 				assert.equal(parseAddress(dottedAddress(address)), address),
 			),

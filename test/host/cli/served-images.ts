@@ -106,7 +106,7 @@ export class Served {
 	/** Lists all keys page by page, and gets each one by itself. */
 	content(): Content {
 		const keys: Content["keys"] = [];
-		for (let from = Buffer.of(0); ; ) {
+		for (let from = Buffer.of(0); ;) {
 			const page = this.ask((client, call) => client.range(call, 0, from, 0, from.length, NOTHING, 0, 0), "range");
 			for (const pair of page.pairs) {
 				const key = Buffer.from(pair.key, "hex");

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseRequest } from "../../../host/emulator/requests";
 
 describe("cluster: requests", () => {
@@ -52,8 +52,8 @@ describe("cluster: requests", () => {
 		refuses({ command: "net", action: "swap", id: 3 }, /wrong value for "other"/);
 	});
 
-	it("turns any text into a request or a named refusal", () => {
-		fc.assert(
+	it("turns any text into a request or a named refusal", async () => {
+		await fc.assert(
 			fc.property(fc.oneof(fc.string(), fc.json()), (line) => {
 				try {
 					parseRequest(line);

@@ -33,7 +33,7 @@ describe("the gateway's JSON API", () => {
 			const watch = spawn("curl", ["-q", "-sN", "--noproxy", "*", ...words("watch", { create_request: { key } })]);
 			try {
 				const lines = createInterface(watch.stdout)[Symbol.asyncIterator]();
-				const next = async () => JSON.parse((await lines.next()).value).result;
+				const next = async () => JSON.parse((await lines.next()).value!).result;
 				assert.equal((await next()).created, true);
 				await call("kv/put", { key, value: A });
 				assert.equal((await call("kv/range", { key })).kvs[0].value, A);
@@ -137,7 +137,7 @@ describe("the gateway's JSON API", () => {
 		const asked = begin(address, "/v3/election/observe").end(JSON.stringify({ name }));
 		const { lines } = await linesOf(asked);
 		await post("election/proclaim", { leader, value: B });
-		for (const value of [A, B]) assert.equal(JSON.parse((await lines.next()).value).result.kv.value, value);
+		for (const value of [A, B]) assert.equal(JSON.parse((await lines.next()).value!).result.kv.value, value);
 		asked.destroy();
 		await post("election/resign", { leader });
 		assert.equal((await post("election/leader", { name })).error, "election: no leader");

@@ -4,18 +4,18 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { rootCertificates } from "node:tls";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { idOf, keyAt, levelsOf } from "../../../host/mqtt/topics";
 import { runCommand } from "../cli/in-process";
 
 const BROKER = "mqtt://127.0.0.1:1";
 
 describe("the topic of a key", () => {
-	it("leads back to that key, and has nothing that a broker or Home Assistant rejects", () => {
+	it("leads back to that key, and has nothing that a broker or Home Assistant rejects", async () => {
 		const texts = (unit: "binary" | fc.Arbitrary<string>) =>
 			fc.string({ unit, minLength: 1 }).map((text) => Buffer.from(text));
 		const bytes = fc.uint8Array({ minLength: 1 }).map((array) => Buffer.from(array));
-		fc.assert(
+		await fc.assert(
 			fc.property(fc.oneof(bytes, texts("binary"), texts(fc.constantFrom(..."%#+/23Bü\ufeff"))), (key) => {
 				assert.deepEqual(keyAt(levelsOf(key)), key);
 				assert.doesNotMatch(levelsOf(key), /[#+\s\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]/u);

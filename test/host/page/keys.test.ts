@@ -1,6 +1,6 @@
 /** What the page's server reads and writes in a real store. */
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { recordText } from "../../../core/application/record/value";
 import { DONE } from "../../../core/reasons";
 import { entityOf } from "../../../host/entities/entities";
@@ -162,10 +162,10 @@ describe("the keys of the overview", () => {
 		assert.deepEqual(behind[0], { name: "site/fan", holder: "an etcd client", waiting: 1 });
 	});
 
-	it("are all found, however their ranges and the pages lie", () => {
+	it("are all found, however their ranges and the pages lie", async () => {
 		const bytes = fc.integer({ min: 0, max: 250 });
 		const ranges = fc.array(fc.tuple(bytes, fc.integer({ min: 1, max: 5 })), { size: "large" });
-		const property = fc.asyncProperty(
+		const property = fc.property(
 			fc.uniqueArray(bytes, { size: "large" }),
 			ranges,
 			bytes,
@@ -181,6 +181,6 @@ describe("the keys of the overview", () => {
 				for (const pair of wanted.flatMap(within)) assert.equal(found.includes(pair), pair.key[0] >= start);
 			},
 		);
-		return fc.assert(property, { numRuns: 30 });
+		return await fc.assert(property, { numRuns: 30 });
 	});
 });

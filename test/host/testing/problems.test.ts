@@ -309,7 +309,7 @@ describe("the list of problems and the fault contacts", () => {
 		for (const board of boards.all) board.setLink({ loss: 0.05 });
 		await s.shows("");
 		isWatching = true;
-		for (const endMs = boards.nowMs + 60_000 * MINUTES; boards.nowMs < endMs; ) {
+		for (const endMs = boards.nowMs + 60_000 * MINUTES; boards.nowMs < endMs;) {
 			const { leader } = s;
 			leader?.setLink({ loss: 1 });
 			await boards.advance(random.between(3000, 6000));

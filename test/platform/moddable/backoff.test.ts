@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { CONNECTED, CONNECTING, IDLE, type Radio, Reconnector } from "../../../platform/moddable/backoff";
 
 /** A radio whose access point answers as the test wants. */
@@ -89,8 +89,8 @@ describe("Wi-Fi that reconnects forever", () => {
 		assert.equal(radio.attempts, 1);
 	});
 
-	it("joins a network within 33 seconds after it returns, whatever happened before", () => {
-		fc.assert(
+	it("joins a network within 33 seconds after it returns, whatever happened before", async () => {
+		await fc.assert(
 			fc.property(fc.array(fc.tuple(fc.constantFrom(IDLE, CONNECTING, 400, CONNECTED), fc.nat(40_000))), (history) => {
 				const radio = new ScriptedRadio();
 				const reconnector = new Reconnector(radio);

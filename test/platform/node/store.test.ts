@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../../core/client/optimistic";
 import { PUT } from "../../../core/command";
 import {
@@ -156,9 +156,11 @@ describe("host client: the store", () => {
 		const model = new Map<string, string>();
 		const within = ({ key, to = `${key}\0` }: { key: string; to?: string }) =>
 			[...model.keys()].filter((each) => each >= key && (to === "" || each < to)).sort();
-		for (const [at, operations] of fc
-			.sample(fc.array(operation, { minLength: 2, maxLength: 6 }), { seed: 1, numRuns: 300 })
-			.entries()) {
+		const transactions = await fc.sample(fc.array(operation, { minLength: 2, maxLength: 6 }), {
+			seed: 1,
+			numRuns: 300,
+		});
+		for (const [at, operations] of transactions.entries()) {
 			const holds = at % 3 > 0;
 			const comparison = { key: "z", target: "version", relation: holds ? "=" : ">", than: 0 } as const;
 			const answer = await client.transact([comparison], holds ? operations : [], holds ? [] : operations);

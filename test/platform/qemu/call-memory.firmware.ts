@@ -114,7 +114,7 @@ function* flood(cluster: Cluster): Script {
 	const count = (outcome: unknown) => (outcome instanceof ClusterError ? errors++ : added++);
 	const outageMs = byteFromEnd(2) * 60_000;
 	// With this start, the outage interrupts the transaction of the first write, where the calls take most memory.
-	for (let ms = -140; ms < outageMs + 5000; ) {
+	for (let ms = -140; ms < outageMs + 5000;) {
 		if (ms === 0) cut(cluster, "send");
 		if (ms === 0.75 * outageMs) cut(cluster, "hasLeader");
 		if (ms === outageMs) cut(cluster);

@@ -43,7 +43,7 @@ export class Peer {
 		return new Promise((resolve) => {
 			this.server = createServer((socket) => {
 				this.socket = socket;
-				socket.on("data", (data) => this.take(data));
+				socket.on("data", (data: Buffer) => this.take(data));
 				socket.on("error", () => {});
 			}).listen(this.path, resolve);
 		});

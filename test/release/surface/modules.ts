@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { API, type Checker, type Symbol as Name, type Project, SymbolFlags } from "typescript/unstable/sync";
+import { API, type Checker, type Symbol as Name, type Project, SymbolFlags } from "typescript/sync";
 import { type Modules, publicModules } from "../../../scripts/build/reference/public-modules";
 import { Shapes, type Way } from "./shapes";
 
@@ -41,7 +41,7 @@ export function withProject<Result>(files: readonly string[], task: (project: Pr
 	writeFileSync(path, JSON.stringify(settings));
 	const api = new API({ cwd: ROOT });
 	try {
-		return task(api.updateSnapshot({ openProjects: [path] }).getProject(path)!);
+		return task(api.createSnapshot({ openProjects: [path] }).getConfiguredProject(path)!);
 	} finally {
 		api.close();
 		rmSync(folder, { recursive: true });
@@ -81,7 +81,7 @@ function linesOf(checker: Checker, exports: readonly Export[], isBothWays: boole
 		for (const way of ways) shapes.type(placeOf(home), home.name, way);
 	};
 	// A type may be used only by another type, so this repeats until it finds nothing new.
-	for (let known = -1; known < shapes.lines().length; ) {
+	for (let known = -1; known < shapes.lines().length;) {
 		known = shapes.lines().length;
 		for (const home of types) spell(home, isBothWays ? ["gives", "takes"] : (shapes.ways.get(home.name.id) ?? []));
 	}

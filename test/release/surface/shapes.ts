@@ -16,7 +16,7 @@ import {
 	SymbolFlags,
 	type Type,
 	TypeFlags,
-} from "typescript/unstable/sync";
+} from "typescript/sync";
 
 export type Way = "gives" | "takes";
 

@@ -106,7 +106,7 @@ export class Division {
 		const fits = (limit: Limit, level: number) =>
 			this.left(limit, admitted, (waiter, at) => stopped[at] ?? within(waiter, level)) >= 0;
 		// Each round fills at least one of the budget's limits, such as a phase, so the loop ends.
-		for (let open = this.limits, level = 0; ; ) {
+		for (let open = this.limits, level = 0; ;) {
 			level = highest(level, own.most, (tried) => open.every((limit) => fits(limit, tried)));
 			open = open.filter((limit) => fits(limit, level + 1));
 			const mustStop = ({ uses }: Waiter) => uses.some((limit) => !open.includes(limit));

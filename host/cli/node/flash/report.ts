@@ -203,7 +203,7 @@ function recordsOf(medium: Medium, place: number, seed: number, near: number): R
 	const { scratch, scratchView, sectorSize } = medium;
 	const header = new RecordHeader();
 	const records: RecordReport[] = [];
-	for (let offset = SECTOR_HEADER_BYTES; offset + RECORD_HEADER_BYTES + TRAILER_BYTES <= sectorSize; ) {
+	for (let offset = SECTOR_HEADER_BYTES; offset + RECORD_HEADER_BYTES + TRAILER_BYTES <= sectorSize;) {
 		if (!identify(medium, header, place, seed, offset, near)) break;
 		const bytes = recordBytes(header.length);
 		if (offset + bytes > sectorSize || bytes > scratch.length) break;

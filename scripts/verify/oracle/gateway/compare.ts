@@ -41,7 +41,7 @@ function startMember(id: number, peers: readonly Endpoint[], data: string): Prom
 
 async function align(pair: Pair): Promise<void> {
 	for (const { steady } of [pair.gateway, pair.etcd])
-		for (let revision = 0; revision < FIRST_REVISION; ) {
+		for (let revision = 0; revision < FIRST_REVISION;) {
 			const { error, header } = await steady.call({ name: "KV.Put", request: { key: KEYS[0] } });
 			if (error !== undefined) throw new Error(`the first writes fail: ${error.details}`);
 			revision = Number(header.revision);

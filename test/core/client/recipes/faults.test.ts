@@ -94,7 +94,7 @@ class Trial {
 
 	/** Lets time pass, and looks all the time that no two programs rely on the lock. */
 	async #watch(ms: number): Promise<void> {
-		for (const endMs = this.w.world.nowMs + ms; this.w.world.nowMs < endMs; ) {
+		for (const endMs = this.w.world.nowMs + ms; this.w.world.nowMs < endMs;) {
 			await this.w.run(5);
 			const holders = [...this.held.values()].filter((owned) => owned.isHeld());
 			assert.ok(holders.length <= 1, `two programs rely on the lock at ${this.w.world.nowMs} ms`);

@@ -19,7 +19,7 @@ export class RecipeWorld {
 	/** Lets time pass, for nodes and programs. */
 	async run(ms: number): Promise<void> {
 		const { programs, world } = this;
-		for (const endMs = world.nowMs + ms; world.nowMs < endMs; ) {
+		for (const endMs = world.nowMs + ms; world.nowMs < endMs;) {
 			world.run(world.nowMs + STEP_MS);
 			for (const program of programs) program.turn();
 			// All promises that this step has settled go on now.
@@ -34,7 +34,7 @@ export class RecipeWorld {
 			isSettled = true;
 		};
 		promise.then(settle, settle);
-		for (const endMs = this.world.nowMs + withinMs; !isSettled; ) {
+		for (const endMs = this.world.nowMs + withinMs; !isSettled;) {
 			assert.ok(this.world.nowMs < endMs, `no result within ${withinMs} ms`);
 			await this.run(STEP_MS);
 		}

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FrameReader, STREAM_FRAME_BYTES_MAX, withLength } from "../../../../host/emulator/switch/frame-stream";
 import {
 	arpReply,
@@ -26,11 +26,11 @@ describe("switch: frames", () => {
 		assert.deepEqual(frame.subarray(47), Buffer.alloc(13));
 	});
 
-	it("reads back what it wrote, and refuses it with one bit changed", () => {
+	it("reads back what it wrote, and refuses it with one bit changed", async () => {
 		const port = fc.integer({ min: 1, max: 65535 });
 		const endpoint = fc.integer({ min: 1, max: 254 });
 		const payload = fc.uint8Array({ maxLength: 1472 });
-		fc.assert(
+		await fc.assert(
 			fc.property(endpoint, port, endpoint, port, payload, fc.nat(), (source, from, destination, to, bytes, place) => {
 				const frame = udpFrame(source, from, destination, to, bytes);
 				const read = parseUdp(frame);
@@ -53,10 +53,10 @@ describe("switch: frames", () => {
 		assert.ok(parseUdp(frame));
 	});
 
-	it("changes the addresses of sender and receiver as if the datagram had been written that way", () => {
+	it("changes the addresses of sender and receiver as if the datagram had been written that way", async () => {
 		const endpoint = fc.integer({ min: 1, max: 254 });
 		const payload = fc.uint8Array({ maxLength: 1472 });
-		fc.assert(
+		await fc.assert(
 			fc.property(
 				endpoint,
 				endpoint,
@@ -76,8 +76,8 @@ describe("switch: frames", () => {
 		assert.equal(packetBytes(udpFrame(1, 7000, 2, 7000, new Uint8Array(10))), 38);
 	});
 
-	it("recognizes no other frame as a datagram, whatever its bytes", () => {
-		fc.assert(
+	it("recognizes no other frame as a datagram, whatever its bytes", async () => {
+		await fc.assert(
 			fc.property(fc.uint8Array({ maxLength: 120 }), (bytes) => {
 				const frame = Buffer.from(bytes);
 				const datagram = parseUdp(frame);
@@ -104,9 +104,9 @@ describe("switch: frames", () => {
 		);
 	});
 
-	it("finds the frames of a stream, however it is divided", () => {
+	it("finds the frames of a stream, however it is divided", async () => {
 		const frames = fc.array(fc.uint8Array({ minLength: 1, maxLength: 200 }), { maxLength: 10 });
-		fc.assert(
+		await fc.assert(
 			fc.property(frames, fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1 }), (sent, pieces) => {
 				const stream = Buffer.concat(sent.map((frame) => withLength(Buffer.from(frame))));
 				const read: Uint8Array[] = [];

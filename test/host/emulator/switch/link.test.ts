@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Faults, Link, REORDER_MS, type Time, WAITING_MAX } from "../../../../host/emulator/switch/link";
 
 /** A clock that stands still until the test moves it. */
@@ -144,9 +144,9 @@ describe("switch: one direction of one cable", () => {
 		assert.notEqual(run(7), run(8));
 	});
 
-	it("delivers each frame that it did not count as lost, under all faults", () => {
+	it("delivers each frame that it did not count as lost, under all faults", async () => {
 		const percent = fc.integer({ min: 0, max: 100 });
-		fc.assert(
+		await fc.assert(
 			fc.property(
 				percent,
 				percent,
