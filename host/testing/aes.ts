@@ -1,6 +1,6 @@
 /**
- * The block function of AES-128 (FIPS 197) for cipher.ts. The library's own has 640 KB of tables, which push the firmware
- * out of the processor's cache. This one has 1 KB. It does not run in constant time: never use it for real keys.
+ * The block function of AES-128 (FIPS 197) for cipher.ts. It has one table of 1 KB, and unlike the library's
+ * own it allocates nothing. It does not run in constant time: never use it for real keys.
  */
 import { unsafe as aes } from "@noble/ciphers/aes.js";
 
@@ -8,13 +8,13 @@ import { unsafe as aes } from "@noble/ciphers/aes.js";
 const LAST_KEY = 40;
 
 export function roundKeysOf(key: Uint8Array): Int32Array {
-	return Int32Array.from(aes.expandKeyLE(Uint8Array.from(key)));
+	return Int32Array.from(aes.expandKeyLE(key));
 }
 
 /** For each byte: its SubBytes, times the column (2, 1, 1, 3) of MixColumns. */
 const TABLE = Int32Array.from({ length: 256 }, (_, byte) => {
-	// With only two round keys, both zero, the library does nothing but SubBytes and ShiftRows.
-	const once = aes.encrypt(new Uint32Array(8), byte, 0, 0, 0).s0 & 0xff;
+	// The key schedule applies SubBytes to a key's last word, and adds the first, which is zero here.
+	const once = roundKeysOf(new Uint8Array(16).fill(byte, 12))[4] >>> 24;
 	const twice = (once << 1) ^ (once & 0x80 ? 0x11b : 0);
 	return twice | (once << 8) | (once << 16) | ((twice ^ once) << 24);
 });
