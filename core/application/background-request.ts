@@ -30,7 +30,6 @@ export function doubled(pauseMs: number, leastMs: number, mostMs: number): numbe
 
 export abstract class BackgroundRequest extends Request {
 	protected readonly runtime: Runtime;
-	protected isUnderWay = false;
 	protected dueMs = 0;
 	/**
 	 * The store's change counter (`Side.changes`) when this request was last sent. After a refusal, a member delays the
@@ -51,6 +50,11 @@ export abstract class BackgroundRequest extends Request {
 		return true;
 	}
 
+	/** It is no field, because a board has many of these requests, and each field takes a slot. */
+	protected get isUnderWay(): boolean {
+		return this.deadlineMs > 0;
+	}
+
 	/** Names the request in a message on the console. */
 	protected abstract get subject(): string;
 
@@ -67,7 +71,7 @@ export abstract class BackgroundRequest extends Request {
 	 */
 	protected attempt(nowMs: number, timeoutMs = TIMEOUT_MS): number {
 		const { calls, side } = this.runtime;
-		if (this.isUnderWay || !calls.link.hasLeader) return Infinity;
+		if (this.deadlineMs > 0 || !calls.link.hasLeader) return Infinity;
 		if (nowMs < this.dueMs) return this.dueMs;
 		const changes = side.changes === NO_STATE ? this.changes : side.changes;
 		const isInVain = side.isMember && this.refusal !== DONE && changes === this.changes;
@@ -75,7 +79,6 @@ export abstract class BackgroundRequest extends Request {
 		// room without such a change.
 		if (isInVain && nowMs < this.dueMs + REFUSED_PAUSE_MS_MAX) return Infinity;
 		this.changes = changes;
-		this.isUnderWay = true;
 		calls.add(this, nowMs + timeoutMs);
 		return Infinity;
 	}
@@ -84,7 +87,7 @@ export abstract class BackgroundRequest extends Request {
 		const refusal = isLasting(reason) && reason !== LEASE_NOT_FOUND && reason !== KEY_NOT_FOUND ? reason : DONE;
 		if (refusal !== DONE && refusal !== this.refusal) this.warn(refusal);
 		this.refusal = refusal;
-		this.isUnderWay = false;
+		this.deadlineMs = 0;
 		const { nowMs, side } = this.runtime;
 		this.dueMs = isLasting(reason) ? nowMs + REFUSED_PAUSE_MS : 0;
 		if (!side.isMember) {

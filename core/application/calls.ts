@@ -42,7 +42,7 @@ export interface Caller {
 }
 
 export abstract class Request {
-	/** The next request in the queue. Only `Calls` changes `next`, `number` and `deadlineMs`. */
+	/** The next request in the queue. Only `Calls` changes `next` and `number`. */
 	next: Request | null = null;
 	/** The number that identifies this request's call in the `Client`; 0 until the request has begun. */
 	number = 0;
