@@ -125,7 +125,9 @@ export class Line {
 			};
 			// In an outage, the calls that are under way would take many seconds.
 			wait.onStop = () => void this.driver.sleep(LEAVE_MS).then(giveUp, giveUp);
-			this.stand(kind, value, wait, options)
+			// A job of its own, so that its calls do not add to the caller's frames on a board's small stack.
+			Promise.resolve()
+				.then(() => this.stand(kind, value, wait, options))
 				.then((owned) => (isAwaited ? resolve(owned) : owned?.release()))
 				.catch(reject);
 		});
