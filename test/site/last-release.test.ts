@@ -69,6 +69,15 @@ async function updateAndReturn({ stage, world }: Operator): Promise<void> {
 	);
 }
 
+async function adoptMixed(operator: Operator): Promise<void> {
+	const { all } = operator.stage.boards;
+	for (const board of all) operator.renew(board);
+	await assert.rejects(operator.adopt(all), /OLDER_FIRMWARE: \/simulated\/tty2: /);
+	all[1].sources = undefined;
+	all[1].powerOn();
+	await operator.adopt(all);
+}
+
 describe("a site with boards of the last release", function () {
 	this.timeout(600_000);
 
@@ -79,5 +88,11 @@ describe("a site with boards of the last release", function () {
 				const { failure } = await runSite(scriptedNight({}, site), { script: updateAndReturn });
 				assert.ok(!failure, failure?.report);
 			});
+
+		it("cannot be made by `balsa adopt`, which works once all boards are flashed alike (needs git)", async () => {
+			const site = scriptedNight({}, { old: [2], hasKey: true });
+			const { failure } = await runSite(site, { script: adoptMixed, onlyMeasures: true });
+			assert.ok(!failure, failure?.report);
+		});
 	});
 });

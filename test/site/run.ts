@@ -155,7 +155,8 @@ async function install(operator: Operator): Promise<void> {
 	const { boards } = stage;
 	const { health, plan } = world;
 	if (plan.mesh) boards.network.addAccessPoint(boards.all[plan.mesh.board - 1].chip.mac, plan.mesh.channel);
-	if (plan.hasOperator && !plan.age) await adoption(operator);
+	// An old site was set up long ago, and a mixed one before its update began.
+	if (plan.hasOperator && !plan.age && !plan.old) await adoption(operator);
 	await boards.until(() => health.isWhole && boards.all.every(({ cluster }) => cluster.isReady));
 	await operator.shareLink();
 	if (plan.hasOperator && plan.hasAlerts) await operator.setUrl();

@@ -11,6 +11,7 @@
  * response, so a second copy of a request changes nothing. MAC is that of the board, or empty for any.
  */
 import { readSecrets } from "../../../core/journal/secret";
+import { HIGHEST_LEVEL } from "../../../core/level";
 import { between, type Slices } from "../../../core/slices";
 import { formatMember, formatWaiting, type Seat } from "../format";
 import { DEFAULT_PORT, formatCluster, parseJoiner } from "../identity";
@@ -113,8 +114,10 @@ export function* respond(board: Adoptee, line: string): Slices<string> {
 		if (command === "wifi") {
 			checkNetwork(rest[0], rest[1]);
 			board.setNetwork(rest[0], rest[1]);
-		} else if (command === "prepare") yield* between(0, 1, prepare(board, rest));
-		else if (command === "join") yield* between(0, 1, join(board, rest));
+		} else if (command === "prepare") {
+			yield* between(0, 1, prepare(board, rest));
+			more = [`level ${HIGHEST_LEVEL}`];
+		} else if (command === "join") yield* between(0, 1, join(board, rest));
 		else if (command === "commit") commit(board, rest[0]);
 		else if (command === "spare") setSpare(board, parseSpareChannel(rest[0]));
 		else if (command === "channel") more = [`channel ${board.wantedChannel}`, `spare ${board.settings.spareChannel}`];

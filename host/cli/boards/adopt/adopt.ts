@@ -85,6 +85,16 @@ export function checkNetworks(boards: readonly BoardState[], { network }: SetUp)
 	);
 }
 
+/** First members that begin at different levels would not accept each other. */
+function checkLevels(boards: readonly BoardState[]): void {
+	const highest = Math.max(...boards.map(({ level }) => level));
+	refuseAny(
+		"OLDER_FIRMWARE",
+		boards.filter(({ level }) => level < highest),
+		"the first members of a cluster need the same release of Balsa. Flash these boards like the others, and run this command again",
+	);
+}
+
 /** Only reads. @returns the cluster that an earlier run has committed, if there is one */
 async function survey(lines: readonly BoardLine[], adoption: Adoption): Promise<string | undefined> {
 	const boards = await all(lines.map((line) => line.ask("state")));
@@ -170,11 +180,9 @@ async function prepare(
 	const cluster = clusterIdText(randomClusterId());
 	const members = boards.map(({ address }, at) => `${at + 1}=${address}`).join();
 	report(`formatting each board, with the key of ${secretFile}`);
-	checkMembers(
-		await all(lines.map((line, at) => line.ask("prepare", cluster, String(at + 1), members, key))),
-		cluster,
-		secretFile,
-	);
+	const prepared = await all(lines.map((line, at) => line.ask("prepare", cluster, String(at + 1), members, key)));
+	checkMembers(prepared, cluster, secretFile);
+	checkLevels(prepared);
 	return cluster;
 }
 

@@ -25,6 +25,8 @@ export interface BoardState {
 	readonly incarnation: number;
 	/** As `keyName` gives them. */
 	readonly keys: readonly string[];
+	/** After the request `prepare`: the level at which its cluster begins; 0 if the firmware is too old to say it. */
+	readonly level: number;
 	/** After the request `channel`: the router's channel if the build asks for the spare path, else 0. */
 	readonly channel: number;
 	/** After the same request: true if the spare path is off. */
@@ -133,6 +135,7 @@ export class BoardLine {
 			id: Number(id),
 			incarnation: Number(wordOf("incarnation")),
 			keys: valuesOf("key"),
+			level: Number(wordOf("level")),
 			channel: Number(wordOf("channel")),
 			isSpareOff: valuesOf("spare").includes("spare 0"),
 			takers,
