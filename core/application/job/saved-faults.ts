@@ -89,7 +89,6 @@ function byAge(one: Fault, other: Fault): number {
 export class SavedFaults implements Activity {
 	isOver = true;
 	readonly isPassive = true;
-	readonly outlivesProgram = true;
 	all: Fault[];
 	/** When to repeat a write that has failed; Infinity if the last one has succeeded. */
 	retryMs = Infinity;
@@ -109,6 +108,10 @@ export class SavedFaults implements Activity {
 		const unowned = { owner: undefined, setMs: NOT_IN_THIS_BOOT, changedMs: 0 };
 		this.all = readFaults(runtime.host).map((one) => ({ ...one, ...unowned, text: one.saved }));
 		this.write();
+	}
+
+	get outlivesProgram(): boolean {
+		return true;
 	}
 
 	static of(runtime: WithFaults): SavedFaults {

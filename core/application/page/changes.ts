@@ -19,7 +19,6 @@ const WAITS_MS = Object.freeze([20_000, 80_000]);
 
 export class Changes implements Activity {
 	isOver = false;
-	readonly outlivesProgram = true;
 	private readonly runtime: Runtime;
 	private readonly keys: readonly string[];
 	private readonly program: {
@@ -39,6 +38,10 @@ export class Changes implements Activity {
 		this.runtime = runtime;
 		this.keys = keys;
 		this.program = program;
+	}
+
+	get outlivesProgram(): boolean {
+		return true;
 	}
 
 	turn(nowMs: number): number {
