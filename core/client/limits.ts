@@ -35,7 +35,7 @@ export function isSlice(bytes: Uint8Array, offset: number, length: number): bool
 }
 
 /** Bytes of a member's id, address and port, and of what the client knows about the path to it. */
-const MEMBER_BYTES = 1 + 4 + 2 + 5;
+const MEMBER_BYTES = 1 + 4 + 2 + 4;
 
 /** @returns the bytes of the client's buffers (chunks in XS), without its objects' slots and the codec's fixed rows */
 export function clientFootprint(limits: ClientLimits): number {

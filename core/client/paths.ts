@@ -32,15 +32,14 @@ export class Paths {
 	private readonly came: Uint8Array;
 	/** By member index: pages needed before the size is doubled. */
 	private readonly wanted: Uint8Array;
-	/** By member index: 1 while a doubled size is on trial. */
-	private readonly onTrial: Uint8Array;
+	/** One bit for each member index: the members whose doubled size is on trial. */
+	private onTrial = 0;
 
 	constructor(members: number) {
-		const columns = new Columns(members, 5);
+		const columns = new Columns(members, 4);
 		this.bytes = columns.uint16().fill(PAGE_BYTES_MAX);
 		this.came = columns.uint8();
 		this.wanted = columns.uint8().fill(PAGES_MIN);
-		this.onTrial = columns.uint8();
 		columns.end();
 	}
 
@@ -52,13 +51,14 @@ export class Paths {
 	/** Notes that the asked member did not answer, and halves its page size if the call asked for a page. */
 	silent(call: Call): void {
 		const memberIndex = call.target;
+		const bit = 1 << memberIndex;
 		call.silences++;
-		call.silent |= 1 << memberIndex;
+		call.silent |= bit;
 		if (!isPaged(call.operation) || this.bytes[memberIndex] <= PAGE_BYTES_MIN) return;
-		if (this.onTrial[memberIndex] === 1) this.wanted[memberIndex] = Math.min(2 * this.wanted[memberIndex], PAGES_MAX);
+		if ((this.onTrial & bit) !== 0) this.wanted[memberIndex] = Math.min(2 * this.wanted[memberIndex], PAGES_MAX);
 		this.bytes[memberIndex] = Math.max(Math.floor(this.bytes[memberIndex] / 2), PAGE_BYTES_MIN);
 		this.came[memberIndex] = 0;
-		this.onTrial[memberIndex] = 0;
+		this.onTrial &= ~bit;
 	}
 
 	/** @returns true if the client must first ask the next member for its status, because it was silent before */
@@ -87,10 +87,11 @@ export class Paths {
 
 	/** Notes that a page has arrived from the member at `memberIndex`, and doubles the page size when it is time. */
 	pageCame(memberIndex: number): void {
+		const bit = 1 << memberIndex;
 		const isWhole = this.bytes[memberIndex] === PAGE_BYTES_MAX;
-		if ((isWhole && this.onTrial[memberIndex] === 0) || ++this.came[memberIndex] < this.wanted[memberIndex]) return;
+		if ((isWhole && (this.onTrial & bit) === 0) || ++this.came[memberIndex] < this.wanted[memberIndex]) return;
 		this.came[memberIndex] = 0;
-		this.onTrial[memberIndex] = isWhole ? 0 : 1;
+		this.onTrial = isWhole ? this.onTrial & ~bit : this.onTrial | bit;
 		if (isWhole) this.wanted[memberIndex] = PAGES_MIN;
 		this.bytes[memberIndex] = Math.min(2 * this.bytes[memberIndex], PAGE_BYTES_MAX);
 	}

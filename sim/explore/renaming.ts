@@ -31,9 +31,8 @@ export function renamePlaces(raft: Raft, order: readonly number[]): void {
 	persistence.write.votedFor = renamed(persistence.write.votedFor, order);
 	transfer.target = renamed(transfer.target, order);
 	progress.awaited = renamed(progress.awaited, order);
-	let votes = 0;
-	for (let slot = 0; slot < order.length; slot++) if ((raft.votes >>> slot) & 1) votes |= 1 << order[slot];
-	raft.votes = votes;
+	raft.votes = movedBits(raft.votes, order);
+	progress.catchUp.away = movedBits(progress.catchUp.away, order);
 	for (let ringSlot = 0; ringSlot < outbox.count; ringSlot++)
 		outbox.receiver[ringSlot] = order[outbox.receiver[ringSlot]];
 	const slots = raft.peerKind.length;
@@ -44,6 +43,13 @@ export function renamePlaces(raft: Raft, order: readonly number[]): void {
 			if (ArrayBuffer.isView(column)) move(column as Float64Array, order, slots);
 		}
 	}
+}
+
+/** Reorders a bit for each slot. */
+function movedBits(bits: number, order: readonly number[]): number {
+	let moved = 0;
+	for (let slot = 0; slot < order.length; slot++) if ((bits >>> slot) & 1) moved |= 1 << order[slot];
+	return moved;
 }
 
 /** Reorders a column with one or several rows for each slot; unused slots stay where they are. */

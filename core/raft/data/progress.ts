@@ -33,18 +33,17 @@ class CatchUp {
 	readonly stillBeats: Uint8Array;
 	/** By slot: a penalty for failed attempts to catch up. It falls by one with each heartbeat (rules/pace.ts). */
 	readonly debt: Uint16Array;
-	/** By slot: 1 from the beginning of a term, or a restart or long silence of the peer, until it has caught up. */
-	readonly wasAway: Uint8Array;
+	/** A bit by slot: set from the beginning of a term, or a restart or long silence of the peer, until it has caught up. */
+	away = 0;
 
 	constructor(slots: number) {
-		const columns = new Columns(slots, 36);
+		const columns = new Columns(slots, 35);
 		this.goal = columns.float64();
 		this.startMs = columns.float64();
 		this.tookMs = columns.float64();
 		this.position = columns.float64();
 		this.debt = columns.uint16();
 		this.stillBeats = columns.uint8();
-		this.wasAway = columns.uint8();
 		columns.end();
 	}
 
@@ -56,7 +55,11 @@ class CatchUp {
 		this.position[slot] = 0;
 		this.stillBeats[slot] = 0xff;
 		this.debt[slot] = 0;
-		this.wasAway[slot] = 1;
+		this.away |= 1 << slot;
+	}
+
+	wasAway(slot: number): boolean {
+		return (this.away & (1 << slot)) !== 0;
 	}
 
 	/**

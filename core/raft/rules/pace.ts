@@ -118,9 +118,9 @@ function observeAbsence(node: RaftState, slot: number): void {
 	const { electionMsMax } = node.configuration;
 	const silentMs = node.nowMs - contactMs[slot];
 	if (silentMs > electionMsMax && (silentMs > AWAY_TIMEOUTS * electionMsMax || !isBehind(node, slot, contactMs[slot])))
-		catchUp.wasAway[slot] = 1;
-	else if (catchUp.wasAway[slot] === 1 && catchUp.tookMs[slot] !== Infinity && !isBehind(node, slot)) {
-		catchUp.wasAway[slot] = 0;
+		catchUp.away |= 1 << slot;
+	else if (catchUp.wasAway(slot) && catchUp.tookMs[slot] !== Infinity && !isBehind(node, slot)) {
+		catchUp.away &= ~(1 << slot);
 		// A member that restarts again and again must not slow the writers each time.
 		if (node.proposals.lastAdmitted < INDEX_LAST) charge(node, slot, DEBT_OF_SETBACK);
 	}
@@ -158,7 +158,7 @@ function answers({ configuration, nowMs, progress }: RaftState, slot: number): b
 }
 
 function slowsWriters(node: RaftState, slot: number): boolean {
-	return node.progress.catchUp.wasAway[slot] === 1 && isBehind(node, slot) && isGaining(node, slot, PACE_BEATS);
+	return node.progress.catchUp.wasAway(slot) && isBehind(node, slot) && isGaining(node, slot, PACE_BEATS);
 }
 
 function isGaining(node: RaftState, slot: number, beats: number): boolean {
