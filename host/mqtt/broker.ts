@@ -135,7 +135,8 @@ export class Broker {
 			if (failure instanceof CommandFailure) throw failure;
 			const advice = adviceOn(failure);
 			// If the host name has several addresses, the error has a code but no message.
-			const why = `NO_BROKER: ${url.href}: ${failure.message.trim() || failure.code}`;
+			// Node.js adds advice behind a semicolon, about options that the command does not have.
+			const why = `NO_BROKER: ${url.href}: ${failure.message.split(";")[0].trim() || failure.code}`;
 			if (advice !== undefined && !this.#hasServed) throw refused(`${why}; ${advice}`);
 			this.#warn(`${why}; ${advice ?? guessAt(failure, url, this.#wasConnected)}. The bridge keeps trying`);
 			await pause(RETRY_MS, signal);
