@@ -37,7 +37,7 @@ const sensor = new Digital(0, Digital.InputPullUp);
 const cluster = new Cluster();
 const [valve, belt] = [30, 31].map((pin) => new Digital(pin, Digital.InputPullUp));
 function onStart() {
-	if (belt.read() === 0) Timer.set(() => belt.snap(), 1000);
+	Timer.set(() => belt.read() === 0 && belt.snap(), 1000);
 	pump.write(1);
 }
 const job = cluster.lead("pump", { onStart, onStop: () => pump.write(0) });
@@ -263,10 +263,10 @@ describe("the pump on five emulated boards", () => {
 		for (const id of MEMBERS) await done("node", "pin", id, pin, 0);
 		const { code, text } = await balsa([...updatesOf("update.elf").all, "--trial", "0"]);
 		assert.equal(code, 1, text);
+		for (const id of MEMBERS) await done("node", "pin", id, pin, 1);
 		const images = await done(...updatesOf("application.elf").check, "--json");
 		const old = [...images.matchAll(/"member":(\d),[^}]*"isCurrent":true/g)].map(([, id]) => Number(id));
 		assert.equal(old.length, MEMBERS.length - updated, text + images);
-		for (const id of MEMBERS) await done("node", "pin", id, pin, 1);
 		await pumpBut();
 		return text;
 	}

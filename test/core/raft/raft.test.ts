@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { ENTRY_COMMAND, ENTRY_HEADER_BYTES } from "../../../core/entry";
+import { PROBES_LEVEL } from "../../../core/level";
 import { COUNTER_NONSENSE, COUNTER_SNAPSHOTS_INSTALLED } from "../../../core/raft/data/counters";
 import {
 	APPEND_REQUEST,
@@ -12,11 +13,12 @@ import {
 } from "../../../core/raft/data/messages";
 import { FOLLOWER, LEADER, PRE_CANDIDATE } from "../../../core/raft/data/role";
 import { recoverHardState, recoverSnapshot } from "../../../core/raft/recovery";
+import { PROBE_MS } from "../../../core/raft/rules/timers";
 import { BUSY, DONE, INDEX_LIMIT, LOG_FULL, NOT_LEADER, REQUEST_TOO_LARGE } from "../../../core/reasons";
 import { isSendingSnapshot } from "../../../sim/faults/states";
 import { Cluster } from "./cluster";
 import { loneRaft } from "./forged";
-import { World } from "./world";
+import { led, World } from "./world";
 
 describe("raft", () => {
 	it("needs eight messages for a single entry, and a quarter of a message per entry in batches of 64", () => {
@@ -92,6 +94,12 @@ describe("raft", () => {
 		world.packet(APPEND_REQUEST, 1, 2, [1, 1, 1, 1, 9]);
 		follower.tick(world.cluster.nowMs + 5000);
 		assert.equal(follower.role, FOLLOWER);
+	});
+
+	it("needs a tick to probe its leader soon after a heartbeat was due", () => {
+		const { cluster } = led(3, { level: PROBES_LEVEL });
+		const dueMs = cluster.nowMs + cluster.configuration.heartbeatMs;
+		assert.equal(cluster.members[1].raft.nextDeadlineMs(), dueMs + PROBE_MS);
 	});
 
 	it("stops with a named error at the last term and the last index, and breaks no assertion", () => {

@@ -157,3 +157,17 @@ describe("a node whose state differs", () => {
 		assert.deepEqual([raft.role, raft.stepDownReason], [FOLLOWER, STEP_DOWN_DIFFERS]);
 	});
 });
+
+describe("the answers of other nodes", () => {
+	it("tell a node that does not differ from one that has not answered", () => {
+		const refusal = new Refusal();
+		refusal.note(2, 0);
+		refusal.note(3, OTHER_LIMITS);
+		const known = [2, 3, 4].map((id) => [refusal.differenceOf(id), refusal.isNoted(id, 0)]);
+		assert.deepEqual(known, [
+			[0, true],
+			[OTHER_LIMITS, false],
+			[0, false],
+		]);
+	});
+});
