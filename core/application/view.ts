@@ -54,8 +54,11 @@ export interface View {
 	readonly refusal?: number;
 	/** @returns true if this copy of the store is at `revision` or later. Otherwise it starts to catch up */
 	reach(revision: number): boolean;
-	/** Looks up a key's revisions without allocating. The next use of any `View` may overwrite the result. */
-	find(key: Uint8Array): Revisions | undefined;
+	/**
+	 * Looks up a key's revisions without allocating. The next use of any `View` may overwrite the result.
+	 * @param length of the key, if it does not fill its array
+	 */
+	find(key: Uint8Array, length?: number): Revisions | undefined;
 	get(key: Uint8Array): Entry | undefined;
 	/** @returns the keys of a range, in the order of their bytes. Without `to`, those that begin with `from` */
 	entries(from: Uint8Array, to?: Uint8Array): Iterable<Entry>;

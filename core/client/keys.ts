@@ -25,6 +25,8 @@ export const EXCLUDING = "w";
 export const SHARING = "r";
 /** Bytes of a waiter's key after the name of its job. */
 export const WAITER_BYTES = 14;
+/** The same for a client of etcd, at most: a slash, and 48 bits in decimal digits. */
+export const ETCD_SUFFIX_BYTES_MAX = 16;
 
 /** What follows the key of an item. The two are neighbours, so that one operation can delete both. */
 export const CLAIM = "/taken";
@@ -102,6 +104,18 @@ function writeSixDigits(bytes: Uint8Array, at: number, number: number): void {
 		bytes[index] = digit + (digit < 10 ? DIGIT_0 : LETTER_A - 10);
 		rest >>= 4;
 	}
+}
+
+/** Writes what follows the job's name in the key of an etcd client. @returns where it ends */
+export function writeEtcdSuffix(bytes: Uint8Array, at: number, lease: number, radix: number): number {
+	let end = at + 1;
+	for (let rest = lease; rest > 0; rest = Math.floor(rest / radix)) end++;
+	bytes[at] = SLASH;
+	for (let index = end - 1, rest = lease; index > at; index--, rest = Math.floor(rest / radix)) {
+		const digit = rest % radix;
+		bytes[index] = digit + (digit < 10 ? DIGIT_0 : LETTER_A - 10);
+	}
+	return end;
 }
 
 /** @returns what the keys of all waiters of one kind begin with. Many keys of a program may begin with it too */

@@ -1,6 +1,16 @@
 /** Reads the queue of boards that run a job or wait to run it, from a local copy of the store's keys. */
-import { EXCLUDING, isInQueueOf, isSharing, isWaiter, spellingOf, waiterRange } from "../../client/keys";
-import { keyOf } from "../../client/recipes/names";
+import { copy } from "../../bytes";
+import {
+	ETCD_SUFFIX_BYTES_MAX,
+	EXCLUDING,
+	isInQueueOf,
+	isSharing,
+	isWaiter,
+	spellingOf,
+	waiterRange,
+	writeEtcdSuffix,
+} from "../../client/keys";
+import { copyOf } from "../../client/recipes/names";
 import type { Entry, View } from "../view";
 
 /**
@@ -36,11 +46,16 @@ export function firstWaiter(view: View, name: Uint8Array): Entry | undefined {
  */
 export function etcdWaiterAhead(view: View, name: Uint8Array, position: number): Entry | undefined {
 	const ids = view.leaseIds;
+	// One buffer serves all lookups, because on XS a new typed array costs more than finding a key.
+	const key = new Uint8Array(name.length + ETCD_SUFFIX_BYTES_MAX);
+	copy(key, 0, name, 0, name.length);
 	let first: Entry | undefined;
-	for (let at = 0; at < 2 * ids.length; at++) {
-		const id = ids[at >> 1];
-		const entry = id > 0 ? view.get(keyOf(name, `/${id.toString(at & 1 ? 16 : 10)}`)) : undefined;
-		if (entry?.lease === id && entry.createRevision < (first?.createRevision ?? position)) first = entry;
-	}
+	for (let at = 0; at < ids.length; at++)
+		for (let radix = 10; radix <= 16 && ids[at] > 0; radix += 6) {
+			const length = writeEtcdSuffix(key, name.length, ids[at], radix);
+			const found = view.find(key, length);
+			if (found?.lease === ids[at] && found.createRevision < (first?.createRevision ?? position))
+				first = view.get(copyOf(key, 0, length));
+		}
 	return first;
 }

@@ -162,9 +162,9 @@ export class Copy implements View {
 		return this.store !== null && this.store.revision >= revision;
 	}
 
-	find(key: Uint8Array): Revisions | undefined {
+	find(key: Uint8Array, length?: number): Revisions | undefined {
 		const { store } = this;
-		return store?.view.get(key, 0, key.length, 0) ? store.view.found : undefined;
+		return store?.view.get(key, 0, length ?? key.length, 0) ? store.view.found : undefined;
 	}
 
 	get(key: Uint8Array): Entry | undefined {

@@ -105,8 +105,8 @@ export class RemoteView implements View {
 		return this.revision >= revision;
 	}
 
-	find(key: Uint8Array): Entry | undefined {
-		return this.get(key);
+	find(key: Uint8Array, length?: number): Entry | undefined {
+		return this.get(key.subarray(0, length));
 	}
 
 	get(key: Uint8Array): Entry | undefined {
