@@ -10,7 +10,7 @@ export const DOUBLE_MS = 2 ** 31;
 export interface Row {
 	readonly row: string;
 	readonly rounds: number;
-	/** Of the median round. Each round begins without garbage. */
+	/** Of the median round, or the mean. Each round begins without garbage. */
 	readonly instructions: number;
 	/** Of all rounds. A turn is the callback of a timer with the promise jobs that follow it. */
 	readonly longest_turn: number;
@@ -18,6 +18,8 @@ export interface Row {
 }
 
 interface Options {
+	/** True for the mean of the rounds, and not their median. */
+	readonly isMean?: boolean;
 	readonly rounds?: number;
 	/** For a call that returns at once: how often a round makes it, because the clock counts only thousands. */
 	readonly calls?: number;
@@ -58,7 +60,7 @@ export class Meter {
 
 	/** Prints a `Row`. A round lasts from the call until its promise resolves, and has a mark for the profile at each end. */
 	async row(row: string, call: (round: number) => unknown, options: Options = {}): Promise<void> {
-		const { calls = 1, prepare, rounds = 3 } = options;
+		const { calls = 1, isMean = false, prepare, rounds = 3 } = options;
 		const sums: number[] = [];
 		let [longest, stack_bytes] = [0, 0];
 		for (let round = 0; round < rounds; round++) {
@@ -77,8 +79,9 @@ export class Meter {
 			longest = Math.max(longest, this.longest);
 			stack_bytes = Math.max(stack_bytes, counter(NATIVE_STACK_PEAK));
 		}
-		const median = sums.sort((one, other) => one - other)[rounds >> 1];
-		const [instructions, longest_turn] = [median, longest].map((count) => Math.round((1000 * count) / calls));
+		sums.sort((one, other) => one - other);
+		const typical = isMean ? sums.reduce((one, other) => one + other) / rounds : sums[rounds >> 1];
+		const [instructions, longest_turn] = [typical, longest].map((count) => Math.round((1000 * count) / calls));
 		print(JSON.stringify({ row, rounds, instructions, longest_turn, stack_bytes } satisfies Row));
 	}
 }

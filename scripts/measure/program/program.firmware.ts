@@ -34,6 +34,8 @@ export type Suite = Scenario | Example | "old-well";
 
 const START_MS = 6000;
 const SUITE_MS_MAX = 120_000;
+/** Seconds differ in how many renewals and heartbeats fall into them, so a median would depend on their phase. */
+const IDLE = Object.freeze({ rounds: 12, isMean: true });
 
 /** The well's pump runs while the clock outgrows the integers. */
 async function oldWell(meter: Meter): Promise<void> {
@@ -42,7 +44,7 @@ async function oldWell(meter: Meter): Promise<void> {
 	well();
 	for (await sleep(2 * START_MS); chip.nowMs < DOUBLE_MS + START_MS; await sleep(100))
 		if (chip.pumpLevel === 0) throw new Error(`the pump is off at ${chip.nowMs} ms`);
-	return meter.row("idle second, well, after 25 days", () => sleep(1000), { rounds: 5 });
+	return meter.row("idle second, well, after 25 days", () => sleep(1000), IDLE);
 }
 
 async function run(suite: string, meter: Meter): Promise<void> {
@@ -52,7 +54,7 @@ async function run(suite: string, meter: Meter): Promise<void> {
 	if (suite in examples()) {
 		examples()[suite as Example]();
 		await sleep(START_MS);
-		return meter.row(`idle second, ${suite}`, () => sleep(1000), { rounds: 5 });
+		return meter.row(`idle second, ${suite}`, () => sleep(1000), IDLE);
 	}
 	const cluster: Cluster = new MemberCluster(Replica, PROFILE_A, suite === "machine" ? { machine: new Counter() } : {});
 	await sleep(START_MS);

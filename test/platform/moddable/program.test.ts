@@ -25,9 +25,9 @@ const MEASURED = {
 	"push, short text": [3114, 6856],
 	"take and finish, short text": [3828, 6376],
 	"page, 12 entities, short text": [6333, 7520],
-	"idle second, pump": [1433, 3864],
-	"idle second, well": [2291, 3864],
-	"idle second, well, after 25 days": [2488, 3864],
+	"idle second, pump": [1688, 3864],
+	"idle second, well": [2557, 3864],
+	"idle second, well, after 25 days": [2710, 3864],
 };
 
 describeRiscv("a program on RV32IMC", () => {
