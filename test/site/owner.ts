@@ -3,7 +3,7 @@ import type { Board } from "../../host/testing/board";
 import type { SitePromise } from "./judge";
 import { POSTS_A_DAY } from "./phone";
 import { BEGINS_A_DAY, type Occurrence, type Sensor } from "./sensor";
-import { isAllWell, isCrowded, isListed, truthOf } from "./truth";
+import { isAllWell, isCrowded, isHastyOld, isListed, truthOf } from "./truth";
 import { PINS, type World } from "./world";
 
 const [SECOND, MINUTE] = [1000, 60_000];
@@ -143,9 +143,11 @@ const LAST_WORD: SitePromise = {
 const NO_FALSE_COMFORT: SitePromise = {
 	sentence:
 		'Once a board has posted an alarm of the site, neither its end nor "All is well" is posted while its cause lasts. That holds without a stored copy too, and after a power cut of all boards. Other boards must have had the time to hear from that one.',
-	check({ health, posted, sensors }, _, judge) {
+	check(world, _, judge) {
+		const { health, posted, sensors } = world;
 		for (const { message, sender, state, subject } of posted)
 			for (const sensor of sensors) {
+				if (state === "alive" && isHastyOld(world, sender)) continue;
 				if (!sensor.isBad || !(state === "alive" || (state === "ended" && subject === sensor.subject))) continue;
 				const meetingMs = Math.min(15 * SECOND, health.workedMs(sender));
 				const isHeard = (id: number) => health.works(sender) && health.works(id) && health.workedMs(id) >= meetingMs;

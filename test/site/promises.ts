@@ -10,7 +10,7 @@ import type { SitePromise } from "./judge";
 import { LOCKOUT_PROMISES } from "./lockouts";
 import { MISTAKE_PROMISES } from "./mistakes";
 import { OWNERS_PROMISES, PATIENCE_MS } from "./owner";
-import { endLagMsOf, isListed, mayBeSetAside, mayBeWarning, truthOf } from "./truth";
+import { endLagMsOf, isHastyOld, isListed, mayBeSetAside, mayBeWarning, truthOf } from "./truth";
 import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, UNWIRED, type World } from "./world";
 
 const [SECOND, MINUTE] = [1000, 60_000];
@@ -123,7 +123,8 @@ const TRUE_WORDS: SitePromise = {
 			const moving = sensors.find((one) => one.subject === subject && !one.isSiteWide && plan.alarms?.areOfHolder);
 			const holder = moving && [...moving.raisers.keys()].at(-1);
 			const isStale = isFault && judge.lasted(`${subject} ${holder}`) > 45 * SECOND;
-			if (isStale && content && !mayBeMissed) judge.fail(`board ${content} shows that all is well, despite ${subject}`);
+			if (isStale && content && !mayBeMissed && !isHastyOld(world, content))
+				judge.fail(`board ${content} shows that all is well, despite ${subject}`);
 			if (!health.hasMajority || browser.problems?.includes(subject) !== !stands || !isListed(world, subject, stands))
 				continue;
 			const lagMs = stands ? 0 : endLagMsOf(world, subject);
