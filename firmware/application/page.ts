@@ -33,7 +33,7 @@ export function servePage(cluster: Cluster, name: string, entities: Entities): {
 	if (typeof name !== "string" || !/^[a-z0-9][a-z0-9-]{0,31}$/.test(name))
 		throw new TypeError('servePage needs a name such as "pump": up to 32 lower-case letters, digits and hyphens');
 	if (typeof entities !== "object" || entities === null)
-		throw new TypeError("servePage needs an object with the entities as its third argument; see docs/entities.md");
+		throw new TypeError("servePage needs an object with the entities as its third argument; see docs/page.md");
 	const board = runtime.host as ApplicationBoard;
 	if (board.alias !== undefined) throw new Error("this board serves its page already; call servePage only once");
 	const port = portOf(board);

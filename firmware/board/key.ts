@@ -36,5 +36,5 @@ export function keysLine(flash: Flash): string {
 export function writeKey(flash: Flash, secret: Secret): void {
 	if (journalOwner(flash) === null) throw new Error("the journal is blank: `format` or `join` comes first");
 	if (!changeSecrets(new Medium(flash, SCRATCH_BYTES), [secret]))
-		throw new Error("the flash is worn out and does not take the key: replace this board, see docs/members.md");
+		throw new Error("the flash is worn out and does not take the key: replace this board, see docs/operate.md");
 }

@@ -302,7 +302,7 @@ function checkIncarnation(page: Membership, place: Place): void {
 	const later = page.incarnationsOf(place.id).find((row) => row.incarnation > place.incarnation);
 	if (later !== undefined)
 		throw refused(
-			`INCARNATION_OVER: ${incarnationName(later)} is a member, so the earlier incarnation ${incarnationName(place)} can never rejoin; check the incarnation with \`balsa member list\`, and see docs/members.md to replace a member`,
+			`INCARNATION_OVER: ${incarnationName(later)} is a member, so the earlier incarnation ${incarnationName(place)} can never rejoin; check the incarnation with \`balsa member list\`, and see docs/operate.md to replace a member`,
 		);
 }
 

@@ -126,7 +126,7 @@ async function newcomer(name: MemberName, options: NewcomerOptions, hands: Hands
 		);
 	if (status !== undefined && options.witness && status.witness !== 1)
 		throw refused(
-			`NOT_A_WITNESS: ${incarnationName({ id, incarnation })} was formatted to keep the state; leave out --witness, or name a node that was formatted as a witness (docs/members.md)`,
+			`NOT_A_WITNESS: ${incarnationName({ id, incarnation })} was formatted to keep the state; leave out --witness, or name a node that was formatted as a witness (docs/operate.md)`,
 		);
 	// Emulated boards reach each other at other addresses than the host reaches them.
 	const reached = board === undefined ? where : { address: board.virtualAddress, port: MEMBER_PORT };

@@ -20,7 +20,7 @@ export function addPageCommand(balsa: Command, output: Output): void {
 		.addHelpText(
 			"after",
 			`
-The program must call servePage (docs/view.md), and this command needs the cluster key. The links stay the same until
+The program must call servePage (docs/page.md), and this command needs the cluster key. The links stay the same until
 you revoke them or rotate that key.
 ${example("page", "page --revoke")}`,
 		)

@@ -73,7 +73,7 @@ export function readEntities(path: string, prefix: string, warn?: Warn): Declara
 	try {
 		return entitiesIn(readText(path, "a list of entities"), prefix, warnOfFile);
 	} catch (error) {
-		throw usage(`--entities ${path}: ${(error as Error).message} (docs/entities.md)`);
+		throw usage(`--entities ${path}: ${(error as Error).message} (docs/page.md)`);
 	}
 }
 

@@ -49,7 +49,7 @@ export type { AlertOptions };
  *
  * A URL has at most 234 bytes. HTTPS needs TLS 1.2, and a certificate for the server's name that leads to one of the roots
  * in ESP-IDF's bundle. The certificate's dates are not checked, because a board may not know the date. A post begins only
- * if enough memory is free (docs/esp32-budget.md).
+ * if enough memory is free (docs/esp32.md).
  * @returns an object whose `close()` ends the posts of this board
  * @throws `TypeError` on a client
  * @example

@@ -1,5 +1,5 @@
 /**
- * Lets the boards serve the owner's page, with no computer on the site. docs/view.md is the guide. The chip must be an
+ * Lets the boards serve the owner's page, with no computer on the site. docs/page.md is the guide. The chip must be an
  * ESP32-C6 or ESP32-S3, and the program's manifest must include `manifest-page.json`.
  */
 import { Cluster } from "../../core/application/cluster";
@@ -9,7 +9,7 @@ import { Cluster } from "../../core/application/cluster";
  * page goes on with another member when this one dies. Only a link of `balsa page` shows or changes anything. Call it
  * once, on every member. In a process on a computer, it only prints a note.
  * @param name with "pump", the address `pump.local` leads to a living board. Up to 32 lower-case letters, digits and hyphens
- * @param entities what an entities file has (docs/entities.md). The page reads and changes only these keys
+ * @param entities what an entities file has (docs/page.md). The page reads and changes only these keys
  * @returns an object whose `close()` closes the port
  * @throws `TypeError` on a client board
  * @example

@@ -26,14 +26,14 @@ export function addStartOptions(command: Command): Command {
 		.option("--app <file>", "run this program on each board, beside its node (docs/application.md)")
 		.option(
 			"--client <file>",
-			"also boot board 99, which is only a client, and run this program on it (docs/programs.md)",
+			"also boot board 99, which is only a client, and run this program on it (docs/sensors.md)",
 		)
 		.option(
 			"--folder <dir>",
 			`folder that keeps the boards' data for the next start; another folder starts a new cluster. Commands in the same project find that cluster, and others need BALSA_STATE=DIR/state.json (default: build/cluster in a project, else ${CLUSTER_FOLDER})`,
 		)
 		.option("--no-key", "a new cluster gets no secret key: anyone in its network can change everything")
-		.option("--restore <file>", "a new cluster begins with the keys and the settings of this backup (docs/operate.md)")
+		.option("--restore <file>", "a new cluster begins with the keys and the settings of this backup (docs/recovery.md)")
 		.option("--wrong-date", WRONG_DATE_HELP)
 		.addOption(
 			new Option(

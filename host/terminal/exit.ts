@@ -66,7 +66,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 		"the range has the key of a job, a lock or an election that is in use, so nothing was deleted: another program would get it before its holder has stopped. Delete your keys by name or with a longer prefix, or first stop the programs that use it",
 	UNFORMATTED: "the member was never formatted; run `balsa format` for a flash file, or `balsa adopt` for an ESP32",
 	BAD_CONFIGURATION:
-		"these members or values are not allowed: at least one voter must keep the state, and a lease must be shorter than an election timeout (docs/members.md)",
+		"these members or values are not allowed: at least one voter must keep the state, and a lease must be shorter than an election timeout (docs/operate.md)",
 	MEMBER_LIMIT: `the members before and after the change are together more than the cluster holds (profile M: ${PROFILE_M.members}); remove one first`,
 	LEVEL_LOWERED: "the level can never be lowered; give one that is not below the level in `balsa member list --json`",
 	ADDRESS_TAKEN:

@@ -21,7 +21,7 @@ const {
 	open,
 	picture,
 	seeds = 0,
-} = npmCommand("site", "Builds the page into build/site, for any web server; see docs/view.md.")
+} = npmCommand("site", "Builds the page into build/site, for any web server; see docs/page.md.")
 	.option("--open", "show it in a browser, until Ctrl-C")
 	.option("--measure", "print its frame times and memory with a run of more than 100,000 events (needs Chromium)")
 	.option("--picture", `write ${PICTURE} (needs Chromium)`)

@@ -1,4 +1,4 @@
-/** `npm run check -- rights`: long runs of the simulator with users, and with clients that vanish (docs/simulator.md). */
+/** `npm run check -- rights`: long runs of the simulator with users, and with clients that vanish (docs/internals/simulator.md). */
 import { Command } from "commander";
 import { integer } from "../../host/terminal/parse";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";

@@ -1,4 +1,4 @@
-/** Clients that write and vanish, one after the other at each of a few endpoints (docs/simulator.md). */
+/** Clients that write and vanish, one after the other at each of a few endpoints (docs/internals/simulator.md). */
 import { type Limits, PROFILE_M } from "../../core/limits";
 import { DONE, isRefusal, OUTCOME_UNKNOWN, reasonName } from "../../core/reasons";
 import { CALM, type NetworkFaults } from "../options/links";

@@ -1,5 +1,5 @@
 /**
- * One seed of a cluster with several users (docs/simulator.md). Each user tries what it may and what it may not. Clients
+ * One seed of a cluster with several users (docs/internals/simulator.md). Each user tries what it may and what it may not. Clients
  * vanish, their endpoints pass to other users, and the owner replaces and removes keys. The oracle judges all of it.
  */
 import type { Call } from "../../core/client/call";

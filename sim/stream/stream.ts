@@ -1,5 +1,5 @@
 /**
- * The stream that the page shows (docs/view.md). A seed, a story and a running cluster all give the same events, as plain
+ * The stream that the page shows (docs/page.md). A seed, a story and a running cluster all give the same events, as plain
  * JSON in the order of their times. Times are milliseconds since the stream began.
  */
 

@@ -22,6 +22,7 @@ describe("docs/operate.md", () => {
 
 	it("has a section for each thing that goes wrong", () => {
 		const titles = CHAPTERS.map(({ title }) => title);
-		assert.deepEqual(page("operate.md").match(/(?<=^### ).*/gm), titles);
+		const [, failures] = page("operate.md").split("\n## When something goes wrong\n");
+		assert.deepEqual(failures.match(/(?<=^### ).*/gm), titles);
 	});
 });

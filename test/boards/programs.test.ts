@@ -117,7 +117,7 @@ describe("the examples on emulated boards", () => {
 
 	it("the sensor on a client board writes its reading, and the door counts on after a restore", async () => {
 		const sensor = { "main.js": "examples/sensor/main.js" };
-		const [[, ...client], analog, get] = commandsIn("docs/programs.md", "start --client", sensor);
+		const [[, ...client], analog, get] = commandsIn("docs/sensors.md", "start --client", sensor);
 		await start("--app", DOOR, ...client);
 		await launcher.until(/board 99: sleeps for 60000 ms/);
 		assert.equal(await balsa(get.join(" ")), "0");
@@ -134,7 +134,7 @@ describe("the examples on emulated boards", () => {
 		const [backup, cluster] = [join(folder, "door.balsa"), join(folder, "cluster")];
 		await balsa(`backup ${backup}`);
 		await end();
-		const [[, ...restore]] = commandsIn("docs/operate.md", "--restore", { "cluster.balsa": backup, "main.js": DOOR });
+		const [[, ...restore]] = commandsIn("docs/recovery.md", "--restore", { "cluster.balsa": backup, "main.js": DOOR });
 		launch(...restore);
 		assert.equal(await launcher.ended(), 1);
 		assert.match(launcher.output, /CLUSTER_THERE/);
@@ -143,8 +143,8 @@ describe("the examples on emulated boards", () => {
 		await start(...restore);
 		await balsa("node pin 1 5 0");
 		await untilValue("door/entries", (value) => value === "2");
-		assert.match(await follow(commandsIn("docs/members.md", "node renew")), /6\.1 votes.*2\.2 has replaced 2\.1/s);
-		assert.match(await follow(commandsIn("docs/members.md", "member list")), /^2 +2 +voter/m);
+		assert.match(await follow(commandsIn("docs/operate.md", "node renew")), /6\.1 votes.*2\.2 has replaced 2\.1/s);
+		assert.match(await follow(commandsIn("docs/operate.md", "member list")), /^2 +2 +voter/m);
 		// application.test.ts runs the last command, an update.
 		assert.match(await follow(commandsIn("docs/testing.md", "node pin").slice(0, -1)), /board 3 is off/);
 	});

@@ -13,7 +13,7 @@ const END = "the example has ended";
 
 /** What the reference says that an example may assume. */
 const ON_A_BOARD = 'import OwnCluster from "balsa"; const cluster = new OwnCluster(); await cluster.ready();';
-/** What the examples of docs/recipes.md leave to the reader. */
+/** What the guide's recipes leave to the reader. */
 const AROUND_RECIPES = `import { ageOf, fairShare } from "balsa/recipes"; import Timer from "timer";
 const say = (name) => (value) => trace(name, " ", value, "\\n");
 const [setPilot, setHeater, heater, measuredAmperes] = [say("pilot"), say("heater"), { write: say("heating") }, () => 0];`;
@@ -89,8 +89,9 @@ describe("the examples in docstrings", () => {
 			if (isClient) await boards.until(() => board.isAsleep);
 		});
 
-	it("run on a board, also those of docs/recipes.md that only a member can run", async () => {
-		const [share, withoutMeter, limits, age, alarms] = blocksOf("docs/recipes.md", /confirm\(|ageOf\(|faultContact\(/);
+	it("run on a board, also the recipes of the guide that only a member can run", async () => {
+		const [share, withoutMeter, limits] = blocksOf("docs/load-management.md", /confirm\(/);
+		const [alarms, age] = blocksOf("docs/recipes.md", /ageOf\(|faultContact\(/);
 		const program = write(
 			`${ON_A_BOARD} ${AROUND_RECIPES} ${share} ${withoutMeter} onAmount(6); ${limits} ${age} ${alarms}`,
 		);
@@ -129,10 +130,10 @@ describe("the examples in docstrings", () => {
 		const around = `import { ageOf, lastKnown, share } from "balsa/recipes";
 			const [onStart, onStop, heater, warning] = [() => {}, () => {}, { write() {} }, { write() {} }];`;
 		copyFileSync(join(ROOT, "examples/pump/entities.json"), join(folder, "entities.json"));
-		const blocks = ["alerts", "application", "debugging", "entities", "view"].flatMap((name) =>
-			blocksOf(`docs/${name}.md`),
-		);
-		for (const code of [...blocks, ...blocksOf("docs/recipes.md", /lastKnown\(|outputRecord\(|share\(/)]) {
+		const blocks = ["alerts", "application", "debugging", "page"].flatMap((name) => blocksOf(`docs/${name}.md`));
+		blocks.push(...blocksOf("docs/recipes.md", /lastKnown\(|outputRecord\(/));
+		blocks.push(...blocksOf("docs/load-management.md", /share\(/));
+		for (const code of blocks) {
 			const start = code.includes("new Cluster(") ? 'import Cluster from "balsa";' : ON_A_BOARD;
 			const program = write(`${around} ${code.includes(start) ? "" : start}\n${code}\ntrace("${END}\\n");`);
 			const boards = await Boards.start({ program, boards: 1, strict: true });
@@ -141,16 +142,16 @@ describe("the examples in docstrings", () => {
 		}
 	});
 
-	it("put a client board to sleep, as docs/programs.md says", async () => {
-		for (const code of blocksOf("docs/programs.md", /new Cluster\(/)) {
+	it("put a client board to sleep, as docs/sensors.md says", async () => {
+		for (const code of blocksOf("docs/sensors.md", /new Cluster\(/)) {
 			const clients = { program: write(`import Cluster from "balsa"; const reading = "12.5"; ${code}`) };
 			const boards = await Boards.start({ program: write(ON_A_BOARD), boards: 1, clients });
 			await boards.until(() => boards.clients[0].isAsleep);
 		}
 	});
 
-	it("pass the test of docs/programs.md, with fewer sensors", async () => {
-		const [code] = blocksOf("docs/programs.md", /Boards\.start/);
+	it("pass the test of docs/sensors.md, with fewer sensors", async () => {
+		const [code] = blocksOf("docs/sensors.md", /Boards\.start/);
 		const sensor = JSON.stringify(join(ROOT, "examples/sensor/main.js"));
 		await runTest(`import { Boards } from "balsa/testing";
 			const [program, sensor] = [new URL("./main.js", import.meta.url), ${sensor}];
@@ -172,8 +173,8 @@ describe("the examples in docstrings", () => {
 		await boards.until(() => boards.all[0].lines.includes("echo 21,0"));
 	});
 
-	it("are good files of entities, those of docs/entities.md and docs/recipes.md", () => {
-		const blocks = [...(page("entities.md") + page("recipes.md")).matchAll(/^```jsonc?\n(.*?)^```/gms)];
+	it("are good files of entities, those of docs/page.md and docs/recipes.md", () => {
+		const blocks = [...(page("page.md") + page("recipes.md")).matchAll(/^```jsonc?\n(\{.*?)^```/gms)];
 		assert.ok(blocks.length >= 3);
 		for (const [, json] of blocks) assert.notDeepEqual(readEntities(write(json), "", assert.fail), []);
 	});

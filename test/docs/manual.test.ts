@@ -37,13 +37,12 @@ describe("the manual", () => {
 	it("names no cluster level in the guide and the examples", () => {
 		const pattern = /\bcluster ?level|\blevels? \d|--level\b/gi;
 		const guide = /^(README\.md|docs\/[^/]*\.md|examples\/.*\.(md|json))$/;
-		// The simulator also runs the levels of stored data.
-		assert.deepEqual(matchesIn(pattern, guide, /^(?!docs\/simulator\.md)/), []);
+		assert.deepEqual(matchesIn(pattern, guide), []);
 	});
 
 	it("has the README's figures among its measurements, in the section of their command", () => {
 		const [figures] = readFileSync(join(ROOT, "README.md"), "utf8").split("\n## Figures\n")[1].split("\n## ");
-		const sections = ["measurements.md", "esp32-budget.md"].flatMap((name) => page(name).split("\n## "));
+		const sections = ["measurements.md", "esp32.md"].flatMap((name) => page(name).split("\n## "));
 		const numbersIn = (text: string): string[] => text.match(/\b\d+([.,]\d+)*/g) ?? [];
 		const rows = rowsOf(figures);
 		assert.ok(rows.length > 0);
@@ -56,7 +55,7 @@ describe("the manual", () => {
 
 	it("rounds the README's free memory down from what the budget leaves beside the spare path", () => {
 		const bytes = (text: string) => Number(text.replace(",", ""));
-		const budget = (pattern: RegExp) => bytes(pattern.exec(page("esp32-budget.md"))?.[1] ?? assert.fail(`${pattern}`));
+		const budget = (pattern: RegExp) => bytes(pattern.exec(page("esp32.md"))?.[1] ?? assert.fail(`${pattern}`));
 		const [c6, c3] = Array.from(page("../README.md").matchAll(ROUNDED), ([text]) => bytes(text));
 		const spare = budget(/spare path\S* takes ([\d,]+)/);
 		assert.ok(c6 < budget(/^\| A .*C6.* ([\d,]+) \|$/m) - spare);

@@ -78,15 +78,15 @@ describe("the pages, for a cluster with a key", () => {
 		assert.match(await follow("../ops/README.md", "Replace a process"), /^done: 6\.2 has replaced 6\.1$/m);
 	});
 
-	it("members.md adds a witness", async () =>
-		assert.match(await follow("members.md", "Add a witness"), /^done: 3\.1 votes$/m));
+	it("operate.md adds a witness", async () =>
+		assert.match(await follow("operate.md", "Add a witness"), /^done: 3\.1 votes$/m));
 
-	it("operate.md makes a backup, and a new cluster of it", async () => {
+	it("operate.md makes a backup, and recovery.md a new cluster of it", async () => {
 		const [backup, verify] = commandsOf("operate.md", "Back up");
 		await type(`${backup} ${AT}`);
 		assert.match(await type(verify), /whole/);
 		stopAll();
-		assert.match(await follow("operate.md", "Restore a backup"), /\nblue\n$/);
+		assert.match(await follow("recovery.md", "Restore a backup"), /\nblue\n$/);
 	});
 
 	it("recovery.md goes on with one survivor, and gives a client its key again", async () => {

@@ -127,7 +127,7 @@ export class Health {
 		return board.isOn && isSameBoot && !this.sick.has(board.id) && board.chip.busyUntilMs < nowMs + HANG_MS;
 	}
 
-	/** A witness refuses its vote if it knows an entry that only a missing board has (docs/members.md). */
+	/** A witness refuses its vote if it knows an entry that only a missing board has (docs/operate.md). */
 	#mayWitnessRefuse(members: readonly Board[], reachable: readonly Board[]): boolean {
 		for (const { id, member } of members) if (member) this.#lastIndexes[id] = member.raft.log.lastIndex;
 		const lastIndexOf = (boards: readonly Board[]) => Math.max(...boards.map(({ id }) => this.#lastIndexes[id] ?? 0));

@@ -115,7 +115,7 @@ const newKey: Procedure = async (operator, boards) => {
 	await operator.shareLink();
 };
 
-/** docs/members.md */
+/** docs/operate.md */
 const witness: Procedure = async (operator) => {
 	const { computer, dice, stage, world } = operator;
 	const { BALSA_CLUSTER_ID: cluster, BALSA_SECRET_FILE: key } = computer.environment;
@@ -163,7 +163,7 @@ async function newCluster(
 	await operator.shareLink();
 }
 
-/** docs/operate.md#restore-a-backup-to-esp32-boards */
+/** docs/recovery.md#restore-a-backup-to-esp32-boards */
 const restore: Procedure = async (operator) => {
 	const { dice, stage } = operator;
 	const { all, network } = stage.boards;
@@ -223,7 +223,7 @@ const PROCEDURES: Readonly<Record<ProcedureName, Procedure>> = {
 	restore,
 	recovery,
 	"recovery on the console": consoleRecovery,
-	/** docs/members.md */
+	/** docs/operate.md */
 	async removal(operator, [board]) {
 		operator.isUnlucky = false;
 		if (operator.dice.chance(300)) board.cutPower();

@@ -10,7 +10,7 @@ import { phraseOf } from "./problem-words";
 export interface AlertOptions {
 	/** The name of the site, which begins each message. */
 	readonly site?: string;
-	/** The name of each board by its id, such as the field `boards` of an entities file (docs/entities.md). */
+	/** The name of each board by its id, such as the field `boards` of an entities file (docs/page.md). */
 	readonly boards?: Readonly<Record<string, string>>;
 	/**
 	 * Sends a reminder of an active problem after this many minutes, from 1 to 1440, and then daily, until the owner taps

@@ -1,6 +1,6 @@
 /**
  * An entity is a key of the store that the boards' web page and Home Assistant show as a sensor or control
- * (docs/entities.md). This file defines entities, and checks the values that a person may set.
+ * (docs/page.md). This file defines entities, and checks the values that a person may set.
  */
 import { PRESS } from "../recipes/press";
 

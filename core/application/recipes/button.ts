@@ -118,7 +118,7 @@ class CommonButton extends Button {
 }
 
 /**
- * Calls a function when somebody presses a button on a board's web page or in Home Assistant (docs/entities.md). Of all
+ * Calls a function when somebody presses a button on a board's web page or in Home Assistant (docs/page.md). Of all
  * boards that have made this call, at most one acts on a press, and only within 10 s after the cluster has got it. So
  * an outage can lose a press, but never repeats or postpones it.
  * @param key of an entity with the type `button`

@@ -12,7 +12,7 @@ export interface Chip {
 	readonly compilerFlags?: string;
 	/** Where the heap above the static data would end if it were one range (`SOC_ROM_STACK_START`). */
 	readonly heapEnd?: number;
-	/** The heap of examples/sump, for a program with the alerts that has not been linked (docs/esp32-budget.md). */
+	/** The heap of examples/sump, for a program with the alerts that has not been linked (docs/esp32.md). */
 	readonly usualHeapBytes?: number;
 	/** False for Xtensa. */
 	readonly isRiscv: boolean;

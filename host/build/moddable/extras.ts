@@ -62,7 +62,7 @@ export function extrasOf(path: string, target: string, flash?: string): Extra[] 
 export function settingsOf(extras: readonly Extra[], chip: string): string[] {
 	if (extras.length > 0 && !chipOf(chip).hasMoreRam)
 		throw new BuildFailed(
-			`SMALL_CHIP: an ${chip} has too little RAM for ${extras[0].module}. Choose an ESP32-C6 or ESP32-S3, or leave out ${extras[0].manifest} (docs/esp32-budget.md).`,
+			`SMALL_CHIP: an ${chip} has too little RAM for ${extras[0].module}. Choose an ESP32-C6 or ESP32-S3, or leave out ${extras[0].manifest} (docs/esp32.md).`,
 		);
 	return extras.flatMap(({ sdkconfig }) => (sdkconfig ? readFileSync(join(ROOT, sdkconfig), "utf8") : []));
 }

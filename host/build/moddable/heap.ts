@@ -1,4 +1,4 @@
-/** Estimates what a member leaves of ESP-IDF's heap (docs/esp32-budget.md). */
+/** Estimates what a member leaves of ESP-IDF's heap (docs/esp32.md). */
 import { type Creation, machineStackBytes, SLOT_BYTES } from "../toolchain/memory";
 import { chipOf } from "./chips";
 import { readManifest } from "./manifest";

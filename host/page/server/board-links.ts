@@ -14,7 +14,7 @@ import type { Target } from "../../connect/target";
 import { failureOf, refused } from "../../terminal/exit";
 
 const SALT_BYTES = 12;
-const NO_PAGE_ADVICE = "Call servePage in the program (docs/view.md).";
+const NO_PAGE_ADVICE = "Call servePage in the program (docs/page.md).";
 const CUT_OFF_ADVICE = "The boards that have it are cut off from the others, or behind; see `balsa status`.";
 const RETRY_MS = 250;
 /** Far more than a board has RAM. Another device may have taken its address. */

@@ -37,7 +37,7 @@ enum { UNDER_WAY, NO_URL, NO_MEMORY, NO_CONNECTION, NO_TLS, NO_STATUS };
 #define PRIORITY 2
 /* For the connection, for the handshake, for each write, and for the answer. */
 #define TIMEOUT_MS 10000
-/* The stack, the client and a connection with TLS (docs/esp32-budget.md). */
+/* The stack, the client and a connection with TLS (docs/esp32.md). */
 #define POST_BYTES 38000
 /* A post begins only if it leaves this much to the member and the radio. */
 #define RESERVE_BYTES 16000

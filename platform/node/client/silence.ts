@@ -31,7 +31,7 @@ export class Silence {
 		this.#sinceMs ??= nowMs;
 		if (this.#isReported || sentMs < this.#sinceMs || nowMs < this.#sinceMs + SILENT_MS) return;
 		this.#isReported = true;
-		const text = `UNREACHABLE: no member of the cluster ${clusterIdText(this.#cluster)} answers. Check the members, the network and the key. A restore or a recovery changes the cluster's id: after one, restart this program with the new id (docs/operate.md)`;
+		const text = `UNREACHABLE: no member of the cluster ${clusterIdText(this.#cluster)} answers. Check the members, the network and the key. A restore or a recovery changes the cluster's id: after one, restart this program with the new id (docs/recovery.md)`;
 		// The program's callback must not run in the middle of the client's turn.
 		queueMicrotask(() => this.#warn(text));
 	}

@@ -86,7 +86,10 @@ function duration(text: string): number {
 }
 
 function program(): Command {
-	return npmCommand("sim", "Runs whole clusters in a simulated world with all kinds of faults; see docs/simulator.md.")
+	return npmCommand(
+		"sim",
+		"Runs whole clusters in a simulated world with all kinds of faults; see docs/internals/simulator.md.",
+	)
 		.option(
 			"--seeds <count>",
 			`from 1, or from --from (default: ${SEEDS}, with --coverage ${COVERAGE_SEEDS})`,

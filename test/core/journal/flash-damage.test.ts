@@ -1,4 +1,4 @@
-/** Faults of docs/flash-faults.md in which a flash loses or invents content, each with its outcome. */
+/** Faults of docs/internals/flash-faults.md in which a flash loses or invents content, each with its outcome. */
 import assert from "node:assert/strict";
 import { crc32c } from "../../../core/bytes";
 import { format } from "../../../core/journal/boot/format";

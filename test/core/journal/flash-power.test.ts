@@ -1,4 +1,4 @@
-/** Faults of docs/flash-faults.md that a power cut causes, each with its outcome. `npm run check -- power-cuts` mixes them all. */
+/** Faults of docs/internals/flash-faults.md that a power cut causes, each with its outcome. `npm run check -- power-cuts` mixes them all. */
 import assert from "node:assert/strict";
 import { planLayout, SNAPSHOT_HEADER_BYTES } from "../../../core/journal/medium/layout";
 import {

@@ -1,4 +1,4 @@
-/** Faults of docs/flash-faults.md that only whole replicas can survive, each with its outcome. */
+/** Faults of docs/internals/flash-faults.md that only whole replicas can survive, each with its outcome. */
 import assert from "node:assert/strict";
 import { crc32c } from "../../../core/bytes";
 import { EVENT_DIFFERS } from "../../../core/events";

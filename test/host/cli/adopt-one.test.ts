@@ -34,10 +34,10 @@ function sense(cluster: Cluster): void {
 	const adoptOne = (chip: number, ...words: string[]) =>
 		balsa("adopt", desk.cables[chip - 1].path, "--ssid", desk.air.ssid, "--password", desk.air.password, ...words);
 
-	/** Adopts the client board with a command of docs/programs.md. */
+	/** Adopts the client board with a command of docs/sensors.md. */
 	function adoptClient(text: string, own: Record<string, string>) {
 		const site = { "/dev/ttyUSB0": desk.cables[CHIPS - 1].path, barn: desk.air.ssid };
-		return balsa(...commandsIn("docs/programs.md", text, { ...site, ...own })[0], "--password", desk.air.password);
+		return balsa(...commandsIn("docs/sensors.md", text, { ...site, ...own })[0], "--password", desk.air.password);
 	}
 
 	async function assertMembers(...expected: string[]): Promise<void> {

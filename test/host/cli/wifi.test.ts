@@ -130,7 +130,7 @@ const LONGEST = { ssid: "é".repeat(16), password: "€".repeat(21) };
 		}
 		type(["bind 1", "restart"]);
 		assert.match((await balsa("adopt", ...ports)).error, /asks for the spare path, but it is off/);
-		type(blocksOf("docs/operate.md")("bind 1"));
+		type(blocksOf("docs/recovery.md")("bind 1"));
 		assert.match((await balsa("status")).out, /The spare path works between members 1, 2, 3/);
 		assert.doesNotMatch((await balsa("adopt", ...ports)).error, /spare path/);
 	});

@@ -22,7 +22,7 @@ const SECRET = { id: 1, bytes: new Uint8Array(32).fill(0xa5) };
 const IDS = [1, 2, 3];
 const NO_PROBLEM = '{"first":"No problem","problems":[]}';
 /** The example of the manual. */
-const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/entities.md"), "utf8")) ?? [];
+const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/page.md"), "utf8")) ?? [];
 
 (HAS_MOSQUITTO ? describe : describe.skip)("balsa mqtt", () => {
 	let cluster: HostCluster;

@@ -21,7 +21,7 @@ import { button, describeInBrowser, PHONE, see } from "./panes";
 const WAIT_MS = 60_000;
 const IDS = [1, 2, 3];
 const MARKUP = "<img src=x>";
-const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/entities.md"), "utf8")) ?? [];
+const [, ENTITIES] = /```json\n(.*?)```/s.exec(readFileSync(join(ROOT, "docs/page.md"), "utf8")) ?? [];
 
 /** @returns what a camera reads in the block characters of a terminal */
 function scanned(output: string): string | undefined {
@@ -295,7 +295,7 @@ describeInBrowser("the owner's page", () => {
 			new Program(process.execPath, ["host/cli/balsa.mjs", "view", ...words], { BALSA_STATE: file("none") });
 		await end();
 		assert.equal(await withoutCluster().ended(), 2);
-		const [[, ...share]] = commandsIn("docs/view.md", "--share", { "links.json": file("links.json") });
+		const [[, ...share]] = commandsIn("docs/page.md", "--share", { "links.json": file("links.json") });
 		view = withoutCluster(...share, "--listen", `127.0.0.1:${port}`);
 		await view.until(/revoke/);
 		await visit(page, link);

@@ -35,7 +35,7 @@ function entitiesOf({ note, programs }: Trials, { boards }: Stage): Entity[] {
 	try {
 		for (const one of existsSync(path) ? entitiesIn(path) : []) if (!all.has(one.key)) all.set(one.key, one);
 	} catch (error) {
-		note(`entities.json is not tested: ${messageOf(error)} (docs/entities.md)`);
+		note(`entities.json is not tested: ${messageOf(error)} (docs/page.md)`);
 	}
 	return [...all.values()];
 }

@@ -1,4 +1,4 @@
-/** Mistakes with a flash that is damaged, worn or of another node (docs/flash-faults.md). */
+/** Mistakes with a flash that is damaged, worn or of another node (docs/internals/flash-faults.md). */
 
 import type { Mutant } from "../mutant";
 import { RECORD_AND_TRAILER } from "./cuts";
