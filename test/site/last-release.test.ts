@@ -6,6 +6,7 @@ import { checkOut, inHistory } from "../release/builds";
 import { LAST_RELEASE } from "../stored/releases";
 import { scriptedNight } from "./aims";
 import type { Operator } from "./operator";
+import { drawLife } from "./plan";
 import { runSite } from "./run";
 
 async function updateAndReturn({ stage, world }: Operator): Promise<void> {
@@ -88,6 +89,11 @@ describe("a site with boards of the last release", function () {
 				const { failure } = await runSite(scriptedNight({}, site), { script: updateAndReturn });
 				assert.ok(!failure, failure?.report);
 			});
+
+		it('posts no "All is well" after a power cut, while a new leader lacks the report of an alarm (needs git)', async () => {
+			const { failure } = await runSite(drawLife(920000004));
+			assert.ok(!failure, failure?.report);
+		});
 
 		it("cannot be made by `balsa adopt`, which works once all boards are flashed alike (needs git)", async () => {
 			const site = scriptedNight({}, { old: [2], hasKey: true });

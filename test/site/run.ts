@@ -12,7 +12,6 @@ import { seconds } from "../../host/testing/faults/duration";
 import { messageOf, Stage } from "../../host/testing/faults/stage";
 import { formattedImage } from "../../platform/node/member/image";
 import { type Age, formatOld } from "../old-flash";
-import { checkOut } from "../release/builds";
 import { LAST_RELEASE } from "../stored/releases";
 import { Dice } from "./dice";
 import { FAULTS, type SiteFault } from "./faults";
@@ -112,7 +111,7 @@ function optionsOf(
 		},
 		expectedErrors: /on purpose/,
 		wire(board: Board) {
-			board.sources = old?.includes(board.id) ? checkOut(LAST_RELEASE.commit) : sources;
+			board.sources = old?.includes(board.id) ? world.oldSources : sources;
 			// Only 0.8.0 reads this, when it formats a board.
 			board.chip.config["clusterLevel"] = String(LAST_RELEASE.level);
 			if (world.plan.mixer) world.images.set(board, new Images(board, sources));

@@ -106,9 +106,6 @@ describe("the simulator of whole sites", function () {
 		return pass(scriptedNight({ seconds: 280, seenSeconds: 40, spells }, { alarms, boards: 3 }));
 	});
 
-	it('posts no "All is well" after a power cut, while a new leader lacks the report of an alarm', () =>
-		pass(drawLife(920000004)));
-
 	it("expects no work while a witness waits for the board that has the single copy", () =>
 		pass(siteOf(499001336, ["witness"])));
 

@@ -22,8 +22,8 @@ export function* unfitnessOf(world: World): Generator<[subject: string, stands: 
 }
 
 /** Just after its boot, a board of 0.8.0 says that all is well if a new leader lacks the report of a problem. */
-export function isHastyOld({ health, plan }: World, id: number): boolean {
-	return plan.old?.includes(id) === true && health.workedMs(id) < 10_000;
+export function isHastyOld({ health, oldBoards }: World, id: number): boolean {
+	return oldBoards.some((board) => board.id === id) && health.workedMs(id) < 10_000;
 }
 
 /** A board's fault at a job may be a mere warning while another board waits for that job. */

@@ -3,6 +3,8 @@ import type { Post } from "../../core/application/alerts/post";
 import type { State } from "../../core/application/page/protocol";
 import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
+import { checkOut } from "../release/builds";
+import { LAST_RELEASE } from "../stored/releases";
 import { Boiler } from "./boiler";
 import { Browser } from "./browser";
 import { Defects } from "./defects";
@@ -60,6 +62,8 @@ function sensorsOf({ alarms }: Plan): Sensor[] {
 export class World {
 	readonly plan: Plan;
 	readonly dice: Dice;
+	/** The root of the last release's sources, in a mixed site. */
+	readonly oldSources: string | undefined;
 	readonly health = new Health();
 	readonly defects = new Defects();
 	readonly boiler = new Boiler();
@@ -121,6 +125,7 @@ export class World {
 	constructor(plan: Plan) {
 		this.plan = plan;
 		this.dice = new Dice(plan.seed, "world");
+		this.oldSources = plan.old && checkOut(LAST_RELEASE.commit);
 		this.#events = new Dice(plan.seed, "events");
 		this.phone = new Phone(plan, this.dice);
 		this.garage = plan.chargers && new Garage(plan.chargers);
@@ -138,6 +143,11 @@ export class World {
 
 	get remindMs(): number {
 		return 60_000 * (this.plan.remindMinutes ?? Infinity);
+	}
+
+	/** The members that run the last release at present. */
+	get oldBoards(): readonly Board[] {
+		return this.oldSources ? this.health.members.filter(({ sources }) => sources === this.oldSources) : [];
 	}
 
 	tapSeen(problems: State["problems"]): () => void {
