@@ -299,7 +299,7 @@ describe("the package", () => {
 		cpSync(join(folder, "node_modules/balsa/examples/chargers"), cwd, { recursive: true });
 		const edit = (name: string, from: string, to: string) =>
 			writeFileSync(join(cwd, name), readFileSync(join(cwd, name), "utf8").replaceAll(from, to));
-		edit("manifest.json", "../../", "../node_modules/balsa/");
+		edit("manifest.json", "../../firmware/manifests/", "../node_modules/balsa/");
 		edit("main.js", "confirm(amperes)", "confirm(mine.amount)");
 		await assert.rejects(run("node", ["--test-name-pattern=divides", "main.test.mjs"], { cwd }), {
 			stdout: /the rule does not hold/,

@@ -32,7 +32,9 @@ export const STORE_FIRMWARE = {
 
 /** A chip has no firmware of profile A without a program, so that one gets the pools of profile M. */
 export function storeMemoryOf(profile: LocalProfile): EngineMemory {
-	return storeMemory(readManifest(join(ROOT, profile === "F" ? "manifest-profile-f.json" : "manifest.json")).creation);
+	return storeMemory(
+		readManifest(join(ROOT, profile === "F" ? "firmware/manifests/manifest-profile-f.json" : "manifest.json")).creation,
+	);
 }
 
 /** @returns the path of the ELF file, which is built only if something has changed */

@@ -6,6 +6,7 @@ import { driversOf, needsC } from "../../host/build/drivers";
 import { setUpBoards } from "../../host/build/emulated/set-up";
 import { Boards, tryFaults } from "../../host/exports/testing";
 import { ROOT } from "../../host/paths";
+import { writeEntryPoints } from "./package/entry-points.mjs";
 import { readingsOf, writeSensorProject } from "./sensors-page";
 
 const SENSORS = "modules/drivers/sensors";
@@ -62,6 +63,7 @@ export async function measureExamples(folder: string): Promise<string[]> {
 	setUpBoards(process.stderr);
 	writeSensorProject(folder, ["celsius", "humidity", "watts"]);
 	mkdirSync(join(folder, "node_modules"));
+	writeEntryPoints(ROOT);
 	symlinkSync(ROOT, join(folder, "node_modules/balsa"));
 	const { freeBytes, output } = await measureMemory(join(folder, "manifest.json"), { minutes: 1 });
 	console.log(`  ${freeBytes} bytes stay free`);

@@ -33,12 +33,12 @@ import { addTools, BALSA, installPackage, PROJECTS, SENSORS, writeProject } from
 import { compileForRiscv } from "./riscv";
 
 const MANIFEST = join(ROOT, "manifest.json");
-const LIBRARY = join(ROOT, "manifest-library.json");
-const LSM = join(ROOT, "manifest-lsm.json");
-const PROFILE_F = join(ROOT, "manifest-profile-f.json");
+const LIBRARY = join(ROOT, "firmware/manifests/manifest-library.json");
+const LSM = join(ROOT, "firmware/manifests/manifest-lsm.json");
+const PROFILE_F = join(ROOT, "firmware/manifests/manifest-profile-f.json");
 const BOARD = join(ROOT, "firmware/manifest-board.json");
 const APPLICATION = join(ROOT, "firmware/application/manifest.json");
-const OF_EXTRAS = EXTRAS.map(({ manifest }) => join(ROOT, manifest));
+const OF_EXTRAS = EXTRAS.map(({ manifest }) => join(ROOT, "firmware/manifests", manifest));
 /** Each project is checked for these in the default form, and for the first also in the plain form. */
 const TARGETS = ["esp32/esp32c3", "esp32/esp32c6", "esp32/esp32s3"];
 /** It has the largest images, so their sizes are checked for it. */

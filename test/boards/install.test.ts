@@ -22,7 +22,7 @@ import { blocksOf, pumpsIn } from "./blocks";
 import { membersIn, Program } from "./program";
 
 /** What a Moddable project includes: the manifests, and the folders that they name. */
-const MODDABLE = ["manifest*.json", "core", "firmware", "platform/moddable", "platform/native", "examples/moddable"];
+const MODDABLE = ["manifest.json", "core", "firmware", "platform/moddable", "platform/native", "examples/moddable"];
 
 /** @param type runs a line in the project, and returns its output */
 type Task = (type: (line: string) => Promise<string>, launcher: Program) => Promise<void>;
@@ -67,7 +67,8 @@ describe("an installed Balsa", function () {
 		const project = join(folder, name);
 		mkdirSync(project);
 		await run(project, ["npm", "install", "--prefix", project, "--no-audit", what], environment);
-		const lacking = (await filesOf(...MODDABLE)).filter(
+		const entryPoints = readdirSync(join(ROOT, "firmware/manifests"));
+		const lacking = [...(await filesOf(...MODDABLE)), ...entryPoints].filter(
 			(path) => !existsSync(join(project, "node_modules/balsa", path)),
 		);
 		assert.deepEqual(lacking, []);

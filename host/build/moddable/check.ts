@@ -1,6 +1,6 @@
 /** The part of a build that needs no ESP-IDF: the SDK checks the types, compiles the modules and preloads them. */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { assignsFields } from "../toolchain/plain-fields";
 import { type Build, configure, JOBS, run } from "./build";
 import { findSmallHeap } from "./heap";
@@ -15,7 +15,7 @@ const TYPED = /^\$\(TMP_DIR\)(\/tsc\/\S+) : (\S+)/gm;
  */
 function compileTypeScript({ bytecode, environment, makefile }: Build, assigns: boolean): void {
 	const text = readFileSync(makefile, "utf8");
-	const core = `${/^BALSA_CORE = (.*)/m.exec(text)?.[1]}`;
+	const core = resolve(`${/^BALSA_CORE = (.*)/m.exec(text)?.[1]}`);
 	const rules = Array.from(text.matchAll(TYPED)).filter(([, , source]) => assignsFields(source, core) === assigns);
 	const [work, base] = [dirname(makefile), join(bytecode, "tsconfig-base.json")];
 	if (rules.length < 2 || !existsSync(base)) return;

@@ -35,7 +35,7 @@ export async function buildForHost(sdk: string, name: string, entry: string, how
 	// The folder is always the same, so the engine is compiled only once.
 	const output = join(BUILD, "moddable-host");
 	const folder = join(output, "applications", name);
-	const library = readManifest(join(ROOT, "manifest-lsm.json"));
+	const library = readManifest(join(ROOT, "firmware/manifests/manifest-lsm.json"));
 	const { modules, preload } = (await writeModules(folder, library, { ...how, modules: { main: entry } })).fields;
 	const natives = {
 		"core/bytes": [join(NATIVE, "bytes"), join(NATIVE, "cbor")],

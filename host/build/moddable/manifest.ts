@@ -133,7 +133,7 @@ function merged(into: Record<string, unknown>, from: object | undefined): Record
 /** @returns the pools that Balsa's manifest for a profile gives a program. They depend on the target's RAM */
 export function defaultCreation(profile: string, target = "esp32"): Creation {
 	const name = { A: "application", client: "client" }[profile] ?? `application-${profile.toLowerCase()}`;
-	const parts = partsOf(join(ROOT, `manifest-${name}.json`), target);
+	const parts = partsOf(join(ROOT, `firmware/manifests/manifest-${name}.json`), target);
 	return parts.map((part) => part.creation).reduce<Record<string, unknown>>(merged, {}) as unknown as Creation;
 }
 

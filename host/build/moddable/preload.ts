@@ -39,7 +39,7 @@ export function modulesOf(manifest: string): string[] {
 	}
 	// A module may be left out of a pattern, and another one may have its name.
 	for (const path of [modules["~"] ?? []].flat()) {
-		const name = path.replace("./", "");
+		const name = path.replace(/^(\.+\/)+/, "");
 		if (modules[name] === undefined) found.delete(name);
 	}
 	return [...found].sort();

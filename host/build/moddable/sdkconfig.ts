@@ -157,5 +157,5 @@ export function mcconfigLine({ variables }: Settings, target: string, manifest: 
 
 /** @returns the file name of the manifest of Balsa's own firmware */
 export function manifestOf({ profile }: Variant): string {
-	return profile === "F" ? "manifest-profile-f.json" : "manifest.json";
+	return profile === "F" ? "firmware/manifests/manifest-profile-f.json" : "manifest.json";
 }

@@ -10,6 +10,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { NOT_BUNDLED } from "../../../host/cli/bundle.mjs";
+import { writeEntryPoints } from "./entry-points.mjs";
 
 const ROOT = join(import.meta.dirname, "../../..");
 
@@ -22,6 +23,7 @@ const destination = resolve(process.argv[2] ?? join(ROOT, "build"));
 const [{ files }] = JSON.parse(pack(ROOT, "--dry-run", "--json"));
 const copy = mkdtempSync(join(tmpdir(), "balsa-pack-"));
 for (const { path } of files) cpSync(join(ROOT, path), join(copy, path));
+writeEntryPoints(copy);
 const manifest = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 manifest.optionalDependencies ??= Object.fromEntries(NOT_BUNDLED.map((name) => [name, manifest.dependencies[name]]));
 for (const name of ["dependencies", "devDependencies", "scripts"]) delete manifest[name];

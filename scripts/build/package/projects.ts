@@ -45,7 +45,10 @@ export function writeProject(folder: string, name: string): string {
 	} else {
 		cpSync(join(folder, "node_modules/balsa/examples", name), project, { recursive: true });
 		const manifest = join(project, "manifest.json");
-		writeFileSync(manifest, readFileSync(manifest, "utf8").replace(/"(\.\.\/)+/g, '"./node_modules/balsa/'));
+		writeFileSync(
+			manifest,
+			readFileSync(manifest, "utf8").replace(/"(\.\.\/)+firmware\/manifests\//g, '"./node_modules/balsa/'),
+		);
 	}
 	return project;
 }

@@ -20,7 +20,11 @@ const BUILDS = Object.freeze({
 		name: "budget",
 		shown: /running: 1\.1.*key 1, check.*running: 1\.2.*leads term.*and leads"/s,
 	},
-	F: { manifest: "manifest-profile-f.json", name: "budget-lsm", shown: /running: 1\.1.*key 1, check.*longest lines"/s },
+	F: {
+		manifest: "firmware/manifests/manifest-profile-f.json",
+		name: "budget-lsm",
+		shown: /running: 1\.1.*key 1, check.*longest lines"/s,
+	},
 });
 
 function standInFor(module: string, natives: string): string {

@@ -9,7 +9,11 @@ import { Boards } from "../../../host/testing/boards";
 
 const ON_BOARD =
 	'import Cluster from "balsa"; const begin = () => new Cluster(), print = (line) => trace(line, "\\n");';
-const APPLICATION = { include: join(ROOT, "manifest-application.json"), modules: { "*": "./main" }, preload: "main" };
+const APPLICATION = {
+	include: join(ROOT, "firmware/manifests/manifest-application.json"),
+	modules: { "*": "./main" },
+	preload: "main",
+};
 
 /** The first case stands in line 2 of main.js. */
 function writeProject(folder: string, head: string, cases: readonly string[], manifest: object): void {

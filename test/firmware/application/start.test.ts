@@ -51,13 +51,19 @@ describe("an application on an ESP32", () => {
 	});
 
 	it("leaves the Wi-Fi to Balsa with manifest-io.json", () =>
-		assert.ok(JSON.parse(read("manifest-io.json")).modules["~"].includes("$(BUILD)/devices/esp32/setup/network")));
+		assert.ok(
+			JSON.parse(read("firmware/manifests/manifest-io.json")).modules["~"].includes(
+				"$(BUILD)/devices/esp32/setup/network",
+			),
+		));
 
 	// The SDK is optional, and CI forbids a skipped test.
 	if (SDK === undefined) return;
 	it("gets the SDK's hardware and clock from manifest-io.json, in either order", () => {
 		const folder = mkdtempSync(join(tmpdir(), "balsa-io-"));
-		const manifests = ["manifest-application.json", "manifest-io.json"].map((name) => join(ROOT, name));
+		const manifests = ["firmware/manifests/manifest-application.json", "firmware/manifests/manifest-io.json"].map(
+			(name) => join(ROOT, name),
+		);
 		const classes = ["digital", "analog", "pwm", "i2c", "smbus", "serial"].map((name) => `~.embedded/io/${name}`);
 		try {
 			for (const target of ["esp32", "esp32/esp32c6"]) {

@@ -160,7 +160,7 @@ describe("the builds for an ESP32", () => {
 		it("name all that is missing, before they begin", () => {
 			include("./node_modules/balsa/manifest-application.json");
 			assert.match(balsa(BUILD_IT).stderr, /NO_MANIFEST: .*npm install/);
-			include(join(ROOT, "manifest-application.json"));
+			include(join(ROOT, "firmware/manifests/manifest-application.json"));
 			const { status, stderr } = balsa(BUILD_IT, { MODDABLE: "", PATH: "/nowhere" });
 			assert.match(
 				stderr,
@@ -183,7 +183,7 @@ describe("the builds for an ESP32", () => {
 				for (const name of ["cmake", "idf.py", "make", "ninja", "python"]) write(`exported/${name}`, PYTHON);
 				write("export.sh", 'export PATH="$IDF_PATH/exported:$PATH"');
 				write("project/one", "");
-				include(join(ROOT, "manifest-application.json"));
+				include(join(ROOT, "firmware/manifests/manifest-application.json"));
 			});
 
 			it("build and flash with what xs-dev has installed, and print a command that runs in the same shell", () => {
@@ -225,7 +225,7 @@ describe("the builds for an ESP32", () => {
 				for (const name of ["cmake", "idf.py", "make", "ninja", "python"]) write(`exported/${name}`, PYTHON);
 				write("export.sh", EXPORT);
 				write("project/one", "");
-				include(join(ROOT, "manifest-application.json"));
+				include(join(ROOT, "firmware/manifests/manifest-application.json"));
 			});
 
 			it("work whatever the user has told git, and leave the user's repository alone", () => {
@@ -272,8 +272,8 @@ describe("the builds for an ESP32", () => {
 		it("translate the modules of Balsa that the program imports, unless they must stay as they are", () => {
 			const path = pathWithoutLinux(join(sdks, "path"), ["cat", "cp", "git", "mkdir"]);
 			for (const name of ["cmake", "idf.py", "make", "ninja"]) write(`path/${name}`, "");
-			include(join(ROOT, "manifest-application.json"));
-			const own = readManifest(join(ROOT, "manifest-application.json")).modules;
+			include(join(ROOT, "firmware/manifests/manifest-application.json"));
+			const own = readManifest(join(ROOT, "firmware/manifests/manifest-application.json")).modules;
 			const run = (main: string, options = "") => {
 				write(`project/${main}`, 'import "balsa"; import "core/bytes"; import "core/reply";');
 				write("rules", rulesOf([...own, ["main", join(sdks, "project", main)]]));
@@ -295,7 +295,7 @@ describe("the builds for an ESP32", () => {
 		it("refuse profile F with a stack of 512 slots, and warn of a stack that is too small for any member", () => {
 			const PATH = pathWithoutLinux(join(sdks, "path"), ["cat", "cp", "git", "mkdir"]);
 			for (const name of ["cmake", "idf.py", "make", "ninja"]) write(`path/${name}`, "");
-			include(join(ROOT, "manifest-lsm.json"));
+			include(join(ROOT, "firmware/manifests/manifest-lsm.json"));
 			const warned = balsa(`${BUILD_IT} --print`, { PATH, STACK: "384" });
 			assert.match(`${warned.status} ${warned.stderr}`, /^0 SMALL_STACK: .*"stack": 512/);
 			write("rules", "\nMODULES =\\\n\t$(MODULES_DIR)/core/lsm/tree.xsb\n\n");
@@ -311,7 +311,10 @@ describe("the builds for an ESP32", () => {
 			const PATH = pathWithoutLinux(join(sdks, "path"), ["git", "mkdir"]);
 			for (const name of ["cmake", "idf.py", "make", "ninja"]) write(`path/${name}`, "");
 			const printed = (name: string, fields: object, values = "") => {
-				write("project/manifest.json", JSON.stringify({ include: join(ROOT, `manifest-${name}.json`), ...fields }));
+				write(
+					"project/manifest.json",
+					JSON.stringify({ include: join(ROOT, `firmware/manifests/manifest-${name}.json`), ...fields }),
+				);
 				const { status, stderr, stdout } = balsa(`${BUILD_IT}${values} --print`, { PATH });
 				assert.ok(!(stdout + stderr).includes(KEY));
 				return `${status} ${stdout}${stderr}`;
@@ -349,12 +352,12 @@ describe("the builds for an ESP32", () => {
 			for (const name of ["cmake", "idf.py", "make", "ninja"]) write(`path/${name}`, "");
 			const manifest = join(sdks, "project/manifest.json");
 			for (const [name, advice] of Object.entries({ "application-m": 8, "application-f": 8, client: 4 })) {
-				include(join(ROOT, `manifest-${name}.json`));
+				include(join(ROOT, `firmware/manifests/manifest-${name}.json`));
 				const order = { manifest, target: "esp32", flash: "4" };
 				assert.throws(() => layoutOf(order), new RegExp(`NO_LAYOUT: .*(give|leave out) --flash ${advice}`));
 			}
 			// ESP-IDF stops at its own check, with the image and the table written, and perhaps without a boot loader.
-			include(join(ROOT, "manifest-application.json"));
+			include(join(ROOT, "firmware/manifests/manifest-application.json"));
 			write("built/partition_table/partition-table.bin", builtFiles(900).partitionTable);
 			rmSync(join(sdks, "built/bootloader"), { recursive: true });
 			const PRINTS = "Error: All app partitions are too small for binary xs_esp32.bin";
@@ -369,7 +372,7 @@ describe("the builds for an ESP32", () => {
 			for (const name of ["cmake", "idf.py", "make", "ninja", "python"]) write(`exported/${name}`, PYTHON);
 			write("export.sh", 'echo "Done!"; export PATH="$IDF_PATH/exported:$PATH"');
 			for (const port of ["one", "two", "dead"]) write(`project/${port}`, "");
-			include(join(ROOT, "manifest-application-f.json"));
+			include(join(ROOT, "firmware/manifests/manifest-application-f.json"));
 			const run = (line: string) => balsa(line, { PATH: path });
 			const printed = run(`${BUILD_IT} ledPin=2 --print`).stdout;
 			assert.match(printed, /SDKCONFIGPATH=.* mcconfig -m .* 'ledPin=2'\n$/);

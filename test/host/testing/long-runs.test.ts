@@ -86,7 +86,9 @@ describe("tryFaults", () => {
 			["F", "application-f"],
 			["client", "client"],
 		] as const) {
-			const manifest = JSON.parse(readFileSync(new URL(`../../../manifest-${name}.json`, import.meta.url), "utf8"));
+			const manifest = JSON.parse(
+				readFileSync(new URL(`../../../firmware/manifests/manifest-${name}.json`, import.meta.url), "utf8"),
+			);
 			assert.equal(freeBytesOf(project("", manifest), profile), freeBytesOf(project(""), profile), profile);
 		}
 	});

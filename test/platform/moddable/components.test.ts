@@ -25,7 +25,10 @@ describe("the manifests", () => {
 			.filter((path) => /^(moddable|native)\/.*\.[ch]$/.test(path))
 			.flatMap((path) => componentsUsedBy(`platform/${path}`).map((component) => ({ path, component })));
 		assert.ok(uses.length > 0);
-		const [library, alerts] = ["manifest-library.json", "manifest-alerts.json"].map(declaredIn);
+		const [library, alerts] = [
+			"firmware/manifests/manifest-library.json",
+			"firmware/manifests/manifest-alerts.json",
+		].map(declaredIn);
 		const undeclared = uses.filter(
 			({ component, path }) => ![...library, ...(path.includes("/alerts/") ? alerts : [])].includes(component),
 		);

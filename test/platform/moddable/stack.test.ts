@@ -14,7 +14,10 @@ const TASK_BYTES = 10_240;
  * XS also stops the board if it finds less than 1,024 bytes left.
  */
 const MARGIN_BYTES = 2_560;
-const MANIFESTS: Record<string, string> = { A: "manifest-application.json", F: "manifest-application-f.json" };
+const MANIFESTS: Record<string, string> = {
+	A: "firmware/manifests/manifest-application.json",
+	F: "firmware/manifests/manifest-application-f.json",
+};
 
 describeRiscv("the whole firmware of an ESP32 on RV32IMC, with a user's callbacks on top", () => {
 	let measured: Awaited<ReturnType<typeof measureStack>>;

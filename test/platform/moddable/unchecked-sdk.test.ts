@@ -74,7 +74,8 @@ describeXs("the C of an ESP32, with an SDK that is not checked", () => {
 	});
 
 	it("is chosen by the manifest, so also for a plain mcconfig", () => {
-		const { build } = JSON.parse(readFileSync(join(ROOT, "manifest-library.json"), "utf8")).platforms.esp32;
+		const { build } = JSON.parse(readFileSync(join(ROOT, "firmware/manifests/manifest-library.json"), "utf8")).platforms
+			.esp32;
 		const options = build.C_INCLUDES.replace(/\$\(\w+\)/g, FOLDER);
 		const isChecked = () =>
 			Number(spawnSync("sh", ["-c", `echo ${options}`], { encoding: "utf8" }).stdout.split("CHECKED=")[1]);

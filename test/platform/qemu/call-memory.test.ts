@@ -40,7 +40,9 @@ const OUTAGE_MINUTES = Number(process.env["BALSA_OUTAGE_MINUTES"] ?? 2);
 /** As the firmware numbers them. */
 const SCRIPTS = ["measure", "pileUp", "flood"] as const;
 
-const { creation, modules } = JSON.parse(readFileSync(join(ROOT, "manifest-application.json"), "utf8"));
+const { creation, modules } = JSON.parse(
+	readFileSync(join(ROOT, "firmware/manifests/manifest-application.json"), "utf8"),
+);
 
 describeXs("calls on XS", () => {
 	let elf: string;

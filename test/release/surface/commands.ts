@@ -100,6 +100,8 @@ function consoleLines(): string[] {
 
 export function commandLines(): string[] {
 	const balsa = program(PROCESS_OUTPUT, PROCESS_INPUT);
-	const manifests = readdirSync(ROOT).flatMap((name) => (name.startsWith("manifest") ? `include ${name}` : []));
+	const manifests = ["manifest.json", ...readdirSync(join(ROOT, "firmware/manifests"))].map(
+		(name) => `include ${name}`,
+	);
 	return [...linesOf(balsa, "command balsa"), ...manifests, ...scriptLines(), ...variableLines(), ...consoleLines()];
 }

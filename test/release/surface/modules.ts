@@ -96,7 +96,7 @@ function linesOf(checker: Checker, exports: readonly Export[], isBothWays: boole
 /** @returns which manifest brings each module */
 function manifestLines(modules: readonly string[]): string[] {
 	const preloadOf = (manifest: string): string[] => {
-		const { include = [], preload = [] } = JSON.parse(read(manifest));
+		const { include = [], preload = [] } = JSON.parse(read(`firmware/manifests/${manifest}`));
 		return [...preload, ...include.filter((path: string) => path.startsWith("./")).flatMap(preloadOf)];
 	};
 	return ["manifest-library.json", "manifest-lsm.json"].flatMap((manifest) =>

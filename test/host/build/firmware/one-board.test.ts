@@ -14,11 +14,11 @@ const PROGRAM = join(ROOT, "examples/pump/main.js");
 /** By manifest of a chip. */
 const EMULATED: Record<string, { readonly entry: string; readonly balsa?: string }> = {
 	"manifest.json": STORE_FIRMWARE.M,
-	"manifest-profile-f.json": STORE_FIRMWARE.F,
-	"manifest-application.json": applicationSources("A"),
-	"manifest-application-m.json": applicationSources("M"),
-	"manifest-application-f.json": applicationSources("F"),
-	"manifest-client.json": applicationSources("client"),
+	"firmware/manifests/manifest-profile-f.json": STORE_FIRMWARE.F,
+	"firmware/manifests/manifest-application.json": applicationSources("A"),
+	"firmware/manifests/manifest-application-m.json": applicationSources("M"),
+	"firmware/manifests/manifest-application-f.json": applicationSources("F"),
+	"firmware/manifests/manifest-client.json": applicationSources("client"),
 };
 
 /** A client's manifest includes that of a member, but its module "balsa" imports none of these. */

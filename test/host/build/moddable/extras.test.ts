@@ -23,7 +23,7 @@ describe("a program with balsa/alerts", () => {
 	after(() => rmSync(folder, { recursive: true }));
 
 	function manifest(...names: string[]): string {
-		const include = names.map((name) => join(ROOT, `manifest-${name}.json`));
+		const include = names.map((name) => join(ROOT, `firmware/manifests/manifest-${name}.json`));
 		writeFileSync(join(folder, "manifest.json"), JSON.stringify({ include, modules: { "*": "./main" } }));
 		return join(folder, "manifest.json");
 	}

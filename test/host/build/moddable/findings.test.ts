@@ -93,7 +93,7 @@ describe("what a build for Moddable must hold", () => {
 	});
 
 	it("has no rainbow on the target's LED", () => {
-		for (const manifest of ["manifest.json", "manifest-profile-f.json", APPLICATION])
+		for (const manifest of ["manifest.json", "firmware/manifests/manifest-profile-f.json", APPLICATION])
 			assert.deepEqual(readManifest(ROOT + manifest).config, { led: { rainbow: false } });
 		assert.deepEqual([findRainbow('"rainbow": true').length, findRainbow('"rainbow": false').length], [1, 0]);
 	});
@@ -146,18 +146,25 @@ describe("what a build for Moddable must hold", () => {
 
 	it("preloads every module that the firmware imports (npm run check -- moddable --write-preload)", () => {
 		const firmware = `${ROOT}manifest.json`;
-		const library = `${ROOT}manifest-library.json`;
-		const lsm = `${ROOT}manifest-lsm.json`;
+		const library = `${ROOT}firmware/manifests/manifest-library.json`;
+		const lsm = `${ROOT}firmware/manifests/manifest-lsm.json`;
 		assert.ok(modulesOf(firmware).includes("firmware/main"));
 		assert.ok(modulesOf(library).length > 50);
 		assert.ok(modulesOf(library).includes("core/bytes"), "the native twin");
-		const others = ["manifest-profile-f.json", BOARD, APPLICATION, ...EXTRAS.map(({ manifest }) => manifest)];
+		const others = [
+			"firmware/manifests/manifest-profile-f.json",
+			BOARD,
+			APPLICATION,
+			...EXTRAS.map(({ manifest }) => `firmware/manifests/${manifest}`),
+		];
 		for (const manifest of [firmware, library, lsm, ...others.map((name) => ROOT + name)])
 			assert.deepEqual(preloadOf(manifest), modulesOf(manifest));
 		const files = readdirSync(`${ROOT}core`, { recursive: true, encoding: "utf8" }).filter((name) =>
 			name.endsWith(".ts"),
 		);
-		const all = ["manifest-library.json", "manifest-lsm.json", ...others].map(read).join();
+		const all = ["firmware/manifests/manifest-library.json", "firmware/manifests/manifest-lsm.json", ...others]
+			.map(read)
+			.join();
 		for (const folder of new Set(files.map((name) => dirname(`core/${name}`))))
 			assert.equal(
 				all.includes(`"${folder}/*"`),
@@ -168,7 +175,7 @@ describe("what a build for Moddable must hold", () => {
 
 	it("leaves the LSM tree out of an image of profile M", () => {
 		// Moddable links each module of a manifest, whether or not a program imports it.
-		for (const manifest of ["manifest.json", BOARD, "manifest-library.json"]) {
+		for (const manifest of ["manifest.json", BOARD, "firmware/manifests/manifest-library.json"]) {
 			assert.doesNotMatch(read(manifest), /lsm/);
 			for (const module of modulesOf(`${ROOT}${manifest}`).filter((name) => existsSync(`${ROOT}${name}.ts`)))
 				assert.doesNotMatch(read(`${module}.ts`), /from "[^"]*\blsm\//, `${module} imports the tree`);
@@ -177,12 +184,12 @@ describe("what a build for Moddable must hold", () => {
 
 	it("has a library for applications without a program of its own, which the firmware includes", () => {
 		const { include } = JSON.parse(read("manifest.json")) as { include: string[] };
-		assert.ok(include.includes("./manifest-library.json"));
-		const library = read("manifest-library.json");
-		assert.doesNotMatch(library, /"(main|creation|NAME)"|firmware\//);
+		assert.ok(include.includes("./firmware/manifests/manifest-library.json"));
+		const library = read("firmware/manifests/manifest-library.json");
+		assert.doesNotMatch(library, /"(main|creation|NAME)"|"(firmware\/|\.\.\/\w)/);
 		// A path that the application sets counts more than the library's.
 		for (const name of ["PARTITIONS_FILE", "SDKCONFIGPATH"]) assert.ok(library.includes(`"${name} ?="`));
 		const application = JSON.parse(read("examples/moddable/manifest.json")) as { include: string[] };
-		assert.ok(application.include.includes("../../manifest-library.json"));
+		assert.ok(application.include.includes("../../firmware/manifests/manifest-library.json"));
 	});
 });

@@ -7,7 +7,7 @@ import { chipOf } from "../../../../host/build/moddable/chips";
 import { ROOT } from "../../../../host/paths";
 
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
-const INCLUDES: string[] = JSON.parse(read("manifest-io.json")).include;
+const INCLUDES: string[] = JSON.parse(read("firmware/manifests/manifest-io.json")).include;
 const CLASSES = read("platform/moddable/io/classes.js")
 	.replace(/^import device .*/m, "const { device } = globalThis;")
 	.replace(/^import (\w+) from/gm, "const $1 =");
@@ -24,7 +24,7 @@ describe("the hardware of a chip", () => {
 	});
 
 	it("has device.io.PWM on a target that leaves it out, also if the SDK has frozen `device`", () => {
-		assert.equal(INCLUDES[0], "./platform/moddable/io/manifest.json");
+		assert.equal(INCLUDES[0], "../../platform/moddable/io/manifest.json");
 		const provider = () => ({ io: { Digital: "the target's own" }, pin: { led: 10 } });
 		for (const device of [provider(), Object.freeze(provider())]) {
 			const { io, pin } = runInNewContext(`{ ${CLASSES} } device`, { device });

@@ -19,7 +19,11 @@ describe("the modules of an image", () => {
 	afterEach(() => rmSync(folder, { recursive: true }));
 
 	/** @returns the path of the manifest of a project with these files */
-	function project(files: Record<string, string>, fields = {}, include = "manifest-library.json"): string {
+	function project(
+		files: Record<string, string>,
+		fields = {},
+		include = "firmware/manifests/manifest-library.json",
+	): string {
 		const manifest = JSON.stringify({ include: join(ROOT, include), modules: { "*": "./*" }, ...fields });
 		for (const [name, text] of Object.entries({ ...files, "manifest.json": manifest })) {
 			mkdirSync(dirname(join(folder, name)), { recursive: true });
@@ -99,7 +103,7 @@ describe("the modules of an image", () => {
 
 	it("lack the code for a state machine of one's own, unless the program may have one", async () => {
 		const hasFilter = async (main: string) => {
-			const path = project({ "main.js": main }, {}, "manifest-application.json");
+			const path = project({ "main.js": main }, {}, "firmware/manifests/manifest-application.json");
 			await translate(path, TARGET, join(folder, "out"));
 			return /\bCommandFilter\b/.test(readFileSync(join(folder, "out/balsa-bundle.js"), "utf8"));
 		};
@@ -128,8 +132,8 @@ describe("the modules of an image", () => {
 	it("get the pools and the section of the project's own manifest", () => {
 		const platforms = { esp32: { modules: { pins: "./any" } }, [TARGET]: { modules: { pins: "./c3" } } };
 		const fields = { creation: { chunk: { initial: 1000 } }, modules: {}, platforms };
-		const path = project({ "any.js": "", "c3.js": "" }, fields, "manifest-application.json");
-		const { creation } = JSON.parse(readFileSync(join(ROOT, "manifest-application.json"), "utf8"));
+		const path = project({ "any.js": "", "c3.js": "" }, fields, "firmware/manifests/manifest-application.json");
+		const { creation } = JSON.parse(readFileSync(join(ROOT, "firmware/manifests/manifest-application.json"), "utf8"));
 		const { chunk, heap } = readManifest(path).creation;
 		assert.deepEqual([chunk, heap], [{ initial: 1000, incremental: 0 }, creation.heap]);
 		assert.equal(readManifest(path, TARGET).modules.get("pins"), join(folder, "c3.js"));

@@ -1,0 +1,11 @@
+/** A project includes Balsa's manifests from the root of the package, or of a clone. Git has them only in their folder. */
+import { readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+const FOLDER = "firmware/manifests";
+
+/** Writes a file into the root for each manifest, which only includes it. */
+export function writeEntryPoints(root) {
+	for (const name of readdirSync(join(root, FOLDER)))
+		writeFileSync(join(root, name), `{ "include": ["./${FOLDER}/${name}"] }\n`);
+}
