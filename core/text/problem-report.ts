@@ -7,6 +7,8 @@ export const NAME_BYTES_MAX = 64;
 const TEXT_BYTES_MAX = 120;
 /** Is added to the index of a code for `Finding.isWarning`. */
 const AS_WARNING = 128;
+/** Comes before the text for `Finding.isStopped`. A flag in the code would hide the fault from the previous release. */
+const AS_STOPPED = "\v";
 
 /** Ends a text that was cut short. */
 export const MARK = "…";
@@ -58,7 +60,8 @@ export function encodeReport(findings: readonly Finding[], bytesMax: number, wan
 	const report = new Uint8Array(names.length === 0 ? 0 : bytesMax);
 	let end = 0;
 	for (let at = 0; at < names.length && end + names[at].length + 2 <= bytesMax; at++) {
-		const text = countedText(findings[at].text, Math.min(Math.floor(textRoom / (names.length - at)), TEXT_BYTES_MAX));
+		const whole = findings[at].isStopped ? AS_STOPPED + findings[at].text : findings[at].text;
+		const text = countedText(whole, Math.min(Math.floor(textRoom / (names.length - at)), TEXT_BYTES_MAX));
 		textRoom -= text[0];
 		report[end++] = PROBLEM_CODES.indexOf(findings[at].code) + (findings[at].isWarning ? AS_WARNING : 0);
 		report.set(names[at], end);
@@ -78,8 +81,11 @@ export function decodeReport(bytes: Uint8Array, offset: number, end: number): Fi
 		const start = textFrom(bytes, textAt, textLength);
 		const text = textLength < bytes[textAt - 1] ? cutShort(start) : start;
 		const warning = PROBLEM_CODES[bytes[at] - AS_WARNING];
+		const code = PROBLEM_CODES[bytes[at]] ?? "UNKNOWN";
 		if (warning) findings.push({ code: warning, name, text, isWarning: true });
-		else findings.push({ code: PROBLEM_CODES[bytes[at]] ?? "UNKNOWN", name, text });
+		else if (code === "JOB_FAULT" && text[0] === AS_STOPPED)
+			findings.push({ code, name, text: text.slice(1), isStopped: true });
+		else findings.push({ code, name, text });
 		at = textAt + textLength;
 	}
 	return findings;

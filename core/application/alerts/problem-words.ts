@@ -1,5 +1,5 @@
 /** The everyday words for each problem code (core/wire/problems.ts), for alerts, events and the web page. */
-import type { ListedCode } from "../../wire/problems";
+import { type ListedCode, THE_SITE } from "../../wire/problems";
 
 /**
  * @param phrase the words after the problem's name. If they end with a colon, a post adds the problem's text
@@ -53,9 +53,11 @@ export const WORDS: Readonly<Record<ListedCode, Words>> = Object.freeze({
 
 /**
  * @param text the problem's details, which select the phrase for a code that has several
+ * @param board the problem's board, which does the same
  * @returns the everyday phrase for a problem code
  */
-export function phraseOf(code: string, text: string): string {
+export function phraseOf(code: string, text: string, board?: number): string {
+	if (code === "JOB_FAULT" && board === THE_SITE) return "has no board that can run it:";
 	if (code === "WRITE_REFUSED" && text.startsWith("LEASE_LIMIT"))
 		return "is refused, because the program needs too many. Give all its jobs and queues the same option seconds";
 	if (code === "SHARE_TOTAL" && text.includes(" is below"))

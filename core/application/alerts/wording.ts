@@ -53,7 +53,7 @@ export class Wording {
 		const { board, code } = problem;
 		const short = relayed(problem);
 		const name = flat(short.name);
-		const { 0: subject, 1: text } = this.describe(code, name, flat(short.text));
+		const { 0: subject, 1: text } = this.describe(problem, name, flat(short.text));
 		const standing = (text === "" ? subject : `${subject}: ${text}`) + this.source(problem);
 		if (kind === "begin") return { message: this.message(standing), state: "begun", board, code, name };
 		if (kind === "reminder")
@@ -66,10 +66,12 @@ export class Wording {
 		return { message: this.message(words), state: "ended", board, code, name };
 	}
 
-	private describe(code: string, name: string, text: string): [subject: string, text: string] {
+	private describe({ board, code }: Problem, name: string, text: string): [subject: string, text: string] {
 		if (code === "ALARM") return [name, text];
-		if (this.options.site === undefined && !this.options.boards) return [`${code} ${name}`.trim(), text];
-		const words = `${name} ${phraseOf(code, text)}`.trim();
+		const hasCodes = this.options.site === undefined && !this.options.boards;
+		// The code alone would not tell a stopped job from one board's fault.
+		if (hasCodes && !(code === "JOB_FAULT" && board === THE_SITE)) return [`${code} ${name}`.trim(), text];
+		const words = `${hasCodes ? code : ""} ${name} ${phraseOf(code, text, board)}`.trim();
 		return words.endsWith(":") ? [words.slice(0, -1), text] : [words, ""];
 	}
 

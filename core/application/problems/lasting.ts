@@ -9,6 +9,9 @@ import { LOOK_MS, type Runtime } from "../runtime";
 
 /** A fault counts as ended if `noteLasting` has not been called for it for this long. */
 const GAP_MS = 5 * LOOK_MS;
+/** A marker travels under a code that no list shows. Its name begins with a tab, unlike that of an alarm. */
+const PENDING = "SITE_CLEARED";
+const PENDING_NAME = "\t";
 
 /** One of several parts of a board that can have a fault with the same code and name, such as the loads of a budget. */
 interface Owner {
@@ -71,21 +74,22 @@ export function noteLasting(
 }
 
 /**
- * Adds the marker by which a board tells the others of a pending fault. It travels as SITE_CLEARED, which no list
- * shows, with a tab and the fault's code as its name. For a fault of a meter, its text is the name of the budget.
+ * Adds the marker by which a board tells the others of a pending fault. Its name is PENDING_NAME and the fault's code.
+ * For a fault of a meter or a job, its text is the name of the budget or the job.
  */
-export function withMarker(found: readonly Finding[], { code, name }: ProblemSource): readonly Finding[] {
-	const marker: Finding = { code: "SITE_CLEARED", name: `\t${code}`, text: METER_CODES.includes(code) ? name : "" };
+export function withMarker(found: readonly Finding[], { code, name }: Omit<Finding, "text">): readonly Finding[] {
+	const text = code === "JOB_FAULT" || METER_CODES.includes(code) ? name : "";
+	const marker: Finding = { code: PENDING, name: PENDING_NAME + code, text };
 	return found.some((one) => one.name === marker.name && one.text === marker.text) ? found : found.concat(marker);
 }
 
 export function isPendingMarker({ code, name }: Finding): boolean {
-	return code === "SITE_CLEARED" && name[0] === "\t";
+	return code === PENDING && name[0] === PENDING_NAME;
 }
 
 /** @returns true if an entry of a report is a marker that may concern this problem. Its text may be cut short */
 export function marksPending(one: Omit<Problem, "board">, problem: Omit<Problem, "text">): boolean {
-	if (one.code !== "SITE_CLEARED" || one.name !== `\t${problem.code}`) return false;
+	if (one.code !== PENDING || one.name !== PENDING_NAME + problem.code) return false;
 	const { text } = one;
 	return text.endsWith(MARK) ? problem.name.startsWith(text.slice(0, -1)) : text === "" || text === problem.name;
 }

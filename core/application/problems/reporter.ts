@@ -38,6 +38,8 @@ export interface Reader {
 
 /** The interval between a board's problem reports to the leader, which is also the timeout of each. */
 const REPEAT_MS = 2000;
+/** The shortest interval, while a person waits for the page. */
+const HURRIED_MS = 400;
 
 export function isSame(one: readonly Partial<Problem>[], other: readonly Partial<Problem>[]): boolean {
 	if (one.length !== other.length) return false;
@@ -48,6 +50,12 @@ export function isSame(one: readonly Partial<Problem>[], other: readonly Partial
 			return false;
 	}
 	return true;
+}
+
+/** @returns a copy with only the fields that are set, to save RAM */
+export function detached({ code, isStopped, isWarning, name, text }: Finding): Finding {
+	if (isWarning) return { code, name, text, isWarning };
+	return isStopped ? { code, name, text, isStopped } : { code, name, text };
 }
 
 /**
@@ -122,9 +130,7 @@ export class Reporter extends RelayRequest implements Activity {
 		const own = this.reader?.look(found) ?? found;
 		if (this.hasLooked && isSame(own, this.own)) return;
 		// Copy the problems, because the text of an alarm may change in place, which the next comparison would miss.
-		this.own = own.map(({ code, isWarning, name, text }) =>
-			isWarning ? { code, name, text, isWarning } : { code, name, text },
-		);
+		this.own = own.map(detached);
 		this.report = (this.reader?.encode(own) ?? encodeReport(own, RELAYED_BYTES_MAX)) as typeof this.report;
 		this.hasLooked = true;
 		this.runtime.host.wake();
@@ -137,6 +143,13 @@ export class Reporter extends RelayRequest implements Activity {
 	refit(reader: Reader): void {
 		const report = reader.encode(this.own);
 		if (report.length !== this.report.length) this.report = report as typeof this.report;
+	}
+
+	/** Sends the next report now, unless the last one is under way or has only just been sent. */
+	hurry(): void {
+		if (this.dueMs === 0 || this.runtime.nowMs < this.dueMs - REPEAT_MS + HURRIED_MS) return;
+		this.dueMs = 0;
+		this.runtime.host.wake();
 	}
 
 	close(): void {

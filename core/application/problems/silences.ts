@@ -8,7 +8,6 @@ import {
 	MEMBER_KNOWN,
 	MEMBER_SILENT,
 	MEMBER_UNHEARD,
-	MEMBER_UNSURE,
 	SILENT_MS,
 	UNHEARD_MS,
 } from "../../wire/problems";
@@ -21,9 +20,8 @@ export function reportBytesAt(answer: Uint8Array, at: number): number {
 }
 
 /**
- * Classifies each member that the leader's `answer` lists as missing heartbeats (MEMBER_UNHEARD), in place. It becomes
- * MEMBER_SILENT if no leader has heard from it for SILENT_MS, and otherwise MEMBER_UNSURE, as it may be restarting.
- * MEMBER_HEARD ends a silence, and becomes MEMBER_UNSURE too.
+ * Changes MEMBER_UNHEARD to MEMBER_SILENT in the leader's `answer`, for each member from which no leader has heard for
+ * SILENT_MS.
  * @param known when each member fell silent, as the previous call returned it. It is changed in place, so that a dead
  * member causes no allocation on each call
  */
@@ -32,13 +30,12 @@ export function timeSilences(answer: Uint8Array, offset: number, end: number, no
 	for (let at = offset; at + MEMBER_HEAD_BYTES <= end; at += MEMBER_HEAD_BYTES + reportBytesAt(answer, at)) {
 		const state = answer[at + 1];
 		if (known && (state === MEMBER_KNOWN || state === MEMBER_HEARD)) known[answer[at]] = undefined;
-		if (state === MEMBER_HEARD) answer[at + 1] = MEMBER_UNSURE;
 		const isUnheard = state === MEMBER_UNHEARD;
 		const sinceMs = known?.[answer[at]] ?? (isUnheard ? nowMs - UNHEARD_MS : undefined);
 		if (sinceMs === undefined) continue;
 		silences ??= known ?? {};
 		silences[answer[at]] = sinceMs;
-		if (isUnheard) answer[at + 1] = nowMs < sinceMs + SILENT_MS ? MEMBER_UNSURE : MEMBER_SILENT;
+		if (isUnheard && nowMs >= sinceMs + SILENT_MS) answer[at + 1] = MEMBER_SILENT;
 	}
 	return silences;
 }

@@ -20,6 +20,6 @@ describe("the silences of members", () => {
 	it("begin again only for the member that has answered", () => {
 		const both = [MEMBER_UNHEARD, MEMBER_UNHEARD];
 		const { silences } = hear([MEMBER_KNOWN, MEMBER_UNSURE], 1000, hear(both, 0).silences);
-		assert.deepEqual(hear(both, SILENT_MS, silences).states, [MEMBER_UNSURE, MEMBER_SILENT]);
+		assert.deepEqual(hear(both, SILENT_MS, silences).states, [MEMBER_UNHEARD, MEMBER_SILENT]);
 	});
 });

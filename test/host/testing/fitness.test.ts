@@ -80,7 +80,7 @@ describe("a fault at a job", () => {
 		for (const board of [two, three]) await setFault(board, "no temperature");
 		await boards.advance(6000);
 		assert.equal(holder(), undefined);
-		assert.deepEqual(problemsAt(two)?.[0], problem);
+		assert.deepEqual(problemsAt(two), [{ ...problem, board: 0 }]);
 		assert.deepEqual(boards.high(CONTACT), []);
 		await setFault(two);
 		await boards.until(() => holder() === two && boards.high(CONTACT).length === 3, 8000);
@@ -176,7 +176,7 @@ describe("a fault at a job", () => {
 		assert.equal(await boards.pass(mayEnd, 90_000), false);
 		assert.deepEqual(
 			problemsAt(one)?.map(({ text }) => text),
-			Array(3).fill("does not start"),
+			["does not start"],
 		);
 		await setFault(one);
 		await boards.until(() => holder() === one, 3000);
