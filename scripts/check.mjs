@@ -18,7 +18,7 @@ const GROUPS = {
 		[
 			"long",
 			tsx("scripts/verify/long/main.ts"),
-			"the checks of docs/evidence.md that have not passed since the last release",
+			"the checks of docs/internals/long-checks.md that have not passed since the last release",
 		],
 	],
 	"In simulation": [

@@ -112,7 +112,7 @@ const EXPLANATIONS: { readonly [name: string]: string } = Object.freeze({
 	FLASH_WORN:
 		"the leader's flash is worn out and no other member can lead, so it only reads, deletes and compacts. Make a backup, and replace the board; until then, `balsa drain MEMBER --end` lets it accept writes again",
 	TOO_LONG_FOR_PATH:
-		"a member answers short datagrams but not this request: the path loses what is longer than its MTU (docs/esp32.md)",
+		"a member answers short datagrams but not this request: the path loses what is longer than its MTU (docs/network.md)",
 	OUTCOME_UNKNOWN:
 		"no answer in time: the request may have happened, or may still happen; read the key to find out, once `balsa status` shows a leader",
 });

@@ -30,7 +30,7 @@ interface RangePrintOptions extends PrintOptions {
 
 /** For a write whose datagram seems to be too long for the path. */
 const TOO_LONG =
-	"no answer in time, although a member answers shorter datagrams: the path to it may lose what is longer than its MTU (docs/esp32.md); read the key to find out";
+	"no answer in time, although a member answers shorter datagrams: the path to it may lose what is longer than its MTU (docs/network.md); read the key to find out";
 
 const LEVEL_TOO_LOW =
 	"this command needs a higher cluster level, so nothing was changed. Update all members, then raise the level with `balsa member set --level` (docs/reference/commands.md)";

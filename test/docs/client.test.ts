@@ -62,7 +62,7 @@ describe("the examples of connect", () => {
 
 	it("run, in the pages and in the docstrings", async () => {
 		members = await HostCluster.start(1);
-		const pages = ["client", "load-management", "recipes", "store"].flatMap((name) => blocksOf(`docs/${name}.md`));
+		const pages = ["client", "load-management", "recipes"].flatMap((name) => blocksOf(`docs/${name}.md`));
 		const docstrings = ["host/connect/connect.ts", "platform/node/client/remote-cluster.ts"].flatMap(examplesOf);
 		assert.equal(docstrings.length, 5);
 		const lines: string[] = [];

@@ -91,7 +91,8 @@ describe("the examples in docstrings", () => {
 
 	it("run on a board, also the recipes of the guide that only a member can run", async () => {
 		const [share, withoutMeter, limits] = blocksOf("docs/load-management.md", /confirm\(/);
-		const [alarms, age] = blocksOf("docs/recipes.md", /ageOf\(|faultContact\(/);
+		const [age] = blocksOf("docs/recipes.md", /ageOf\(/);
+		const [alarms] = blocksOf("docs/alerts.md", /faultContact\(/);
 		const program = write(
 			`${ON_A_BOARD} ${AROUND_RECIPES} ${share} ${withoutMeter} onAmount(6); ${limits} ${age} ${alarms}`,
 		);
@@ -105,12 +106,10 @@ describe("the examples in docstrings", () => {
 		assert.deepEqual(missing(), []);
 	});
 
-	it("keep an alarm through a power cut and show it to a test, as docs/recipes.md and docs/testing.md say", async () => {
-		const [lasting] = blocksOf("docs/recipes.md", /air\/leak/);
+	it("keep an alarm through a power cut and show it to a test, as docs/alerts.md and docs/testing.md say", async () => {
+		const [lasting] = blocksOf("docs/alerts.md", /air\/leak/);
 		const [printing] = blocksOf("docs/testing.md", /problems\(/);
-		const program = write(
-			`import { alarm } from "balsa/recipes"; import Timer from "timer"; ${ON_A_BOARD} ${lasting} ${printing}`,
-		);
+		const program = write(`${ON_A_BOARD} ${lasting} ${printing}`);
 		const boards = await Boards.start({ program, boards: 1, strict: true });
 		const [board] = boards.all;
 		const prints = (line: string) => boards.until(() => board.lines.splice(0).some((each) => each.trim() === line));

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { DIFFERENCES } from "../../scripts/verify/oracle/gateway/differences";
 import { ROOT } from "./references";
 
-describe("docs/gateway.md", () => {
+describe("docs/internals/gateway-limits.md", () => {
 	it("names every difference from etcd that the oracle allows", () => {
-		const sections = readFileSync(join(ROOT, "docs/gateway.md"), "utf8").split("\n## ");
+		const sections = readFileSync(join(ROOT, "docs/internals/gateway-limits.md"), "utf8").split("\n## ");
 		const lines = sections.find((section) => section.startsWith("What differs\n"))?.split("\n");
 		assert.deepEqual(
 			lines?.filter((line) => /^\| \w/.test(line)),

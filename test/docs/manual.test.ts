@@ -1,7 +1,7 @@
 /** Keeps the pages that are written by hand in step with today's commands and figures. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { RELEASES } from "../stored/releases";
 import { matchesIn, page, ROOT, rowsOf } from "./references";
@@ -17,7 +17,24 @@ function assertAmong(pattern: RegExp, names: readonly string[]): void {
 	assert.deepEqual(unknown, []);
 }
 
+/** Counts as `wc -w` does. */
+function wordsIn(...names: string[]): number {
+	return names.flatMap((name) => page(name).match(/\S+/g) ?? []).length;
+}
+
 describe("the manual", () => {
+	it("has at most 30 pages and 40,000 words", () => {
+		const names = readdirSync(join(ROOT, "docs")).filter((name) => name.endsWith(".md"));
+		assert.ok(names.length <= 30, `${names.length} pages`);
+		assert.ok(wordsIn(...names) <= 40_000, `${wordsIn(...names)} words: leave something out`);
+	});
+
+	it("leads a new user to a whole site in at most 15,000 words", () => {
+		const steps = page("README.md").match(/(?<=^\d\. .*\()[\w-]+\.md/gm) ?? assert.fail("the index has no steps");
+		const words = wordsIn("../README.md", "README.md", ...steps);
+		assert.ok(words <= 15_000, `${words} words: leave something out`);
+	});
+
 	it("names only npm scripts that exist", () => {
 		const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 		assertAmong(/(?<=npm run )[a-z][\w:-]*/g, Object.keys(scripts));

@@ -76,7 +76,7 @@ describe("the smallest MTU of a path", () => {
 
 	it("is the number in the docs", () => {
 		const least = pathBytesMin(PROFILE_M);
-		const text = readFileSync(new URL("../../docs/esp32.md", import.meta.url), "utf8");
+		const text = readFileSync(new URL("../../docs/network.md", import.meta.url), "utf8");
 		assert.ok(text.includes(`MTU of ${least + HEADERS_OF_IPV4_AND_UDP} bytes`), `${least} bytes of payload`);
 	});
 });

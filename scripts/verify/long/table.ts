@@ -1,4 +1,4 @@
-/** The long checks. docs/evidence.md says what each row guards, and when to run it. */
+/** The long checks. docs/internals/long-checks.md says what each row guards, and when to run it. */
 import { type Readers, readersOf } from "./covered";
 
 /** One command, which has a result of its own. */

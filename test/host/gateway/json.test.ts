@@ -88,9 +88,9 @@ describe("the gateway's JSON API", () => {
 	it("refuses an unknown number of an enum and a raised alarm, and the manual lists both", async () => {
 		assert.equal((await post("kv/range", { key: A, sort_order: 9 })).code, 3);
 		assert.equal((await post("maintenance/alarm", { action: "ACTIVATE", alarm: "NOSPACE" })).code, 12);
-		const manual = readFileSync(join(ROOT, "docs/gateway.md"), "utf8");
+		const manual = readFileSync(join(ROOT, "docs/internals/gateway-limits.md"), "utf8");
 		for (const row of [/^\|.*unknown number of an enum.*refused/m, /^\|.*raising an alarm.*refused/m])
-			assert.ok(row.test(manual), `docs/gateway.md has no row ${row}`);
+			assert.ok(row.test(manual), `docs/internals/gateway-limits.md has no row ${row}`);
 	});
 
 	it("keeps pages and strange host names away from the port for monitoring too", async () => {

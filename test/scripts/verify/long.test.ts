@@ -177,7 +177,7 @@ describe("npm run check -- long", () => {
 	it("lists the rows of the page with their minutes, which are planned to take two hours", () => {
 		const words = ["scripts/check.mjs", "long", "--list"];
 		const { stderr, stdout } = spawnSync(process.execPath, words, { cwd: ROOT, encoding: "utf8" });
-		const [section] = page("evidence.md").split("\n## Long checks\n")[1].split("\n## ");
+		const [section] = page("internals/long-checks.md").split("\n## ");
 		const rows = rowsOf(section).map((cells) => `${cells[0].replaceAll("`", "")}, about ${cells.at(-1)} min`);
 		assert.deepEqual(stdout.match(/^\S+, about .*/gm), rows, stderr || undefined);
 		assert.ok(minutesOf(Object.values(ROWS).flat(), 2) <= 120);
