@@ -19,7 +19,6 @@ export default function main() {
 	// Pin 4 can be high only while this board holds the job and the timer below runs. The motor rests before each start.
 	const pump = job.output(4, { restMs: 3000, watchdogMs: 5000, record });
 	// A float switch connects pin 1 of each board to ground while the well has water, so a broken wire stops the pump too.
-	// Rewire a float that closes when the well is dry.
 	const float = new Digital({ pin: 1, mode: Digital.InputPullUp });
 	// Two readings stop the pump, and ripples do not start it again.
 	const debounceDry = delay(cluster, { onMs: 400, offMs: 8000 });

@@ -89,7 +89,7 @@ function addresses(text: string, idsOptional: boolean): MemberAddress[] {
 			throw new InvalidArgumentError(`${member.host}:${member.port} is there twice.`);
 		members.push(match === null ? { ...member, isGuessed: true } : member);
 	}
-	if (members.length > 15) throw new InvalidArgumentError("A cluster has at most 15 members.");
+	if (members.length > 15) throw new InvalidArgumentError("A list can have at most 15 addresses.");
 	return members;
 }
 
