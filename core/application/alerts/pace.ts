@@ -4,25 +4,41 @@
  *
  * The post that tells of an occurrence of an alarm that does not chatter comes from an allowance of its own, which
  * lasts for ten such occurrences and for the beginnings of ten alarms that turn out to chatter. All other posts share
- * a bucket, into which some may reach deeper than others (`depthOf`). That makes at most 120 + 54 + 72 posts a day.
+ * a bucket, into which some may reach deeper than others (DEPTH). That makes at most 120 + 54 + 72 posts a day.
  */
-import { crc32c } from "../../bytes";
-import { countedBytes } from "../../text/problem-report";
 import { TokenBucket } from "../token-bucket";
+import { countIn, headOf, lowered, withCount } from "./counts";
 import { DAY_MS, type Entry, type Kind, UNSENT } from "./entry";
 
 /** For yesterday and today together, so that it holds for any 24 hours. */
 const ALLOWANCE = 120;
 const PAUSE_MS = 1_200_000;
-const DEPTH_MAX = 54;
 const FEW = 2;
 /** Each day takes so many off each count. It is one more than ten, because a restart may count an occurrence twice. */
 const MANY = 11;
 /** A state that has held for so long is probably the last word on its problem, and after LASTING_MS almost certainly. */
 const STEADY_MS = 240_000;
 const LASTING_MS = 7_200_000;
-/** Room for the counts of 64 problems. Further ones count as rare. */
-const COUNTS_LENGTH_MAX = 64 * 8;
+
+/**
+ * By the kind of news that a post brings: how many tokens may be missing from the bucket after it. So less important posts
+ * stop first, and leave the rest of the bucket to those above them.
+ */
+const DEPTH = Object.freeze({
+	/** One of the first occurrences of an alarm, once the allowance is used up. */
+	freshAlarm: 54,
+	/** A later occurrence of an alarm that does not chatter. */
+	rareAlarm: 50,
+	/** A problem that the owner takes for over, or an alarm that the owner may have missed whole. Chatter cannot repeat it. */
+	unknown: 40,
+	/** A steady state of a rare alarm, or any state that is all but certainly the last word on its problem. */
+	lastWord: 36,
+	/** A state that has held for a while, of an alarm that chatters or of one of Balsa's own problems. */
+	steady: 24,
+	/** The quick end of a rare alarm on a quiet day. On a busy one, such ends would use up the last words. */
+	quickEnd: 20,
+	chatter: 8,
+});
 
 export type SavedPace = [paidMs: number, dayMs: number, yesterday: number, today: number, counts: string];
 
@@ -34,6 +50,10 @@ export function isPromised(entry: Entry, kind: Kind): boolean {
 	return isRare(entry) && !entry.isCopy && (kind === "begin" || entry.isMissed === true);
 }
 
+function isUnknown(entry: Entry, kind: Kind): boolean {
+	return kind === "begin" ? entry.state === UNSENT && !entry.isCopy : entry.isHearsay === true && isRare(entry);
+}
+
 export class Pace {
 	private readonly bucket = new TokenBucket(PAUSE_MS);
 	/** When the present day of counting began. */
@@ -41,7 +61,7 @@ export class Pace {
 	/** The posts that the allowance has paid yesterday and today. */
 	private yesterday = 0;
 	private today = 0;
-	/** As in " 3k9zq:b": the checksum of each problem's id and its count, in base 36. An object would take much more RAM. */
+	/** See counts.ts. */
 	private counts = "";
 	/** True while time changes nothing. */
 	isIdle = true;
@@ -57,20 +77,17 @@ export class Pace {
 
 	/** @returns how often the problem has occurred lately, after adding `more` */
 	count(id: string, more: number, nowMs: number): number {
-		const bytes = countedBytes(id, Infinity);
-		const key = ` ${(crc32c(0, bytes, 0, bytes.length) >>> 8).toString(36)}:`;
-		const { 0: before, 1: after = "0" } = this.counts.split(key);
-		const count = Math.min(Number.parseInt(after[0], 36) + more, 2 * MANY);
+		const head = headOf(id);
+		const count = Math.min(countIn(this.counts, head) + more, 2 * MANY);
 		if (this.isIdle) this.dayMs = nowMs;
 		this.isIdle = false;
-		if (before.length < COUNTS_LENGTH_MAX) this.counts = before + key + count.toString(36) + after.slice(1);
+		this.counts = withCount(this.counts, head, count);
 		return count;
 	}
 
 	tick(nowMs: number): void {
 		if (this.isIdle || nowMs < this.dayMs + DAY_MS) return;
-		const less = this.counts.replace(/\w\b(?!:)/g, (one) => Math.max(0, Number.parseInt(one, 36) - MANY).toString(36));
-		this.counts = less.replace(/ \w+:0/g, "");
+		this.counts = lowered(this.counts, MANY);
 		this.yesterday = this.today;
 		this.today = 0;
 		this.dayMs = nowMs;
@@ -80,13 +97,11 @@ export class Pace {
 	/** @returns how many tokens may be missing from the bucket after this post */
 	depthOf(entry: Entry, kind: Kind, nowMs: number): number {
 		const { count = 0, statusMs } = entry;
-		if (isPromised(entry, kind)) return count <= FEW ? DEPTH_MAX : 50;
-		// The owner takes the problem for over, or may have missed a whole alarm. Neither can repeat as chatter does.
-		if (kind === "begin" ? entry.state === UNSENT && !entry.isCopy : entry.isHearsay && isRare(entry)) return 40;
-		const isFirm = count <= FEW || kind === "reminder" || nowMs >= statusMs + STEADY_MS;
-		// On a busy day, an alarm that returns may be about to chatter, and its quick ends would use up the last words.
-		if (!isFirm) return isRare(entry) && this.today <= MANY ? 20 : 8;
-		return isRare(entry) || nowMs >= statusMs + LASTING_MS ? 36 : 24;
+		if (isPromised(entry, kind)) return count <= FEW ? DEPTH.freshAlarm : DEPTH.rareAlarm;
+		if (isUnknown(entry, kind)) return DEPTH.unknown;
+		const isSteady = count <= FEW || kind === "reminder" || nowMs >= statusMs + STEADY_MS;
+		if (isSteady) return isRare(entry) || nowMs >= statusMs + LASTING_MS ? DEPTH.lastWord : DEPTH.steady;
+		return isRare(entry) && this.today <= MANY ? DEPTH.quickEnd : DEPTH.chatter;
 	}
 
 	/** @returns the earliest time at which the limit allows this post, which may reach deeper as its state lasts */
@@ -99,7 +114,7 @@ export class Pace {
 	/** Pays for a delivered post, also for that of another board, and also if the limit would not have allowed it. */
 	spend(entry: Entry, kind: Kind, tokens: number, nowMs: number): void {
 		if (this.isAllowed(entry, kind, tokens)) this.today += tokens;
-		else this.bucket.spend(nowMs, tokens, DEPTH_MAX + 1);
+		else this.bucket.spend(nowMs, tokens, DEPTH.freshAlarm + 1);
 	}
 
 	private isAllowed(entry: Entry, kind: Kind, tokens: number): boolean {

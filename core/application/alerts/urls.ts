@@ -8,6 +8,9 @@ import { CURRENT, type Keys, NO_KEY } from "../../secure/keys";
 import type { SavedKeys } from "../member/saved-keys";
 import { openUrl, type Purpose, sealUrl, URLS } from "./records";
 
+/** The text of the alarm of a board that cannot decrypt a URL. */
+export const UNREADABLE = "a URL is sealed with another cluster key; set it again with `balsa alerts`";
+
 export class Url {
 	readonly key: Uint8Array;
 	/** The decrypted URL; "" if none is set, or the board cannot decrypt it. */
