@@ -33,6 +33,10 @@ function wordsOf(members: readonly number[], subject: string, detail: string, is
 			name: "RESTARTS",
 			text: `${who} keeps restarting without a crash: ${detail}, above all while its outputs switch on (docs/alerts.md)`,
 		},
+		BROWN_OUT: {
+			name: "BROWN_OUT",
+			text: `${who} has restarted because its voltage was too low: ${detail}, above all while its outputs switch on. A restart ends this warning (docs/alerts.md)`,
+		},
 		JOB_WITHOUT_MAJORITY: {
 			name: "JOB_WITHOUT_MAJORITY",
 			text: `the job ${subject} runs without a majority on ${who}, so any other board that asks for it may run it too. Bring back the network, or the members that are down (docs/alerts.md)`,

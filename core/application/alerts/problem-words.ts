@@ -47,6 +47,7 @@ export const WORDS: Readonly<Record<ListedCode, Words>> = Object.freeze({
 		"depends on the router",
 		"A failure of the router may stop the work on",
 	),
+	BROWN_OUT: words("a board has restarted from low voltage:", "had low voltage", "The voltage was too low at"),
 	NODE_FAULT: words("a board needs attention", "needs attention"),
 	UNKNOWN: words("a board needs attention", "needs attention"),
 });

@@ -50,12 +50,15 @@ export class Turns extends WatchedKey {
 	followBoards(host: Host, faults: readonly Problem[], lacksMajority: boolean): void {
 		const { senderIds } = this;
 		const isUnable = ({ code }: Problem) => code === "NO_ANSWER" || code === "NO_WIFI";
+		// A board that keeps restarting goes last, because it repeats each post whose answer it has missed.
+		const restarts = (id: number) => +faults.some(({ board, code }) => board === id && code === "RESTARTS");
+		const goesFirst = (id: number) => (restarts(id) - restarts(host.id) || id - host.id) < 0;
 		this.waitMs = 0;
 		for (const id of lacksMajority ? NONE : memberIdsOf(host)) {
 			const own = faults.filter(({ board }) => board === id);
 			// The list of senders counts only if the store has had room for this board in it.
 			const isSender = senderIds.includes(id) || !senderIds.includes(host.id);
-			if (id < host.id && isSender && !isWitness(host, id) && !own.some(isUnable))
+			if (goesFirst(id) && isSender && !isWitness(host, id) && !own.some(isUnable))
 				this.waitMs += own.some(({ text }) => text === UNREADABLE) ? SHORT_TURN_MS : TURN_MS;
 		}
 	}
