@@ -183,7 +183,7 @@ export const NIGHT_MUTANTS: readonly {
 	{
 		name: "brown-outs are not counted",
 		promise: 20,
-		edit: { in: "countRestart", find: "Number(before) || 0", replace: "0" },
+		edit: { in: "Restarts.constructor", find: "Number(before) || 0", replace: "0" },
 		// Three boards pass the pump on so quickly that all of them are often restarting, which the promise excuses.
 		night: { seconds: 700, spells: defective("brown-out", 1, 2, 3, 4, 5) },
 		site: { ...WATCHED, boards: 5 },

@@ -380,7 +380,7 @@ describe("a board that keeps restarting", () => {
 		await boards.advance(3_500_000);
 		await site.shows("RESTARTS at 1", [board], 1000);
 		await site.shows("", [board], 120_000);
-		await restart(site, [board], 2, BROWN_OUT);
+		await restart(site, [board], 2);
 		await site.shows("", [board], 1000);
 	});
 
