@@ -99,9 +99,9 @@ export class ClusterLog {
 	#problemsOf(asked: readonly Asked[]): ClusterEvent[] {
 		const timeMs = Date.now();
 		const now = new Map<string, ClusterEvent>();
-		for (const { isClusterWide, members, name, text } of problemsOf(asked)) {
+		for (const { isClusterWide, members, code, message } of problemsOf(asked)) {
 			const node = isClusterWide ? 0 : members[0];
-			now.set(`${name} ${node}`, { timeMs, node, event: name, text });
+			now.set(`${code} ${node}`, { timeMs, node, event: code, text: message });
 		}
 		const begun = [...now].filter(([key]) => !this.#problems.has(key)).map(([, problem]) => problem);
 		const ended = [...this.#problems].filter(([key]) => !now.has(key)).map(([, problem]) => problem);

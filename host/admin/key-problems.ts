@@ -25,10 +25,10 @@ export function oldKeyProblems(heard: readonly { id: number; status: Status }[],
 		const node = heard.find((one) => one.id === id)?.status;
 		const isUnheard = !isVoting(role) && match === 0 && level === 0;
 		if (node === undefined ? !isUnheard : !lacksKey(node, leader)) return [];
-		const text =
+		const message =
 			node === undefined
 				? `member ${id} has never answered, and the cluster uses key ${leader.keyId}. If the member runs, and was formatted with key ${leader.otherKeyId}, ${GIVE_NEW_KEY}`
 				: `member ${id} has key ${node.keyId} and the cluster uses key ${leader.keyId}, so it gets no entries: ${GIVE_NEW_KEY}`;
-		return [{ name: "OTHER_KEY", members: [id], isClusterWide: false, text }];
+		return [{ code: "OTHER_KEY", members: [id], isClusterWide: false, message }];
 	});
 }

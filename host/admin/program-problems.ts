@@ -3,7 +3,7 @@ import { RECENT_FAILURE_MS } from "../../core/wire/problems";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { readProblems } from "../../platform/node/client/problems";
 import { type ProgramFailure, readProgramFailure } from "../../platform/node/client/records";
-import type { Problem } from "./status-problems";
+import type { Diagnosis } from "./status-problems";
 import { oneLine, workProblems } from "./work-problems";
 
 const ADVICE = "Correct the program, and send it with `balsa update` (docs/debugging.md)";
@@ -13,41 +13,45 @@ export function errorLine({ error }: Pick<ProgramFailure, "error">): string {
 	return oneLine(error);
 }
 
-export function programProblems(id: number, failure: ProgramFailure | null | undefined): Problem[] {
+export function programProblems(id: number, failure: ProgramFailure | null | undefined): Diagnosis[] {
 	if (!failure) return [];
 	const error = errorLine(failure);
 	const lasting = [
 		{
-			name: "PROGRAM_LEFT_OUT",
-			text: `the program of member ${id} has crashed too often, and is left out for five minutes: ${error}. ${ADVICE}`,
+			code: "PROGRAM_LEFT_OUT",
+			message: `the program of member ${id} has crashed too often, and is left out for five minutes: ${error}. ${ADVICE}`,
 		},
 		{
-			name: "PROGRAM_ENDED",
-			text: `the program of member ${id} has ended with an error: ${error}. Its main function runs again only after a restart. ${ADVICE}`,
+			code: "PROGRAM_ENDED",
+			message: `the program of member ${id} has ended with an error: ${error}. Its main function runs again only after a restart. ${ADVICE}`,
 		},
 	];
 	const passing = [
 		{
-			name: "PROGRAM_CRASHED",
-			text: `the program of member ${id} has crashed within the last hour, and was started again: ${error}. ${ADVICE}`,
+			code: "PROGRAM_CRASHED",
+			message: `the program of member ${id} has crashed within the last hour, and was started again: ${error}. ${ADVICE}`,
 		},
 		{
-			name: "PROGRAM_ERROR",
-			text: `the program of member ${id} has left a rejection uncaught within the last hour: ${error}. ${ADVICE}`,
+			code: "PROGRAM_ERROR",
+			message: `the program of member ${id} has left a rejection uncaught within the last hour: ${error}. ${ADVICE}`,
 		},
 	];
 	return [...lasting, ...(failure.ageMs < RECENT_FAILURE_MS ? passing : [])]
-		.filter(({ name }) => name === failure.name)
-		.map((words) => ({ ...words, members: [id], isClusterWide: false, error }));
+		.filter(({ code }) => code === failure.name)
+		.map((words) => ({ ...words, members: [id], isClusterWide: false, text: error }));
 }
 
 /** @returns the alarms, then the failed programs, and then the other problems of the work */
-export async function askPrograms(client: BalsaClient, ids: readonly number[], timeoutMs: number): Promise<Problem[]> {
+export async function askPrograms(
+	client: BalsaClient,
+	ids: readonly number[],
+	timeoutMs: number,
+): Promise<Diagnosis[]> {
 	const { connection } = client;
 	const askFailure = async (id: number) => programProblems(id, await readProgramFailure(connection, id, timeoutMs));
 	const askWork = async (id: number) => [id, await readProblems(connection, id, timeoutMs)] as const;
 	const [failures, reports] = await Promise.all([Promise.all(ids.map(askFailure)), Promise.all(ids.map(askWork))]);
 	const work = workProblems(new Map(reports));
-	const isAlarm = ({ name }: Problem) => name === "ALARM";
+	const isAlarm = ({ code }: Diagnosis) => code === "ALARM";
 	return [...work.filter(isAlarm), ...failures.flat(), ...work.filter((problem) => !isAlarm(problem))];
 }

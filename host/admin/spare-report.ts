@@ -1,6 +1,6 @@
 /** Says whether the boards reach each other without the router, from their metrics. */
 import { METRIC_SPARE_CHANNEL, METRIC_SPARE_REACHES } from "../../core/wire/records";
-import type { Problem } from "./status-problems";
+import type { Diagnosis } from "./status-problems";
 
 /** The spare path of one member. */
 export interface SpareReport {
@@ -30,11 +30,17 @@ function withPath(reports: SpareReports) {
 }
 
 /** A member without the path, such as one on Node.js, is no problem. A silent member is another problem. */
-export function spareProblems(reports: SpareReports): Problem[] {
+export function spareProblems(reports: SpareReports): Diagnosis[] {
 	const boards = withPath(reports);
-	const problems: Problem[] = [];
+	const problems: Diagnosis[] = [];
 	const add = (members: number[], text: string) =>
-		problems.push({ name: "NO_SPARE_PATH", members, text: `${text} ${MANUAL}`, isClusterWide: false });
+		problems.push({
+			code: "NO_SPARE_PATH",
+			members,
+			message: `${text} ${MANUAL}`,
+			isClusterWide: false,
+			isWarning: true,
+		});
 	if (boards.some(({ channel }) => channel !== boards[0].channel)) {
 		const channels = boards.map(({ channel, id }) => `member ${id}: ${channel}`).join(", ");
 		add(

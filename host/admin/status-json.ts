@@ -9,7 +9,8 @@ import { roleName } from "../../core/wire/status";
 import type { Peer, Status, StatusAnswer } from "../../platform/node/client/client";
 import { memberRoleName } from "../../platform/node/client/membership";
 import type { Endpoint } from "../../platform/node/drivers/network";
-import type { Problem } from "./status-problems";
+import { isProgramFailure } from "../entities/model";
+import type { Diagnosis } from "./status-problems";
 
 const PEER_STATES: { readonly [state: number]: string } = Object.freeze({
 	[PROBE]: "probe",
@@ -33,13 +34,13 @@ function namesOf({ journal, memberRole, refusal, role, stepDownReason }: Status)
 }
 
 /** @param problems problems of the cluster; the member gets the names of its own ones */
-export function memberJson(member: Endpoint, answer: StatusAnswer, problems: readonly Problem[]): object {
+export function memberJson(member: Endpoint, answer: StatusAnswer, problems: readonly Diagnosis[]): object {
 	const where = { id: member.id, address: `${member.address}:${member.port}` };
 	const own = problems.filter(({ members }) => members.includes(member.id));
-	const names = [...new Set(own.map(({ name }) => name))];
-	const work = own.filter(({ subject }) => subject !== undefined);
-	const workProblems = work.map(({ detail, name, subject }) => ({ code: name, name: subject, text: detail }));
-	const programError = own.find(({ error }) => error !== undefined)?.error;
+	const names = [...new Set(own.map(({ code }) => code))];
+	const work = own.filter(({ name }) => name !== undefined);
+	const workProblems = work.map(({ code, name, text }) => ({ code, name, text }));
+	const programError = own.find(isProgramFailure)?.text;
 	const { reason, status } = answer;
 	if (status === undefined) return { ...where, error: reasonName(reason), problems: names };
 	return {

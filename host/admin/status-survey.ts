@@ -15,7 +15,7 @@ import type { Target } from "../connect/target";
 import { leaderOf, pathNotes, takesNothing } from "./path-notes";
 import { askPrograms } from "./program-problems";
 import { type SpareReports, spareProblems, spareReportOf } from "./spare-report";
-import { type Asked, HEARD_MS, type Problem, problemsOf, silenceProblems, waitingProblems } from "./status-problems";
+import { type Asked, type Diagnosis, HEARD_MS, problemsOf, silenceProblems, waitingProblems } from "./status-problems";
 import { witnessStatus } from "./witness-status";
 
 /** Time limit for a question to a node that does not run. */
@@ -37,7 +37,7 @@ export interface Survey {
 	readonly peers: readonly Peer[];
 	readonly isFull: boolean;
 	/** The problems of the members' programs and of their work. */
-	readonly programs?: readonly Problem[];
+	readonly programs?: readonly Diagnosis[];
 	readonly spare?: SpareReports;
 }
 
@@ -152,12 +152,12 @@ export function membersSpare(found: Survey): SpareReports {
 }
 
 /** @returns the problems: those that the statuses show, and those that only a survey finds */
-export function allProblems(found: Survey): Problem[] {
+export function allProblems(found: Survey): Diagnosis[] {
 	const { isFull, leader, peers, programs = [] } = found;
 	const asked = askedOf(found);
 	const problems = [...problemsOf(asked, peers), ...programs, ...spareProblems(membersSpare(found))];
-	const add = (name: string, members: number[], text: string) =>
-		problems.push({ name, members, text, isClusterWide: false });
+	const add = (code: string, members: number[], message: string, more?: Partial<Diagnosis>) =>
+		problems.push({ code, members, message, isClusterWide: false, ...more });
 	for (const peer of peers.filter(takesNothing)) add("TOO_LONG_FOR_PATH", [peer["id"]], pathNotes(leader, [peer])[0]);
 	const led = asked.find(({ id }) => id === leader)?.status;
 	if (isFull && led !== undefined)
@@ -165,6 +165,7 @@ export function allProblems(found: Survey): Problem[] {
 			"NO_SPACE",
 			asked.filter(({ status }) => status !== undefined && status["witness"] !== 1).map(({ id }) => id),
 			`the store is full, with ${led["keys"]} keys in ${led["liveBytes"]} bytes, so it may refuse new keys, longer values, locks and elections: save them with \`balsa backup\`, then delete keys (docs/store.md)`,
+			{ isOfSite: true },
 		);
 	return [...problems, ...waitingProblems(asked, peers), ...silenceProblems(asked)];
 }

@@ -1,7 +1,7 @@
 /** Words what the members' programs report about their work: alarms, jobs, queues and writes. */
 import { ENDLESS_REST, type Finding, type ListedCode } from "../../core/wire/problems";
 import { inert } from "../../firmware/board/text";
-import type { Problem } from "./status-problems";
+import type { Diagnosis } from "./status-problems";
 
 /** @returns the text in one line that cannot steer a terminal */
 export function oneLine(text: string): string {
@@ -14,67 +14,67 @@ type Surveyed =
 	| `NO_${"ANSWER" | "MAJORITY" | "SPACE" | "SPARE_PATH" | "WIFI"}`
 	| "FLASH_WORN"
 	| "NODE_FAULT";
-type Lines = { [Code in Exclude<ListedCode, Surveyed>]: { name: Code; text: string } };
+type Lines = { [Code in Exclude<ListedCode, Surveyed>]: { code: Code; message: string } };
 
 function wordsOf(members: readonly number[], subject: string, detail: string, isKept: boolean): Lines {
 	const raised = isKept ? "kept" : "raised";
 	const who = `member ${members.join(" and ")}`;
 	return {
-		ALARM: { name: "ALARM", text: `${subject}: ${detail} (${raised} on ${who})` },
+		ALARM: { code: "ALARM", message: `${subject}: ${detail} (${raised} on ${who})` },
 		JOB_FAILS: {
-			name: "JOB_FAILS",
-			text: `the job ${subject} keeps failing to start on ${who}: ${detail}. ${detail === ENDLESS_REST ? "Check the network, and give its output a record (docs/recipes.md)" : "Check what its onStart needs, or correct the program (docs/debugging.md)"}`,
+			code: "JOB_FAILS",
+			message: `the job ${subject} keeps failing to start on ${who}: ${detail}. ${detail === ENDLESS_REST ? "Check the network, and give its output a record (docs/recipes.md)" : "Check what its onStart needs, or correct the program (docs/debugging.md)"}`,
 		},
 		JOB_FAULT: {
-			name: "JOB_FAULT",
-			text: `${who} cannot do the job ${subject}: ${detail}. Repair that, and reset the fault if the program latches it. If the program no longer knows the fault, run: balsa put balsa/reset "${members.join(",")} ${subject}" (docs/alerts.md)`,
+			code: "JOB_FAULT",
+			message: `${who} cannot do the job ${subject}: ${detail}. Repair that, and reset the fault if the program latches it. If the program no longer knows the fault, run: balsa put balsa/reset "${members.join(",")} ${subject}" (docs/alerts.md)`,
 		},
 		RESTARTS: {
-			name: "RESTARTS",
-			text: `${who} keeps restarting without a crash: ${detail}, above all while its outputs switch on (docs/alerts.md)`,
+			code: "RESTARTS",
+			message: `${who} keeps restarting without a crash: ${detail}, above all while its outputs switch on (docs/alerts.md)`,
 		},
 		BROWN_OUT: {
-			name: "BROWN_OUT",
-			text: `${who} has restarted because its voltage was too low: ${detail}, above all while its outputs switch on. A restart ends this warning (docs/alerts.md)`,
+			code: "BROWN_OUT",
+			message: `${who} has restarted because its voltage was too low: ${detail}, above all while its outputs switch on. A restart ends this warning (docs/alerts.md)`,
 		},
 		JOB_WITHOUT_MAJORITY: {
-			name: "JOB_WITHOUT_MAJORITY",
-			text: `the job ${subject} runs without a majority on ${who}, so any other board that asks for it may run it too. Bring back the network, or the members that are down (docs/alerts.md)`,
+			code: "JOB_WITHOUT_MAJORITY",
+			message: `the job ${subject} runs without a majority on ${who}, so any other board that asks for it may run it too. Bring back the network, or the members that are down (docs/alerts.md)`,
 		},
 		ITEMS_SET_ASIDE: {
-			name: "ITEMS_SET_ASIDE",
-			text: `the queue ${subject} has ${detail} set aside after the last try. Remove the cause, and then call retry() of the queue, or delete the keys that begin with ${subject}/aside/ (docs/alerts.md)`,
+			code: "ITEMS_SET_ASIDE",
+			message: `the queue ${subject} has ${detail} set aside after the last try. Remove the cause, and then call retry() of the queue, or delete the keys that begin with ${subject}/aside/ (docs/alerts.md)`,
 		},
 		WRITE_REFUSED: {
-			name: "WRITE_REFUSED",
-			text: `${who} cannot write for ${subject}, and keeps trying: ${detail}. ${detail.startsWith("LEASE_LIMIT") ? "Each board takes a lease for each value of the option seconds, and the cluster has no more" : "Make room in the store, or correct the key or its value"} (docs/alerts.md)`,
+			code: "WRITE_REFUSED",
+			message: `${who} cannot write for ${subject}, and keeps trying: ${detail}. ${detail.startsWith("LEASE_LIMIT") ? "Each board takes a lease for each value of the option seconds, and the cluster has no more" : "Make room in the store, or correct the key or its value"} (docs/alerts.md)`,
 		},
 		SHARE_TOTAL: {
-			name: "SHARE_TOTAL",
-			text: `the budget ${subject} cannot follow its total on ${who}: ${detail} (docs/alerts.md)`,
+			code: "SHARE_TOTAL",
+			message: `the budget ${subject} cannot follow its total on ${who}: ${detail} (docs/alerts.md)`,
 		},
 		LOAD_EXCEEDS: {
-			name: "LOAD_EXCEEDS",
-			text: `the load of ${who} draws more than its amount of the budget ${subject}: ${detail}. Check the load and its meter (docs/alerts.md)`,
+			code: "LOAD_EXCEEDS",
+			message: `the load of ${who} draws more than its amount of the budget ${subject}: ${detail}. Check the load and its meter (docs/alerts.md)`,
 		},
 		STALE_TOTAL: {
-			name: "STALE_TOTAL",
-			text: `the total of the budget ${subject} is too old or missing on ${who}: ${detail}. Check the meter that writes it (docs/alerts.md)`,
+			code: "STALE_TOTAL",
+			message: `the total of the budget ${subject} is too old or missing on ${who}: ${detail}. Check the meter that writes it (docs/alerts.md)`,
 		},
 		STALE_LOAD: {
-			name: "STALE_LOAD",
-			text: `the load of ${who} on the budget ${subject} is not measured: ${detail}. Check its meter (docs/alerts.md)`,
+			code: "STALE_LOAD",
+			message: `the load of ${who} on the budget ${subject} is not measured: ${detail}. Check its meter (docs/alerts.md)`,
 		},
 		UNKNOWN: {
-			name: "UNKNOWN",
-			text: `${who} reports a problem that only a later Balsa can name: ${subject} ${detail}`,
+			code: "UNKNOWN",
+			message: `${who} reports a problem that only a later Balsa can name: ${subject} ${detail}`,
 		},
 	};
 }
 
 interface Reported {
 	readonly id: number;
-	readonly finding: Finding & { readonly isKept?: true };
+	readonly finding: Finding & { readonly isKept?: true; readonly isOfSite?: true };
 }
 
 /**
@@ -85,7 +85,7 @@ function withSiteAlarms(all: readonly Reported[]): Reported[] {
 	const raised = all.flatMap(({ finding }) => (finding.code === "SITE_RAISED" ? finding.name : []));
 	return all.flatMap(({ finding, id }): Reported[] => {
 		if (!finding.code.startsWith("SITE_")) return [{ id, finding }];
-		const alarm = { ...finding, code: "ALARM" } as const;
+		const alarm = { ...finding, code: "ALARM", isOfSite: true } as const;
 		if (finding.code === "SITE_RAISED") return [{ id, finding: alarm }];
 		return raised.includes(finding.name) ? [] : [{ id, finding: { ...alarm, isKept: true } }];
 	});
@@ -95,7 +95,7 @@ function withSiteAlarms(all: readonly Reported[]): Reported[] {
  * @param reports the findings of each member
  * @returns one problem for each finding, with all members that report it
  */
-export function workProblems(reports: ReadonlyMap<number, readonly Finding[]>): Problem[] {
+export function workProblems(reports: ReadonlyMap<number, readonly Finding[]>): Diagnosis[] {
 	const all = withSiteAlarms([...reports].flatMap(([id, findings]) => findings.map((finding) => ({ id, finding }))));
 	const groups = new Map<string, { finding: Reported["finding"]; members: number[] }>();
 	for (const { finding, id } of all.sort((one, other) => one.id - other.id)) {
@@ -103,10 +103,10 @@ export function workProblems(reports: ReadonlyMap<number, readonly Finding[]>): 
 		groups.set(key, { finding, members: [...(groups.get(key)?.members ?? []), id] });
 	}
 	return [...groups.values()].flatMap(({ finding, members }) => {
-		const [subject, detail] = [oneLine(finding.name), oneLine(finding.text)];
-		const words = Object.values(wordsOf(members, subject, detail, finding.isKept === true)).filter(
-			({ name }) => name === finding.code,
-		);
-		return words.map((one) => ({ ...one, members, isClusterWide: false, subject, detail }));
+		const { isKept = false, ...problem } = { ...finding, name: oneLine(finding.name), text: oneLine(finding.text) };
+		const words = Object.values(wordsOf(members, problem.name, problem.text, isKept));
+		return words
+			.filter(({ code }) => code === problem.code)
+			.map(({ message }) => ({ ...problem, message, members, isClusterWide: false }));
 	});
 }

@@ -152,9 +152,15 @@ export function parseRequest(line: string): ControlRequest {
 export async function carryOut(cluster: Controlled, request: ControlRequest): Promise<string> {
 	if (request.command === "node") return carryOutNode(cluster, request);
 	if (request.command === "net") return carryOutNet(cluster, request);
-	if (request.command === "pages")
-		return JSON.stringify(await Promise.all(cluster.state().members.map(({ id }) => cluster.ethernet.pages.open(id))));
+	if (request.command === "pages") return JSON.stringify(await openPages(cluster));
 	return JSON.stringify(request.command === "tap" ? tapped(cluster, request.after) : cluster.state());
+}
+
+/** @returns the ports of the boards' pages. The first stands for the site's name, for which any running board answers */
+function openPages(cluster: Controlled): Promise<number[]> {
+	const { pages } = cluster.ethernet;
+	const anyBoard = () => cluster.state().members.find(({ state }) => state === "running")?.id ?? 1;
+	return Promise.all([pages.open(0, anyBoard), ...cluster.state().members.map(({ id }) => pages.open(id))]);
 }
 
 function tapped(cluster: Controlled, after: number): TapReply {

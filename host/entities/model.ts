@@ -1,6 +1,6 @@
 /** What the page, its server and the bridge share. Names and values are users' text, with escapes for all that is not plain. */
 import type { Entity } from "../../core/application/page/entity";
-import type { Explanation } from "../admin/explanation";
+import type { Problem } from "../../core/wire/problems";
 
 export type { Entity };
 
@@ -61,41 +61,31 @@ export interface KeysReply {
 	readonly mayWrite: boolean;
 }
 
-export interface BoardProblem extends Explanation {
-	/** True for an alarm of the site. Each board lists it, and it says nothing about that board. */
-	readonly isSiteWide?: boolean;
-}
-
-export interface BoardHealth {
+export interface BoardRow {
 	readonly id: number;
 	/** Its name in the entities file. */
 	readonly name?: string | undefined;
-	/** Its role in Raft, or "silent". */
-	readonly role: string;
-	/** Empty for a healthy board. */
-	readonly problems: readonly BoardProblem[];
+	/** Its role in Raft, or "silent". The boards' page knows no roles. */
+	readonly role?: string;
+	/** True if it has fallen silent within SILENT_MS, so that its leases may still stand. */
+	readonly isJustLost?: boolean;
 }
 
-export type ListedProblem = BoardProblem & { readonly boards: readonly BoardHealth[] };
-
-export const isAlarm = ({ name }: BoardProblem) => name === "ALARM";
-
-/** @returns each problem once, with the boards that have it. Alarms come first */
-export function problemsAmong(boards: readonly BoardHealth[]): ListedProblem[] {
-	const list = new Map<string, ListedProblem>();
-	for (const board of boards)
-		for (const problem of board.problems) {
-			const words = JSON.stringify(problem);
-			list.set(words, { ...problem, boards: [...(list.get(words)?.boards ?? []), board] });
-		}
-	return [...list.values()].sort((a, b) => Number(isAlarm(b)) - Number(isAlarm(a)));
-}
+/** The `text` of such a problem is what the program has thrown. */
+export const isProgramFailure = ({ code }: Pick<Problem, "code">) => code.startsWith("PROGRAM_");
 
 /** The answer to `GET /boards`. */
 export interface BoardsReply {
+	/** Sorted by id. */
+	readonly boards: readonly BoardRow[];
+	/** A board of which there is no recent word has NO_ANSWER. */
+	readonly problems: readonly Problem[];
+	/** At most so long before the question, there was word of each other board. It is missing if nobody can say that. */
+	readonly ageMs?: number | undefined;
+	/** The problems in the words of `balsa status`. */
+	readonly messages?: readonly string[];
 	/** True if the boards will remind the owner of a problem. */
 	readonly reminds?: boolean | undefined;
-	readonly boards: readonly BoardHealth[];
 	/** By id: the outputs that are on. Only emulated boards with an application have this, and inputs to set. */
 	readonly outputs?: Readonly<Record<number, readonly string[]>>;
 }

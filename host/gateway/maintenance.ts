@@ -56,7 +56,7 @@ async function statusOf(backend: Backend, timeoutMs: number): Promise<object> {
 		raftIndex: found["commitIndex"],
 		raftTerm: found["term"],
 		raftAppliedIndex: found["appliedIndex"],
-		errors: problemsOf(asked).map(({ name, text }) => `${name}: ${text}`),
+		errors: problemsOf(asked).map(({ code, message }) => `${code}: ${message}`),
 	};
 }
 

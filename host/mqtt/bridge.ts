@@ -108,9 +108,9 @@ export class Bridge {
 
 	async #followBoards(signal: AbortSignal): Promise<void> {
 		for (; !signal.aborted; await pause(HEALTH_MS, signal)) {
-			const boards = await this.#health.ask();
-			this.#publisher.setBoards(boards);
-			if (boards.every(({ role }) => role !== "leader")) continue;
+			const checkup = await this.#health.ask();
+			this.#publisher.setBoards(checkup);
+			if (checkup.boards.every(({ role }) => role !== "leader")) continue;
 			this.#know("boards");
 			await this.#publisher.reviewWaiters();
 		}

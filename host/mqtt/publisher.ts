@@ -4,8 +4,9 @@ import { outputReading } from "../../core/application/record/value";
 import { isHidden, possibleLease } from "../../core/client/keys";
 import { etcdNameOf } from "../../core/client/recipes/line";
 import type { Pair, WatchEvent } from "../../platform/node/client/client";
+import type { Checkup } from "../entities/health";
 import { frontOf, type Job, jobsOf, type Leases } from "../entities/jobs";
-import { type BoardHealth, type Entity, problemsAmong } from "../entities/model";
+import { type Entity, isProgramFailure } from "../entities/model";
 import type { Discovery, Message } from "./discovery";
 import type { Retained } from "./retained";
 import type { Topics } from "./topics";
@@ -19,14 +20,16 @@ const VACANT_JOBS_MAX = 64;
 const STATE_CHARACTERS_MAX = 255;
 
 /** `name` and `text` mean what they mean in a program's own list of problems. */
-function listOf(boards: readonly BoardHealth[]): object {
-	const problems = problemsAmong(boards).map((problem) => ({
-		code: problem.name,
-		boards: problem.boards.map(({ id }) => id),
-		name: problem.subject,
-		text: problem.detail ?? problem.error,
-		message: problem.text,
-	}));
+function listOf(diagnoses: Checkup["diagnoses"]): object {
+	const problems = [...diagnoses]
+		.sort((a, b) => Number(b.code === "ALARM") - Number(a.code === "ALARM"))
+		.map(({ code, members, message, name, text }) => ({
+			code,
+			boards: [...members].sort((a, b) => a - b),
+			name,
+			text,
+			message,
+		}));
 	const first = problems.length === 0 ? "No problem" : `${problems[0].code}: ${problems[0].message}`;
 	return { first: [...first].slice(0, STATE_CHARACTERS_MAX).join(""), problems };
 }
@@ -112,13 +115,14 @@ export class Publisher {
 		this.#showJobs();
 	}
 
-	setBoards(boards: readonly BoardHealth[]): void {
-		const messages = boards.flatMap(({ id, name, problems, role }): Message[] => {
-			const error = problems.find((problem) => problem.error !== undefined)?.error;
+	setBoards({ boards, diagnoses }: Checkup): void {
+		const messages = boards.flatMap(({ id, name, role }): Message[] => {
+			const problems = diagnoses.filter(({ members }) => members.includes(id));
+			const error = problems.find(isProgramFailure)?.text;
 			const health = {
 				isHealthy: problems.length === 0,
 				role,
-				problems: [...new Set(problems.map((each) => each.name))],
+				problems: [...new Set(problems.map(({ code }) => code))],
 				error,
 				name,
 			};
@@ -129,7 +133,7 @@ export class Publisher {
 		});
 		this.#retained.replace("boards", [
 			...messages,
-			[this.#topics.problems, JSON.stringify(listOf(boards))],
+			[this.#topics.problems, JSON.stringify(listOf(diagnoses))],
 			...(this.#discovery?.problems() ?? []),
 		]);
 	}

@@ -2,7 +2,7 @@
 import { RECORD_HEADER_BYTES } from "../../core/journal/medium/layout";
 import { FORGETTING_FAULTS } from "../options/names";
 import type { Options } from "../options/options";
-import { LOSS_PERCENT, PALETTE, PAUSE_MS, type PaletteFault } from "../options/palette";
+import { LOSS_PERCENT, PALETTE, PAUSE_MS, type PaletteFault, victimOf } from "../options/palette";
 import type { SimulatedNode } from "../world/node";
 import type { World } from "../world/world";
 import { RotStrikes } from "./rot-strikes";
@@ -20,8 +20,8 @@ export function planStrikes(world: World, options: Options): void {
 /** Causes a fault now, unless Balsa does not promise to survive it in this run. */
 export function strike(world: World, options: Options, fault: PaletteFault, node: SimulatedNode): void {
 	const obstacle = obstacleOf(world, options, fault, node);
-	world.onlooker?.struck(node, obstacle === "" ? PALETTE[fault].text : `is spared: ${obstacle}`);
-	if (obstacle !== "") return;
+	if (obstacle !== "") return world.onlooker?.struck(node.id, `is spared: ${obstacle}`);
+	world.onlooker?.struck(victimOf(fault, node.id), PALETTE[fault].text);
 	switch (fault) {
 		case "kill":
 			return world.crash(node);

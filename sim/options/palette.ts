@@ -3,7 +3,7 @@
 export const PAUSE_MS = 3000;
 export const LOSS_PERCENT = 30;
 
-/** By name: the label and key of its button, and what it does to the chosen node. */
+/** By name: the label and key of its button, and what it does to the chosen node or to the network. */
 export const PALETTE = Object.freeze({
 	kill: { label: "Kill", key: "k", text: "is killed" },
 	restart: { label: "Restart", key: "r", text: "is restarted" },
@@ -14,11 +14,11 @@ export const PALETTE = Object.freeze({
 		key: "o",
 		text: "is cut off one way: it hears the others, and they do not hear it",
 	},
-	loss: { label: "Loss", key: "l", text: `and all others lose ${LOSS_PERCENT} % of their datagrams` },
+	loss: { label: "Loss", key: "l", text: `All nodes lose ${LOSS_PERCENT} % of their datagrams` },
 	skew: { label: "Clock skew", key: "c", text: "gets a wrong clock" },
 	tear: { label: "Torn write", key: "t", text: "will lose its power in its next write to flash" },
 	flip: { label: "Flip a bit", key: "f", text: "gets a flipped bit in its log on flash, and is restarted" },
-	heal: { label: "Heal network", key: "h", text: "and all others have a sound network again" },
+	heal: { label: "Heal network", key: "h", text: "All nodes have a sound network again" },
 });
 
 export type PaletteFault = keyof typeof PALETTE;
@@ -28,6 +28,11 @@ export interface Strike {
 	readonly ms: number;
 	readonly fault: PaletteFault;
 	readonly node: number;
+}
+
+/** @returns the node that a fault strikes; 0 for a fault of the whole network, whichever node is chosen */
+export function victimOf(fault: PaletteFault, chosen: number): number {
+	return fault === "loss" || fault === "heal" ? 0 : chosen;
 }
 
 export function isPaletteFault(name: string): name is PaletteFault {

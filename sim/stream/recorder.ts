@@ -64,9 +64,9 @@ export class Recorder implements Onlooker {
 		this.changed.add(node);
 	}
 
-	struck(node: SimulatedNode, text: string): void {
-		this.touched(node);
-		this.emit({ type: "words", ms: this.ms, node: node.id, text, isFault: true });
+	struck(id: number, text: string): void {
+		for (const node of this.run.world.nodes) this.touched(node);
+		this.emit({ type: "words", ms: this.ms, node: id, text, isFault: true });
 	}
 
 	carried(from: number, to: number, bytes: Uint8Array, flightMs: number | null): void {

@@ -107,8 +107,8 @@ export interface Onlooker {
 	 * @param flightMs time until it arrives; null if it is lost
 	 */
 	carried(from: number, to: number, bytes: Uint8Array, flightMs: number | null): void;
-	/** A person has caused a fault. @param text a sentence without its subject, which is the node */
-	struck(node: SimulatedNode, text: string): void;
+	/** A person has caused a fault. @param text a sentence without its subject, which is the node; a whole one for id 0 */
+	struck(id: number, text: string): void;
 }
 
 export class World {

@@ -215,7 +215,7 @@ describe("the pump on five emulated boards", () => {
 			await view.until(/cannot: .*\n/);
 			const page = await newPage(browser, { ...PHONE, deviceScaleFactor: 2 });
 			await visit(page, view.output.split(/\s/)[1]);
-			await see(page, "body:has([data-tone=well]):has-text('Running on board'):has-text('pin 4 is on')");
+			await see(page, "body:has([data-tone=well]):has-text('Controlled by board'):has-text('pin 4 is on')");
 			await page.screenshot({ path: join(BUILD, "screenshots", "overview-pump.png") });
 			await page.getByRole("switch", { name: "Pump" }).tap();
 			await see(page, "li:has(.saved):has-text('Switched off')");

@@ -99,6 +99,7 @@ describeInBrowser("balsa view with five boards", () => {
 		await see(page, ".datagrams .lost");
 		await press("l", () => faults(id, other).lossPercent > 0);
 		await press("h", () => !faults(id, other).cut);
+		assert.match(await page.locator("[role=log] span:has-text('sound network')").innerText(), /^All nodes have/);
 		await press("c", () => cluster.member(id).state === "frozen");
 		await press("p", () => cluster.member(id).state === "paused");
 		await press("t", () => true);

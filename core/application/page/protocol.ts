@@ -29,13 +29,17 @@ export interface State {
 	readonly mayWrite: boolean;
 	/** The cluster's members. A member's IP address is "" if the answering board does not know it. */
 	readonly members: readonly { readonly id: number; readonly name?: string; readonly address: string }[];
+	/** The ids of the members that miss the leader's heartbeats. They get the problem NO_ANSWER only much later. */
+	readonly unheard?: readonly number[];
+	/** True if the leader has heard each other member in the last three seconds. A board of 0.8.0 sends neither field. */
+	readonly isRecent?: boolean;
 	/** True if the site's owner will get a reminder alert for at least one of the active problems. */
 	readonly reminds?: boolean;
 	readonly problems: readonly Problem[];
 	/** The controls and sensors that the web page shows, each with the current value of its store key. */
 	readonly entities: readonly (Entity & {
 		readonly value?: string;
-		/** The label of the board that now runs the failover job named in this control's or sensor's `job` field. */
+		/** The label of the board that holds the job in the field `job`, or else the job that drives this output. */
 		readonly holder?: string;
 		/**
 		 * For an entity that shows an output pin, the fencing token of the board that holds the job which drives the pin; 0
@@ -50,6 +54,8 @@ export interface State {
 /** The state that a board reports while it has no leader, and so cannot ask the other boards. */
 export interface LoneState {
 	readonly board: { readonly id: number; readonly name?: string };
+	/** The members that the board last knew of. A board of 0.8.0 does not send them. */
+	readonly members?: State["members"];
 	/** The board's own problems, and the problems of the site. */
 	readonly problems: readonly Problem[];
 	/** The jobs that the board runs. `title` is the display name of the first entity that is declared for the job. */

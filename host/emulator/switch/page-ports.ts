@@ -79,7 +79,7 @@ class Connection {
 
 export class PagePorts {
 	readonly #send: (id: number, segment: Segment) => void;
-	/** By the id of a board. */
+	/** By the id of a board; 0 for the site. */
 	readonly #servers = new Map<number, Server>();
 	/** By the port that the board sees. */
 	readonly #connections = new Map<number, { readonly socket: Socket; readonly connection: Connection }>();
@@ -89,9 +89,13 @@ export class PagePorts {
 		this.#send = send;
 	}
 
-	/** @returns the port of 127.0.0.1 that leads to a board from now on */
-	async open(id: number): Promise<number> {
-		const server = this.#servers.get(id) ?? createServer((socket) => this.#accept(id, socket)).listen(0, "127.0.0.1");
+	/**
+	 * @param choose gives the board for each connection
+	 * @returns the port of 127.0.0.1 that leads to a board from now on
+	 */
+	async open(id: number, choose = () => id): Promise<number> {
+		const server =
+			this.#servers.get(id) ?? createServer((socket) => this.#accept(choose(), socket)).listen(0, "127.0.0.1");
 		this.#servers.set(id, server);
 		if (!server.listening) await once(server, "listening");
 		return (server.address() as AddressInfo).port;

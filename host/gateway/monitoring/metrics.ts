@@ -6,13 +6,13 @@ import { LATENCY_BUCKETS_MS, METRIC_COMMIT_TIME } from "../../../core/wire/recor
 import type { Peer, Status } from "../../../platform/node/client/client";
 import type { NodeMetrics } from "../../../platform/node/client/records";
 import { askPrograms } from "../../admin/program-problems";
-import { type Asked, type Problem, problemsOf, silenceProblems, waitingProblems } from "../../admin/status-problems";
+import { type Asked, type Diagnosis, problemsOf, silenceProblems, waitingProblems } from "../../admin/status-problems";
 import type { Backend } from "../backend";
 import { NODE_METRICS } from "./metric-names";
 import { whyNotReady } from "./readiness";
 import { commitsOf, type Row, SAMPLE_METRICS, sampleOf } from "./sample-names";
 
-type Member = Asked & { readonly metrics: NodeMetrics | undefined; readonly programs: readonly Problem[] };
+type Member = Asked & { readonly metrics: NodeMetrics | undefined; readonly programs: readonly Diagnosis[] };
 
 /** For numbers of the gateway's own process. */
 const PREFIX = "balsa_gateway_";
@@ -49,7 +49,7 @@ function tellNodes(
 		...waitingProblems(members, peers),
 		...silenceProblems(members),
 	];
-	const namesAt = (id: number) => new Set(problems.filter((one) => one.members.includes(id)).map(({ name }) => name));
+	const namesAt = (id: number) => new Set(problems.filter((one) => one.members.includes(id)).map(({ code }) => code));
 	ofEach("problem", "1 for each problem that `balsa status` would name, at the members that it concerns.", ({ id }) =>
 		[...namesAt(id)].map((name) => [{ problem: name }, 1]),
 	);

@@ -90,10 +90,12 @@ export function Caption({ player }: Props) {
 	const [step, leader, [violation]] = [timeline.at("step", ms), timeline.leader(ms), timeline.all("violation")];
 	const state = leader === undefined ? "No node leads." : `Node ${leader.id} leads term ${leader.term}.`;
 	const hint = player.mayStrike ? " Cause a fault, and see what the cluster does." : "";
+	// What comes before a story's first step is its preparation.
+	const isLoading = "story" in player.source || timeline.ids.length === 0;
 	return (
 		<>
 			<div class="caption">
-				<p aria-live="polite">{step?.text ?? state + hint}</p>
+				<p aria-live="polite">{step?.text ?? (isLoading ? "Loading…" : state + hint)}</p>
 				<div class="buttons">
 					{timeline.all("step").map((each, at) => (
 						<button

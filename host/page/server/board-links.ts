@@ -47,11 +47,19 @@ async function saltOf(client: BalsaClient, revokes: boolean): Promise<Uint8Array
 	}
 }
 
-/** @returns the hosts at which this computer reaches the members */
-async function addressesOf(client: BalsaClient, target: Target, options: ConnectionOptions): Promise<string[]> {
-	if (target.control) return JSON.parse(await control({ command: "pages" })).map((port: number) => `127.0.0.1:${port}`);
+/** @returns the hosts at which this computer reaches the members. Emulated boards have `site` instead of a name in mDNS */
+async function addressesOf(
+	client: BalsaClient,
+	target: Target,
+	options: ConnectionOptions,
+): Promise<{ addresses: string[]; site?: string }> {
+	if (target.control) {
+		const ports: number[] = JSON.parse(await control({ command: "pages" }));
+		const [site, ...addresses] = ports.map((port) => `127.0.0.1:${port}`);
+		return { site, addresses };
+	}
 	const ids = await meetMembers(client, options);
-	return client.connection.endpoints.filter(({ id }) => ids.includes(id)).map(({ address }) => address);
+	return { addresses: client.connection.endpoints.filter(({ id }) => ids.includes(id)).map(({ address }) => address) };
 }
 
 async function textOf({ body }: Response): Promise<string> {
@@ -73,11 +81,11 @@ export async function nameAt(
 	token: string,
 	signal: AbortSignal,
 	onRefusal: () => void,
-): Promise<{ address: string; name: string }> {
+): Promise<string> {
 	for (; ; await sleep(RETRY_MS)) {
 		const response = await fetch(`http://${address}/state?token=${token}`, { signal, redirect: "error" });
 		const text = await textOf(response);
-		if (response.ok) return { address, name: (JSON.parse(text) as State).name };
+		if (response.ok) return (JSON.parse(text) as State).name;
 		if (response.status === 409) throw text;
 		if (response.status !== 403 && response.status !== 503) throw new Error(text);
 		onRefusal();
@@ -101,12 +109,12 @@ export async function linksOf(
 		throw refused("NO_KEY: the page needs a cluster with a key, and --secret-file with that key (docs/security.md)");
 	const salt = await saltOf(client, options.revoke === true).finally(() => client.closeSession(options.timeout));
 	const [read, write] = tokensOf(NODE_CIPHER, clientKey(NODE_CIPHER, target, target.key), salt) as [string, string];
-	const addresses = await addressesOf(client, target, options);
+	const { addresses, site } = await addressesOf(client, target, options);
 	const search = new AbortController();
 	const signal = AbortSignal.any([search.signal, AbortSignal.timeout(options.timeout)]);
 	let hasPage = false;
 	const onRefusal = () => (hasPage = true);
-	const { address, name } = await Promise.any(addresses.map((each) => nameAt(each, read, signal, onRefusal)))
+	const name = await Promise.any(addresses.map((each) => nameAt(each, read, signal, onRefusal)))
 		.catch(async ({ errors }: AggregateError) => {
 			const advice = errors.find((each) => typeof each === "string") ?? (hasPage ? CUT_OFF_ADVICE : NO_PAGE_ADVICE);
 			const revoked = options.revoke ? "the earlier links are revoked, but " : "";
@@ -119,7 +127,7 @@ export async function linksOf(
 		.finally(() => search.abort());
 	const ports = `&ports=${addresses.map((each) => each.split(":")[1])}`;
 	const link = (token: string) =>
-		target.control ? `http://${address}/#live=${token}${ports}` : `http://${inert(name)}.local/#live=${token}`;
+		site ? `http://${site}/#live=${token}${ports}` : `http://${inert(name)}.local/#live=${token}`;
 	return { write: link(write), read: link(read), addresses };
 }
 

@@ -1,7 +1,7 @@
 /** What only emulated boards offer, through their launcher: datagrams, consoles, flash, pins, and the palette. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Refusal } from "../../../platform/node/refusal";
-import { LOSS_PERCENT, PALETTE, PAUSE_MS, type PaletteFault } from "../../../sim/options/palette";
+import { LOSS_PERCENT, PALETTE, PAUSE_MS, type PaletteFault, victimOf } from "../../../sim/options/palette";
 import type { DatagramKind, Emit, TermRun } from "../../../sim/stream/stream";
 import { control } from "../../connect/control";
 import { applicationText, type PinLevels } from "../../emulator/application-lines";
@@ -135,7 +135,7 @@ export class Emulated {
 		if (board === undefined) throw new Refusal("NO_SUCH_MEMBER", `the cluster has no member ${id}`);
 		if (board.state !== "running" && ["kill", "pause", "skew", "tear", "flip"].includes(fault))
 			throw new Refusal("NOT_RUNNING", `board ${id} is ${board.state}; restart it first`);
-		this.#emit({ type: "words", ms: this.#now(), node: id, text: PALETTE[fault].text, isFault: true });
+		this.#emit({ type: "words", ms: this.#now(), node: victimOf(fault, id), text: PALETTE[fault].text, isFault: true });
 		const node = async (action: "kill" | "start" | "pause" | "freeze" | "resume") =>
 			void (await control({ command: "node", action, id }));
 		switch (fault) {

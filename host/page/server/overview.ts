@@ -4,11 +4,12 @@ import { EVENTS } from "../../../core/application/events/lines";
 import { checkCommand, recordedJob } from "../../../core/application/page/entity";
 import { EXCLUDING, isHidden, leaseIdBound, waiterRange } from "../../../core/client/keys";
 import { DONE, FORBIDDEN } from "../../../core/reasons";
+import type { Problem } from "../../../core/wire/problems";
 import { type BalsaClient, type Pair, type RangeAnswer, withPrefix } from "../../../platform/node/client/client";
 import { nextKey } from "../../../platform/node/client/data";
 import type { Target } from "../../connect/target";
 import { eventLinesAmong } from "../../entities/events";
-import { Health } from "../../entities/health";
+import { Health, listOf } from "../../entities/health";
 import { frontOf, type Job, jobsOf, Leases } from "../../entities/jobs";
 import {
 	type BoardsReply,
@@ -72,7 +73,7 @@ function shared<Answer>(ask: () => Promise<Answer>): () => Promise<Answer> {
 
 export class Overview {
 	keys = shared(() => this.#askKeys());
-	readonly boards = shared(() => this.#askBoards());
+	readonly #boards = shared(() => this.#askBoards());
 	readonly #outputs = shared(async () => (this.#isEmulated ? applicationOutputs() : undefined));
 	readonly #client: BalsaClient;
 	readonly #prefix: string;
@@ -82,6 +83,7 @@ export class Overview {
 	readonly #writer: Writer;
 	readonly #entities: readonly Entity[];
 	#last: Known;
+	#problems: readonly Problem[] = [];
 	#pressedMs = 0;
 	/** What was read behind the first keys. It holds for as long as the store keeps that revision. */
 	#behind = { revision: -1, pairs: [] as readonly Pair[] };
@@ -102,6 +104,12 @@ export class Overview {
 		this.#health = new Health(client, target, boardNamesAmong(declarations));
 		this.#leases = new Leases(client);
 		this.#writer = new Writer(client, Math.max(timeoutMs, WRITE_MS_MIN));
+	}
+
+	async boards(): Promise<BoardsReply> {
+		const askedMs = performance.now();
+		const { startMs, ...reply } = await this.#boards();
+		return { ...reply, ageMs: Math.round(askedMs - startMs) };
 	}
 
 	/** A real board does not tell whether it runs an application, but a job gives it away. */
@@ -204,9 +212,12 @@ export class Overview {
 		return [...jobs].flatMap((job) => ids.map((id) => Buffer.from(`${job}/${id}`)));
 	}
 
-	async #askBoards(): Promise<BoardsReply> {
-		const boards = await this.#health.ask();
+	async #askBoards(): Promise<BoardsReply & { startMs: number }> {
+		const startMs = performance.now();
+		const { boards, diagnoses } = await this.#health.ask();
+		const problems = (this.#problems = listOf(diagnoses, this.#problems));
+		const messages = diagnoses.map(({ code, message }) => `${code}: ${message}`);
 		const outputs = await this.#outputs();
-		return outputs === undefined ? { boards } : { boards, outputs };
+		return { startMs, boards, problems, messages, ...(outputs && { outputs }) };
 	}
 }

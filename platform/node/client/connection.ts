@@ -16,6 +16,7 @@ import { DONE, NO_LEADER } from "../../../core/reasons";
 import { ClientSeal, WANTS_AGAIN } from "../../../core/secure/client-seal";
 import { clientKey } from "../../../core/secure/keys";
 import {
+	isAboutNode,
 	MEMBERS_OF_ANY,
 	OPERATION_MEMBERS,
 	OPERATION_PEERS,
@@ -92,6 +93,11 @@ export class Connection {
 	readonly #members: readonly Endpoint[];
 	readonly #waiting = new Map<number, (call: Call) => void>();
 	readonly defaultTimeoutMs: number;
+	/**
+	 * The longest wait before a question about a node, such as that for its status, is sent again. With the usual backoff,
+	 * a short timeout allows too few attempts to tell a lossy link from a dead node.
+	 */
+	nodeRetryMsMax = Infinity;
 	readonly #burst: Burst;
 	// Node.js reads its sockets between a timer and an immediate.
 	readonly #alarm = new Alarm(() => setImmediate(() => this.#input(() => this.#burst.release())));
@@ -389,6 +395,8 @@ export class Connection {
 		for (let call = client.attempts.nextDue(); call !== null; call = client.attempts.nextDue()) {
 			if (call.silent !== 0) this.#doubt(call.silent);
 			client.nextDatagram();
+			if (isAboutNode(call.operation))
+				call.timerMs = Math.min(call.timerMs, client.attempts.nowMs + this.nodeRetryMsMax);
 			lacksLeader ||= call.reason === NO_LEADER && client.attempts.nowMs >= call.sentMs + NAMESAKE_MS;
 			const { sendAddress, sendPort } = client;
 			const frame = copyOf(client.datagram, client.datagramLength);

@@ -85,7 +85,7 @@ export const TURNS: readonly (readonly string[])[] = [
 	],
 	[...below("boards", "amnesia bounds hardware night owner"), "host/page/page", "sim/aged"],
 	[
-		...below("boards", "aged install monitoring restored"),
+		...below("boards", "aged install monitoring restored true-pages"),
 		"firmware/board/recovery",
 		"scripts/verify/sim-xs/",
 		"sim/levels",

@@ -13,7 +13,7 @@ function member(id: number, fields: { readonly [name: string]: number } = {}): A
 const LED = member(1, { role: LEADER });
 
 describe("the problems of a cluster, found in the statuses of its members", () => {
-	const names = (...asked: Asked[]) => problemsOf(asked).map(({ name }) => name);
+	const names = (...asked: Asked[]) => problemsOf(asked).map(({ code }) => code);
 
 	it("are none if one member leads and the states agree, also while a member is silent", () => {
 		assert.deepEqual(names(LED, member(2), { id: 3, status: undefined }), []);
@@ -29,7 +29,7 @@ describe("the problems of a cluster, found in the statuses of its members", () =
 		assert.deepEqual(names(LED, member(2, { role: LEADER, term: 4 })), []);
 		const [problem] = problemsOf([LED, member(2, { role: LEADER })]);
 		assert.deepEqual(problem.members, [1, 2]);
-		assert.match(problem.text, /members 1 and 2 both lead term 3: .*--peers/);
+		assert.match(problem.message, /members 1 and 2 both lead term 3: .*--peers/);
 	});
 
 	it("include a missing leader if no answering member knows one", () => {
@@ -54,34 +54,34 @@ describe("the problems of a cluster, found in the statuses of its members", () =
 	it("include a member that stands back, with its reason and what to do", () => {
 		const problems = problemsOf([LED, member(2), member(3, { refusal: STATE_DIFFERS })]);
 		assert.deepEqual(
-			problems.map(({ isClusterWide, members, name }) => ({ isClusterWide, members, name })),
-			[{ isClusterWide: true, members: [3], name: "STATE_DIFFERS" }],
+			problems.map(({ isClusterWide, members, code }) => ({ isClusterWide, members, code })),
+			[{ isClusterWide: true, members: [3], code: "STATE_DIFFERS" }],
 		);
-		assert.match(problems[0].text, /member 3 serves nobody: .*differs from that of most/);
+		assert.match(problems[0].message, /member 3 serves nobody: .*differs from that of most/);
 	});
 
 	it("include a member that repairs its log; the cluster continues", () => {
 		const problems = problemsOf([LED, member(2), member(3, { faultyIndex: 7 })]);
 		assert.deepEqual(
-			problems.map(({ isClusterWide, members, name }) => ({ isClusterWide, members, name })),
-			[{ isClusterWide: false, members: [3], name: "LOG_REPAIR" }],
+			problems.map(({ isClusterWide, members, code }) => ({ isClusterWide, members, code })),
+			[{ isClusterWide: false, members: [3], code: "LOG_REPAIR" }],
 		);
-		assert.match(problems[0].text, /member 3 repairs its log: entry 7 has rotted/);
+		assert.match(problems[0].message, /member 3 repairs its log: entry 7 has rotted/);
 	});
 
 	it("include a node that may have forgotten a promise, and why the leader does not let it return", () => {
 		const status = { journal: RECORD_DAMAGED, role: AMNESIA_ROLE, incarnation: 1, refusal: MEMBER_LIMIT };
 		const [problem] = problemsOf([LED, member(2, status)]);
-		assert.equal(problem.name, "AMNESIA");
-		assert.match(problem.text, /RECORD_DAMAGED.*returns by itself as 2\.2.*MEMBER_LIMIT/);
+		assert.equal(problem.code, "AMNESIA");
+		assert.match(problem.message, /RECORD_DAMAGED.*returns by itself as 2\.2.*MEMBER_LIMIT/);
 	});
 
 	it("include a node that does not run, with its reason and what to do; the cluster continues", () => {
 		const problems = problemsOf([LED, { id: 2, status: { journal: RECORD_DAMAGED, role: FOLLOWER } }]);
 		assert.deepEqual(
-			problems.map(({ isClusterWide, members, name }) => ({ isClusterWide, members, name })),
-			[{ isClusterWide: false, members: [2], name: "RECORD_DAMAGED" }],
+			problems.map(({ isClusterWide, members, code }) => ({ isClusterWide, members, code })),
+			[{ isClusterWide: false, members: [2], code: "RECORD_DAMAGED" }],
 		);
-		assert.match(problems[0].text, /member 2 does not run: .*`balsa member replace`/);
+		assert.match(problems[0].message, /member 2 does not run: .*`balsa member replace`/);
 	});
 });

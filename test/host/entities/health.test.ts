@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
+import { createSocket } from "node:dgram";
+import { once } from "node:events";
 import { Health } from "../../../host/entities/health";
 import { BalsaClient } from "../../../platform/node/client/client";
 import { parseClusterId } from "../../../platform/node/drivers/cluster-id";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
+import { report } from "./failed-program";
 
 /** Longer than mocha waits, so a question with the client's own time limit fails the test. */
 const HOUR_MS = 3_600_000;
@@ -36,6 +39,32 @@ describe("the health of the boards", () => {
 			});
 			const health = new Health(client, target);
 			await health.ask();
-			assert.equal((await health.ask()).find(({ id }) => id === dead)?.role, "silent");
+			assert.equal((await health.ask()).boards.find(({ id }) => id === dead)?.role, "silent");
 		});
+
+	it("hears a board and its alarm although the first five attempts of each question are lost", async () => {
+		const relay = createSocket("udp4").bind(0, "127.0.0.1");
+		await once(relay, "listening");
+		const attempts = new Map<string, number>();
+		let askerPort = 0;
+		relay.on("message", (datagram, { port }) => {
+			if (port === cluster.port(3)) return relay.send(datagram, askerPort, "127.0.0.1");
+			const question = datagram.toString("hex");
+			attempts.set(question, (attempts.get(question) ?? 0) + 1);
+			if (Number(attempts.get(question)) <= 5) return;
+			askerPort = port;
+			relay.send(datagram, cluster.port(3), "127.0.0.1");
+		});
+		const ports = [cluster.port(1), cluster.port(2), relay.address().port];
+		const members = ports.map((port, at) => ({ id: at + 1, address: "127.0.0.1", port }));
+		const target = { ...(parseClusterId(CLUSTER_ID) ?? assert.fail()), members };
+		// With `locate`, the client does not look for a better way to the board.
+		client = await BalsaClient.open({ ...target, locate: () => undefined });
+		report(cluster, 3, { code: "ALARM", name: "tank", text: "too warm" });
+		const { diagnoses } = await new Health(client, target).ask().finally(() => relay.close());
+		assert.deepEqual(
+			diagnoses.map(({ code }) => code),
+			["ALARM"],
+		);
+	});
 });

@@ -34,7 +34,7 @@ describe("the monitoring of", () => {
 
 	/** @returns what each of the three says of member 3 */
 	async function third(...more: string[]) {
-		const [status, boards, metrics] = await Promise.all([
+		const [status, { diagnoses }, metrics] = await Promise.all([
 			cluster.balsa("status", "--json", ...more),
 			health.ask(),
 			page("/metrics").then((response) => response.text()),
@@ -43,7 +43,7 @@ describe("the monitoring of", () => {
 		return {
 			problems: [
 				JSON.parse(status.out).find(({ id }: { id: number }) => id === 3).problems,
-				boards.find(({ id }) => id === 3)?.problems.map(({ name }) => name),
+				diagnoses.filter(({ members }) => members.includes(3)).map(({ code }) => code),
 				metrics.match(/(?<=^balsa_problem{node="3",problem=")\w+/gm) ?? [],
 			],
 			numbers: { up: number("up"), ready: number("ready"), learner: number("is_learner") },

@@ -78,7 +78,8 @@ describe("the announcement of an entity", () => {
 		const publisher = new Publisher(retained, topics, undefined, [], undefined as never);
 		const announcements = new Discovery("ha", topics).problems().map(([, payload]) => JSON.parse(`${payload}`));
 		function statesOf(...texts: string[]): string[] {
-			publisher.setBoards([{ id: 1, role: "leader", problems: texts.map((text) => ({ name: "ALARM", text })) }]);
+			const diagnoses = texts.map((message) => ({ code: "ALARM", message, members: [1], isClusterWide: false }));
+			publisher.setBoards({ boards: [{ id: 1, role: "leader" }], diagnoses });
 			const [, list] = [retained.next(), retained.next()];
 			return rendered(announcements.map(({ value_template }) => [value_template, `${list?.[1]}`]));
 		}

@@ -125,7 +125,7 @@ describeInBrowser("the owner's page", () => {
 		await seeTitle("Pump has stopped");
 		await putWaiter(client, "pump", "board 1");
 		await seeTitle("All is well");
-		await seeAt("Pump", "Running on board 1");
+		await seeAt("Pump", "Controlled by board 1");
 		await seeAt("Pressure", "2.4 bar");
 		await seeAt("Floor", "Dry");
 		await seeAt(MARKUP, `1 ${MARKUP}`);
@@ -205,7 +205,7 @@ describeInBrowser("the owner's page", () => {
 		assert.equal(await button(page, "Add a key").count(), 0);
 		await page.getByText("Keys and details").tap();
 		await see(page, ":text('These are the first 200 keys')");
-		await seeAt("Pump", "Running on board 1");
+		await seeAt("Pump", "Controlled by board 1");
 		await seeAt("Pressure", "2.4 bar");
 		await client.deleteRange("a", "b", WAIT_MS);
 		await page.locator(":text-is('a0')").waitFor({ state: "detached" });
@@ -278,7 +278,7 @@ describeInBrowser("the owner's page", () => {
 	it("says what has stopped as one board after the other dies", async () => {
 		cluster.crash(3);
 		await seeTitle("No answer from Cellar");
-		await seeAt("Pump", "Running on board 1");
+		await seeAt("Pump", "Controlled by board 1");
 		await look("one-dead");
 		cluster.crash(2);
 		await see(page, ".unwell:text-is('waits for the others')");

@@ -58,6 +58,20 @@ describeInBrowser("the page", () => {
 		assert.fail(`the keyboard does not reach ${control}`);
 	}
 
+	it("names no node when the whole network is healed", async () => {
+		await open(CALM.replace("&at=5000", "&strikes=4000:heal:2&at=4001"));
+		assert.match(await page.locator("[role=log] .fault span").innerText(), /^All nodes have a sound network/);
+	});
+
+	it("says nothing about the leader while a story loads", async () => {
+		await page.route(/worker\.js/, () => {});
+		await page.goto("about:blank");
+		await page.goto(`${server.url}#story=pump`);
+		const caption = await page.locator(".caption p").innerText();
+		await page.unrouteAll();
+		assert.equal(caption, "Loading…");
+	});
+
 	it("has less than 400 KB with gzip", () => assert.ok(compressedBytes(pageFiles()) < 400_000));
 
 	it("runs seeds to the trace hashes that Node.js gets", async () => {

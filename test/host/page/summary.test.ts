@@ -1,18 +1,26 @@
 /** The words of the overview, without a browser. */
 import assert from "node:assert/strict";
-import { PROBLEM_CODES } from "../../../core/wire/problems";
+import type { State } from "../../../core/application/page/protocol";
+import { recordText } from "../../../core/application/record/value";
+import { type Finding, PROBLEM_CODES, type Problem } from "../../../core/wire/problems";
 import { workProblems } from "../../../host/admin/work-problems";
 import { BINARY_CLASSES } from "../../../host/entities/device-classes";
 import { entityOf } from "../../../host/entities/entities";
-import { type BoardHealth, type EntityRow, type KeysReply, visible } from "../../../host/entities/model";
-import { holdingOf } from "../../../host/page/browser/overview/readings";
-import { holderName, summaryOf } from "../../../host/page/browser/overview/summary";
+import { listOf } from "../../../host/entities/health";
+import { type EntityRow, type KeysReply, visible } from "../../../host/entities/model";
+import { loneSite } from "../../../host/page/browser/overview/lone";
+import { readingOf } from "../../../host/page/browser/overview/readings";
+import { holderName, type Site, siteOf } from "../../../host/page/browser/overview/site";
+import { boardsOf, keysOf, problemOf } from "../../../host/page/browser/overview/state";
+import { stateOf, summaryOf } from "../../../host/page/browser/overview/summary";
 
-const BOARDS: BoardHealth[] = [
-	{ id: 1, name: "Cellar", role: "leader", problems: [] },
-	{ id: 2, role: "follower", problems: [] },
-	{ id: 3, role: "follower", problems: [] },
-];
+const IDS = [1, 2, 3];
+
+function siteWith(...problems: Problem[]): Site {
+	return { boards: [{ id: 1, name: "Cellar" }, { id: 2 }, { id: 3 }], problems, isRecent: true };
+}
+
+const BOARDS = siteWith();
 
 function keysWith(...entities: EntityRow[]): KeysReply {
 	return { keys: [], jobs: [], entities, isCurrent: true, readMs: 1, note: "", prefix: "", mayWrite: false };
@@ -22,10 +30,14 @@ function sensor(device_class: string, value: string | undefined, more = {}): Ent
 	return { ...entityOf("k", { type: "binary_sensor", name: "Tank", device_class, ...more }, ""), value };
 }
 
-/** @returns the boards, of which the first reports these problems about "pump" */
-function reporting(boards: readonly BoardHealth[], ...codes: (typeof PROBLEM_CODES)[number][]): BoardHealth[] {
-	const problems = workProblems(new Map([[1, codes.map((code) => ({ code, name: "pump", text: "too warm" }))]]));
-	return [{ ...boards[0], problems }, ...boards.slice(1)];
+/** @returns what `balsa view` makes of these reports of boards 1, 2 and so on */
+function found(...reports: Finding[][]): Problem[] {
+	return listOf(workProblems(new Map(reports.map((findings, at) => [at + 1, findings]))));
+}
+
+/** @returns these problems of the first board about "pump" */
+function reporting(...codes: Finding["code"][]): Problem[] {
+	return found(codes.map((code) => ({ code, name: "pump", text: "too warm" })));
 }
 
 describe("the first line of the overview", () => {
@@ -63,17 +75,16 @@ describe("the first line of the overview", () => {
 	});
 
 	it("never says that all is well beside a problem, even one that the page does not know", () => {
-		for (const name of [...PROBLEM_CODES, "OF_A_LATER_RELEASE"])
-			for (const more of [{}, { subject: "", detail: "" }, { subject: "pump", detail: "" }]) {
-				const boards = [{ ...BOARDS[0], problems: [{ name, text: "", ...more }] }, ...BOARDS.slice(1)];
-				assert.notEqual(summaryOf(keysWith(), boards).tone, "well", name);
-			}
+		for (const code of [...PROBLEM_CODES, "OF_A_LATER_RELEASE"])
+			for (const name of ["", "pump"])
+				for (const board of [0, 1, 9])
+					assert.notEqual(summaryOf(keysWith(), siteWith({ code, board, name, text: "" })).tone, "well", code);
 	});
 
 	it("has alarms first, then sensors, then the work, and then the boards", () => {
-		const worn = BOARDS.map((board) => ({ ...board, problems: [{ name: "FLASH_WORN", text: "" }] }));
+		const worn = [2, 3].map((id) => problemOf("FLASH_WORN", id));
 		const keys = keysWith(sensor("smoke", "on", { job: "pump" }));
-		const { also = [], title } = summaryOf(keys, reporting(worn, "JOB_FAILS", "ALARM"));
+		const { also = [], title } = summaryOf(keys, siteWith(...worn, ...reporting("JOB_FAILS", "ALARM")));
 		assert.deepEqual(
 			[title, ...also],
 			[
@@ -86,9 +97,9 @@ describe("the first line of the overview", () => {
 	});
 
 	it("shows an alarm without a majority, and does not call a job stopped that runs alone", () => {
-		const silent = BOARDS.map((board) => (board.id > 1 ? { ...board, role: "silent" } : board));
+		const silent = [2, 3].map((id) => problemOf("NO_ANSWER", id));
 		const keys = { ...keysWith(sensor("running", "on", { job: "pump" })), isCurrent: false };
-		const { also = [], title } = summaryOf(keys, reporting(silent, "JOB_WITHOUT_MAJORITY", "ALARM"));
+		const { also = [], title } = summaryOf(keys, siteWith(...silent, ...reporting("JOB_WITHOUT_MAJORITY", "ALARM")));
 		assert.deepEqual(
 			[title, ...also],
 			[
@@ -100,8 +111,7 @@ describe("the first line of the overview", () => {
 	});
 
 	it("calls the boards by their names", () => {
-		const problems = [{ name: "FLASH_WORN", text: "" }];
-		const worn = BOARDS.map((board) => (board.id < 3 ? { ...board, problems } : board));
+		const worn = siteWith(problemOf("FLASH_WORN", 1), problemOf("FLASH_WORN", 2));
 		assert.equal(summaryOf(keysWith(), worn).title, "The storage is worn out on Cellar and board 2");
 		const holders = ["board 1", "board 2", "board 11"].map((label) => holderName(label, BOARDS));
 		assert.deepEqual(holders, ["Cellar", "board 2", "board 11"]);
@@ -122,10 +132,74 @@ describe("a key or a value on the overview", () => {
 	});
 });
 
-describe("a switch that is on", () => {
-	it("says Running only if its job has no output that knows better", () => {
-		const row = { ...entityOf("mode", { type: "switch", job: "pump" }, ""), value: "on" };
-		const beside = (key: string) => holdingOf(row, [row, entityOf(key, { type: "output" }, "")]);
-		assert.deepEqual([beside("fan/record"), beside("pump/record")], ["Running on", "Controlled by"]);
+describe("what `balsa view` makes of the boards' reports", () => {
+	const statesOf = (site: Site) => IDS.map((id) => stateOf(id, site));
+
+	it("is one alarm of the site that blames no board, whether the boards raise it or only keep it", () => {
+		const dry = (code: Finding["code"], text: string) => [{ code, name: "dry", text }];
+		for (const first of ["SITE_RAISED", "SITE_CLEARED"] as const) {
+			const site = siteWith(...found(dry(first, "no water"), dry("SITE_HELD", "no water"), dry("SITE_HELD", "no w…")));
+			assert.deepEqual(site.problems, [{ code: "ALARM", board: 0, name: "dry", text: "no water" }]);
+			assert.deepEqual(statesOf(site), ["healthy", "healthy", "healthy"]);
+		}
+	});
+
+	it("is one problem for a job that no board can run", () => {
+		const fault = (text: string): Finding[] => [{ code: "JOB_FAULT", name: "pump", text, isStopped: true }];
+		const site = siteWith(...found(fault("dry"), fault("hot"), fault("dry")));
+		const { also, title, tone } = summaryOf(keysWith(sensor("running", "off", { job: "pump" })), site);
+		assert.deepEqual(
+			[tone, title, also],
+			["alarm", "Tank has no board that can run it: dry (board 1, 3); hot (board 2)", []],
+		);
+	});
+
+	it("keeps the alarm of a board that has fallen silent, until that board answers", () => {
+		const silence = { code: "NO_ANSWER", message: "", members: [1], isClusterWide: false };
+		const later = listOf([silence], listOf([silence], reporting("ALARM")));
+		assert.equal(summaryOf(keysWith(), siteWith(...later)).title, "pump: too warm (last known)");
+		assert.deepEqual(listOf([], later), []);
+	});
+});
+
+describe("what the boards' page makes of a state", () => {
+	const value = recordText({ state: "on", starts: 1, seconds: 0, holder: 7, enrolled: 7 });
+
+	/** @returns the headline, the state of board 2, and the reading of a motor whose record says that it runs */
+	function shown(holder: string | undefined, more: Partial<State>, sinceMs = 0) {
+		const entities = [
+			{ ...entityOf("pump/record", { type: "output" }, ""), value, front: 7, ...(holder && { holder }) },
+		];
+		const members = IDS.map((id) => ({ id, address: "" }));
+		const state: State = { name: "", uptimeMs: 0, mayWrite: false, members, problems: [], entities, ...more };
+		const [keys, site] = [keysOf(state), siteOf(boardsOf(state), sinceMs)];
+		return [summaryOf(keys, site).title, stateOf(2, site), readingOf(entities[0], keys, site)];
+	}
+
+	it("has no good news without recent word, nor once that word is six seconds old", () => {
+		const [well, unknown] = [
+			["All is well", "healthy", "Running"],
+			["Waiting for an answer…", undefined, "Unknown"],
+		];
+		assert.deepEqual(shown("board 2", { isRecent: true, unheard: [] }, 2000), well);
+		assert.deepEqual(shown("board 2", { isRecent: true, unheard: [] }, 3000), unknown);
+		assert.deepEqual(shown("board 2", { isRecent: false, unheard: [] }), unknown);
+		assert.deepEqual(shown("board 2", {}), well, "the state of a board of 0.8.0");
+	});
+
+	it("does not show the output of an unheard board, nor one that may be that board's", () => {
+		const readings = (more: Partial<State>) =>
+			["board 2", "board 1", "a label of the program", undefined].map((holder) => shown(holder, more)[2]);
+		assert.deepEqual(shown("board 2", { unheard: [2] }), ["“pump” has probably stopped", "no answer", "Unknown"]);
+		assert.deepEqual(readings({ unheard: [2] }), ["Unknown", "Running", "Unknown", "Unknown"]);
+		const problems = [problemOf("NO_ANSWER", 2)];
+		assert.deepEqual(readings({ unheard: [2], problems }), ["Unknown", "Running", "Running", "Running"]);
+	});
+
+	it("calls a board silent without a majority only if each board that answers has said which one it is", () => {
+		const states = [{ board: { id: 2 }, problems: [], jobs: [] }];
+		const statesOf = (isWhole: boolean) => IDS.map((id) => stateOf(id, loneSite({ states, isWhole }, BOARDS.boards)));
+		assert.deepEqual(statesOf(true), ["no answer", "waits for the others", "no answer"]);
+		assert.deepEqual(statesOf(false), [undefined, "waits for the others", undefined]);
 	});
 });

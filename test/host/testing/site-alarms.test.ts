@@ -67,7 +67,7 @@ describe("an alarm of the site", () => {
 			await boards.advance(text ? 20_000 : 0);
 			if (!text) for (const board of boards.all) board.powerOn();
 			await boards.advance(10_000);
-			lines.push(...workProblems(new Map(await Promise.all(boards.all.map(reportOf)))).map((one) => one.text));
+			lines.push(...workProblems(new Map(await Promise.all(boards.all.map(reportOf)))).map((one) => one.message));
 		}
 		assert.deepEqual(lines, ["pit: full (raised on member 2)", "pit: full (kept on member 1 and 2 and 3)"]);
 	});

@@ -13,10 +13,10 @@ import { fieldsOf } from "./outputs";
 async function bridgeLines(cluster: HostCluster): Promise<string[]> {
 	const [client, topics] = [await cluster.client(), new Topics("balsa")];
 	const target = { ...parseClusterId(CLUSTER_ID)!, members: [{ id: 1, address: "127.0.0.1", port: cluster.port(1) }] };
-	const boards = await new Health(client, target).ask().finally(() => client.destroy());
+	const checkup = await new Health(client, target).ask().finally(() => client.destroy());
 	const messages: Message[] = [];
 	const retained = { replace: (_: string, more: Message[]) => messages.push(...more) };
-	new Publisher(retained as never, topics, undefined, [], undefined as never).setBoards(boards);
+	new Publisher(retained as never, topics, undefined, [], undefined as never).setBoards(checkup);
 	return [
 		...[PING, PONG].map((payload) => `mqtt ${topics.bridge}: ${payload}`),
 		...messages.flatMap(([topic, payload]) => fieldsOf(JSON.parse(`${payload}`), `mqtt ${topic}: `)),

@@ -2,35 +2,36 @@
 import { useState } from "preact/hooks";
 import { isSensor } from "../../../../core/application/page/entity";
 import { PRESS } from "../../../../core/application/recipes/press";
-import type { BoardHealth, EntityRow, KeysReply } from "../../../entities/model";
-import { holdingOf, isInTrouble, isUnexpected, readingOf, totalsOf } from "./readings";
+import type { EntityRow, KeysReply } from "../../../entities/model";
+import { isInTrouble, isUnexpected, readingOf, storedReading, totalsOf } from "./readings";
 import { Receipt, useSaving } from "./saving";
-import { holderName, isMissing, jobProblem } from "./summary";
+import { holderName, isMissing, jobProblem, type Site } from "./site";
 
 interface Input<Type> {
 	readonly row: EntityRow & { type: Type };
 	readonly set: (value: string) => Promise<boolean>;
 }
 
-const FAILING = "Keeps failing to start";
+const STOPPED: Readonly<Record<string, string>> = {
+	JOB_FAILS: "Keeps failing to start",
+	JOB_FAULT: "No board can run it",
+};
 
 /** @returns the line below the name */
-function remarkOn(
-	row: EntityRow,
-	{ entities, isCurrent, jobs, readMs }: KeysReply,
-	boards?: readonly BoardHealth[],
-): string {
+function remarkOn(row: EntityRow, { isCurrent, jobs, readMs }: KeysReply, site: Site): string {
 	if (row.type === "button") return isCurrent && row.value === PRESS ? "No board has taken the last press" : "";
-	if (!isCurrent) return readMs === 0 ? "" : `Last known: ${readingOf(row)}`;
+	if (!isCurrent) return readMs === 0 ? "" : `Last known: ${storedReading(row)}`;
 	if (row.type === "output") return totalsOf(row);
-	if (isUnexpected(row)) return `Unexpected value: ${readingOf(row)}`;
+	if (isUnexpected(row)) return `Unexpected value: ${storedReading(row)}`;
 	if (row.job === undefined) return "";
 	if (row.type === "switch" && row.value === row.off) return "Switched off";
-	if (jobProblem(row.job, boards)?.name === "JOB_FAILS") return FAILING;
+	const stopped = STOPPED[jobProblem(row.job, site)?.code ?? ""];
+	if (stopped) return stopped;
 	const holder = jobs.find(({ name }) => name === row.job)?.holder;
 	if (holder === undefined) return "Stopped: no board is in charge";
-	if (isMissing(holder, boards)) return "Waiting for another board";
-	return `${holdingOf(row, entities)} ${holderName(holder, boards) || "a board"}`;
+	if (isMissing(holder, site)) return "Waiting for another board";
+	// Only the record of an output knows whether the machine runs.
+	return `Controlled by ${holderName(holder, site) || "a board"}`;
 }
 
 function Switch({ row: { name, off, on, value }, set }: Input<"switch" | "binary_sensor">) {
@@ -72,8 +73,13 @@ function Choice({ row, set }: Input<"select">) {
 	);
 }
 
-function Amount({ row: { max, min, name, unit, value = "" }, set }: Input<"number">) {
-	const [typed, setTyped] = useState<string>();
+interface Draft {
+	/** What the person has typed, and not saved yet. */
+	readonly typed: string | undefined;
+	readonly setTyped: (typed: string | undefined) => void;
+}
+
+function Amount({ row: { max, min, name, unit, value = "" }, set, setTyped, typed }: Input<"number"> & Draft) {
 	const save = async (event: SubmitEvent) => {
 		event.preventDefault();
 		// This closes the keypad. The next tap then selects the number again, so that typing replaces it.
@@ -110,29 +116,26 @@ function Amount({ row: { max, min, name, unit, value = "" }, set }: Input<"numbe
 	);
 }
 
-export function Control({
-	boards,
-	keys,
-	row,
-}: {
-	row: EntityRow;
-	keys: KeysReply;
-	boards: readonly BoardHealth[] | undefined;
-}) {
-	const [saving, save] = useSaving("control", keys);
+export function Control({ keys, row, site }: { row: EntityRow; keys: KeysReply; site: Site }) {
+	const [saving, save, dismiss] = useSaving("control", keys);
+	const [typed, setTyped] = useState<string>();
+	const edit = (text: string | undefined) => {
+		setTyped(text);
+		if (saving.problem) dismiss();
+	};
 	const set = (value: string) => save({ key: row.key, value });
-	const remark = remarkOn(row, keys, boards);
+	const remark = remarkOn(row, keys, site);
 	return (
 		<li>
 			<div class="name">
 				<bdi class="title">{row.name}</bdi>
 				<Receipt {...saving} />
-				{remark && <p class={remark === FAILING ? "caution" : "hint"}>{remark}</p>}
+				{remark && <p class={Object.values(STOPPED).includes(remark) ? "caution" : "hint"}>{remark}</p>}
 			</div>
-			{!keys.isCurrent ? (
+			{!keys.isCurrent && typed === undefined ? (
 				<span class="unknown">Unknown</span>
 			) : !keys.mayWrite || isSensor(row) ? (
-				<bdi class={isInTrouble(row) ? "value unwell" : "value"}>{readingOf(row)}</bdi>
+				<bdi class={isInTrouble(row) ? "value unwell" : "value"}>{readingOf(row, keys, site)}</bdi>
 			) : (
 				<>
 					{row.type === "switch" && <Switch row={row} set={set} />}
@@ -147,7 +150,7 @@ export function Control({
 						</button>
 					)}
 					{row.type === "select" && <Choice row={row} set={set} />}
-					{row.type === "number" && <Amount row={row} set={set} />}
+					{row.type === "number" && <Amount row={row} set={set} typed={typed} setTyped={edit} />}
 				</>
 			)}
 			{saving.problem && <p role="alert">{saving.problem}</p>}

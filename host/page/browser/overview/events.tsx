@@ -1,12 +1,12 @@
 /** The last events, the newest first, under a line for each day. Times are in the phone's zone. */
 import { eventsIn, withPowerCuts } from "../../../entities/events";
-import type { BoardHealth, KeysReply } from "../../../entities/model";
+import type { BoardRow, KeysReply } from "../../../entities/model";
 
 function dayOf(utcMs: number | null): string {
 	return utcMs ? new Date(utcMs).toLocaleDateString([], { dateStyle: "full" }) : "Time unknown";
 }
 
-export function Events({ boards = [], keys }: { keys: KeysReply; boards: readonly BoardHealth[] | undefined }) {
+export function Events({ boards = [], keys }: { keys: KeysReply; boards: readonly BoardRow[] | undefined }) {
 	const names = Object.fromEntries(boards.flatMap(({ id, name }) => (name ? [[id, name]] : [])));
 	const events = withPowerCuts(eventsIn(keys.events ?? "", names, keys.entities), names).reverse();
 	const days = events.map(({ utcMs }) => dayOf(utcMs));

@@ -1,18 +1,20 @@
 /** The overview: whether all is well, the controls, and the health of the boards. The raw keys are one step away. */
 import { type ComponentChildren, render } from "preact";
-import { type BoardHealth, type BoardsReply, type KeysReply, problemsAmong, visible } from "../../../entities/model";
+import { THE_SITE } from "../../../../core/wire/problems";
+import { type BoardsReply, type KeysReply, visible } from "../../../entities/model";
 import { Control } from "./controls";
 import { Events } from "./events";
 import { Inputs } from "./inputs";
 import { Keys } from "./keys";
-import { loneSummary, loneWork } from "./lone";
+import { loneSite, loneSummary, loneWork, type Outage } from "./lone";
 import { isInTrouble } from "./readings";
 import { TOKEN } from "./request";
 import { Receipt, useSaving } from "./saving";
-import { BOARDS, KEYS, loneStates } from "./server";
-import { ALSO_MAX, holderName, isMissing, jobProblem, type Summary, stateOf, summaryOf, withAlarms } from "./summary";
+import { BOARDS, KEYS, outage } from "./server";
+import { holderName, isHeard, jobProblem, type Site, siteOf, UNKNOWN_SITE } from "./site";
+import { ALSO_MAX, ASKING, detailOf, type Summary, stateOf, summaryOf, withAlarms } from "./summary";
 
-const DRAW_MS = 500;
+const DRAW_MS = 250;
 const MARKS = {
 	well: "M7 12.5l3.5 3.5L17 9",
 	warning: "M12 7v6m0 4v0",
@@ -20,7 +22,6 @@ const MARKS = {
 	unknown: "M7 12h0m5 0h0m5 0h0",
 };
 
-const ASKING: Summary = { tone: "unknown", title: "Waiting for an answer…", advice: "The present state is unknown." };
 const REVOKED: Summary = {
 	tone: "unknown",
 	title: "This link no longer works",
@@ -82,22 +83,22 @@ function Reminders({ keys, reminds }: { keys: KeysReply; reminds: boolean | unde
 }
 
 /** The headline has room for only a few. */
-function SiteAlarms({ boards = [] }: { boards: readonly BoardHealth[] | undefined }) {
-	const alarms = problemsAmong(boards).filter(({ isSiteWide, subject }) => isSiteWide && subject);
+function SiteAlarms({ problems }: Site) {
+	const alarms = [...new Set(problems.flatMap((one) => (one.board === THE_SITE && detailOf(one)) || []))];
 	if (alarms.length <= ALSO_MAX) return null;
 	return (
 		<Card title="Alarms">
 			<ul>
-				{alarms.map(({ detail, subject }) => (
-					<li key={subject}>{[subject, detail].filter(Boolean).join(": ")}</li>
+				{alarms.map((line) => (
+					<li key={line}>{line}</li>
 				))}
 			</ul>
 		</Card>
 	);
 }
 
-function LoneWork() {
-	const rows = loneWork(loneStates());
+function LoneWork(lone: Outage) {
+	const rows = loneWork(lone);
 	if (rows.length === 0) return null;
 	return (
 		<Card title="Work without a majority">
@@ -114,7 +115,7 @@ function LoneWork() {
 }
 
 /** The jobs that no control tells of. */
-function Jobs({ boards, keys }: { keys: KeysReply; boards: readonly BoardHealth[] | undefined }) {
+function Jobs({ keys, site }: { keys: KeysReply; site: Site }) {
 	const jobs = keys.jobs.filter(({ name }) => keys.entities.every(({ job }) => job !== name));
 	if (jobs.length === 0) return null;
 	return (
@@ -123,10 +124,10 @@ function Jobs({ boards, keys }: { keys: KeysReply; boards: readonly BoardHealth[
 				{jobs.map(({ holder, name, waiting }) => (
 					<li key={name}>
 						<bdi class="name">{visible(name)}</bdi>
-						{keys.isCurrent && !isMissing(holder, boards) && !jobProblem(name, boards) ? (
+						{keys.isCurrent && isHeard(holder, site) && !jobProblem(name, site) ? (
 							<>
-								<bdi class="value">{holderName(holder, boards) || "unnamed"}</bdi>
-								<span class="hint">{waiting} waiting</span>
+								<bdi class="value">{holderName(holder, site) || "unnamed"}</bdi>
+								{!ON_BOARD && <span class="hint">{waiting} waiting</span>}
 							</>
 						) : (
 							<span class="unknown">Unknown</span>
@@ -138,54 +139,47 @@ function Jobs({ boards, keys }: { keys: KeysReply; boards: readonly BoardHealth[
 	);
 }
 
-function Boards({ boards, isCurrent, outputs }: BoardsReply & { isCurrent: boolean }) {
-	const each = boards.map((board) => ({ ...board, problems: board.problems.filter(({ isSiteWide }) => !isSiteWide) }));
+function Boards({ outputs, site }: { site: Site; outputs: BoardsReply["outputs"] }) {
 	return (
 		<ul>
-			{each.map((board) => (
-				<li key={board.id}>
-					<span class="name">
-						{board.name ? (
-							<>
-								<bdi>{board.name}</bdi> <span class="hint">board {board.id}</span>
-							</>
-						) : (
-							`Board ${board.id}`
+			{site.boards.map(({ id, name }) => {
+				const state = stateOf(id, site);
+				const problems = site.problems.filter(({ board }) => board === id);
+				return (
+					<li key={id}>
+						<span class="name">
+							{name ? (
+								<>
+									<bdi>{name}</bdi> <span class="hint">board {id}</span>
+								</>
+							) : (
+								`Board ${id}`
+							)}
+						</span>
+						{state && <span class="hint">{outputs?.[id]?.map((output) => `${output} is on`).join(", ")}</span>}
+						<span class={problems.length > 0 ? "unwell" : state ? "well" : "unknown"}>{state ?? "Unknown"}</span>
+						{problems.map(detailOf).map(
+							(words) =>
+								words && (
+									<p key={words} class="hint">
+										{words}
+									</p>
+								),
 						)}
-					</span>
-					{isCurrent ? (
-						<>
-							<span class="hint">{outputs?.[board.id]?.map((output) => `${output} is on`).join(", ")}</span>
-							<span class={board.problems.length === 0 ? "well" : "unwell"}>{stateOf(board)}</span>
-							{board.problems.map(({ detail, error, subject, text }) => {
-								const words = error ?? [subject, detail].filter(Boolean).join(": ");
-								return (
-									words && (
-										<p key={text} class="hint">
-											{words}
-										</p>
-									)
-								);
-							})}
-						</>
-					) : (
-						<span class="unknown">Unknown</span>
-					)}
-				</li>
-			))}
+					</li>
+				);
+			})}
 		</ul>
 	);
 }
 
-/** The problems in the words of `balsa status`. */
-function Problems({ boards = [], note }: { boards: readonly BoardHealth[] | undefined; note: string }) {
-	const texts = problemsAmong(boards).map(({ name, text }) => `${name}: ${text}`);
-	const lines = [...new Set([...texts, note])].filter((line) => line !== "");
-	if (lines.length === 0) return null;
+function Messages({ lines }: { lines: readonly string[] }) {
+	const shown = [...new Set(lines)].filter((line) => line !== "");
+	if (shown.length === 0) return null;
 	return (
 		<Card title="Messages">
 			<ul class="hint">
-				{lines.map((line) => (
+				{shown.map((line) => (
 					<li key={line}>{line}</li>
 				))}
 			</ul>
@@ -193,30 +187,40 @@ function Problems({ boards = [], note }: { boards: readonly BoardHealth[] | unde
 	);
 }
 
-function summarize(keys: KeysReply | undefined, boards: readonly BoardHealth[] | undefined): Summary {
+/** @param known undefined while the page does not know the present problems */
+function summarize(keys: KeysReply | undefined, known: Site | undefined, lone: Outage | undefined): Summary {
 	if (KEYS.status === 403) return REVOKED;
 	if (KEYS.status === 409 && ON_BOARD) return { tone: "unknown", title: "The page is not set up", advice: KEYS.text };
-	// For `balsa view`, this means that it has not found any board yet.
-	if (KEYS.status === 503) return ON_BOARD ? loneSummary(loneStates()) : summaryOf(keys, []);
+	if (ON_BOARD && lone && known) return loneSummary(lone, known);
+	// `balsa view` has not found any board yet.
+	if (KEYS.status === 503) return summaryOf(keys, UNKNOWN_SITE);
 	if (KEYS.status !== 200) return CUT_OFF;
-	if (boards !== undefined) return summaryOf(keys, boards);
+	if (known !== undefined) return summaryOf(keys, known);
 	// Bad news does not wait for the other answer.
-	return withAlarms(ASKING, keys, BOARDS.isFresh ? BOARDS.reply?.boards : undefined);
+	return withAlarms(ASKING, keys, BOARDS.isFresh && BOARDS.reply ? siteOf(BOARDS.reply, Infinity) : UNKNOWN_SITE);
+}
+
+function knownSite(keys: KeysReply | undefined, lone: Outage | undefined): Site | undefined {
+	const { isFresh, reply, sinceMs } = BOARDS;
+	if (ON_BOARD && lone) return loneSite(lone, reply?.boards);
+	// The keys fall silent some seconds before the boards are found dead. Meanwhile, a leader's good news is not believed.
+	const hasFallenSilent = keys === undefined || (!keys.isCurrent && keys.readMs > 0);
+	const isDoubtful = hasFallenSilent && (ON_BOARD || reply?.boards.some(({ role }) => role === "leader"));
+	return reply && isFresh && KEYS.status === 200 && !isDoubtful ? siteOf(reply, sinceMs) : undefined;
 }
 
 function Overview() {
 	const keys = KEYS.reply && { ...KEYS.reply, isCurrent: KEYS.reply.isCurrent && KEYS.isFresh };
-	// The keys fall silent some seconds before the boards are found dead. Meanwhile, a leader's good news is not believed.
-	const hasFallenSilent = keys === undefined || (!keys.isCurrent && keys.readMs > 0);
-	const isDoubtful = hasFallenSilent && BOARDS.reply?.boards.some(({ role }) => role === "leader");
-	const boards = BOARDS.isFresh && KEYS.status === 200 && !isDoubtful ? BOARDS.reply?.boards : undefined;
-	const summary = summarize(keys, boards);
+	const lone = outage();
+	const known = knownSite(keys, lone);
+	const site = known ?? { ...UNKNOWN_SITE, boards: BOARDS.reply?.boards ?? [] };
+	const summary = summarize(keys, known, lone);
 	document.title = `${summary.title} · Balsa`;
 	return (
 		<>
 			<Headline summary={summary} keys={keys} />
 			<main aria-busy={summary === ASKING}>
-				{ON_BOARD && <LoneWork />}
+				{ON_BOARD && lone && <LoneWork {...lone} />}
 				{keys?.isCurrent && keys.mayWrite && <Reminders keys={keys} reminds={BOARDS.reply?.reminds} />}
 				{keys !== undefined && keys.entities.length > 0 && (
 					<Card title="Controls">
@@ -224,20 +228,20 @@ function Overview() {
 							{[...keys.entities]
 								.sort((a, b) => Number(isInTrouble(b)) - Number(isInTrouble(a)))
 								.map((row) => (
-									<Control key={row.key} row={row} keys={keys} boards={boards} />
+									<Control key={row.key} row={row} keys={keys} site={site} />
 								))}
-							{ON_BOARD && problemsAmong(boards ?? []).some(({ name }) => name === "PROGRAM_LEFT_OUT") && (
+							{ON_BOARD && site.problems.some(({ code }) => code === "PROGRAM_LEFT_OUT") && (
 								<li class="hint">If a change has stopped the program, undo it. The boards then try again.</li>
 							)}
 							{!keys.mayWrite && <li class="hint">This link cannot change anything.</li>}
 						</ul>
 					</Card>
 				)}
-				<SiteAlarms boards={boards} />
-				{keys && <Jobs keys={keys} boards={boards} />}
-				{BOARDS.reply && (
+				<SiteAlarms {...site} />
+				{keys && <Jobs keys={keys} site={site} />}
+				{site.boards.length > 0 && (
 					<Card title="Boards">
-						<Boards {...BOARDS.reply} isCurrent={boards !== undefined} />
+						<Boards site={site} outputs={BOARDS.reply?.outputs} />
 					</Card>
 				)}
 				{keys?.events?.trim() && (
@@ -248,7 +252,7 @@ function Overview() {
 				{!ON_BOARD && keys && (
 					<details open={keys.entities.length === 0}>
 						<summary>Keys and details</summary>
-						<Problems boards={boards} note={keys.note} />
+						<Messages lines={[...((known && BOARDS.reply?.messages) || []), keys.note]} />
 						<Card title="Keys">
 							<Keys {...keys} />
 						</Card>

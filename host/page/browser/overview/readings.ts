@@ -2,7 +2,8 @@
 
 import { expectedInstead, isSensor, recordedJob } from "../../../../core/application/page/entity";
 import { outputReading } from "../../../../core/application/record/value";
-import { type EntityRow, visible } from "../../../entities/model";
+import { type EntityRow, type KeysReply, visible } from "../../../entities/model";
+import { isHeard, type Site } from "./site";
 
 type Meaning = readonly [on: string, off: string, trouble?: "on" | "off"];
 
@@ -51,12 +52,6 @@ export function isUnexpected(row: EntityRow): boolean {
 	return row.type !== "button" && row.value !== undefined && expectedInstead(row, row.value) !== undefined;
 }
 
-/** @returns the words before the holder's name. A switch stands for the machine only if its job shows no output */
-export function holdingOf(row: EntityRow, entities: readonly EntityRow[]): string {
-	const hasOutput = entities.some((other) => recordedJob(other) === row.job);
-	return row.type === "switch" && row.value === row.on && !hasOutput ? "Running on" : "Controlled by";
-}
-
 /** @returns the hours and the starts of an output */
 export function totalsOf({ value }: EntityRow): string {
 	const { hours, starts } = outputReading(value);
@@ -65,7 +60,8 @@ export function totalsOf({ value }: EntityRow): string {
 		: `${hours.toFixed(2)} hours, ${starts} ${starts === 1 ? "start" : "starts"}`;
 }
 
-export function readingOf(row: EntityRow): string {
+/** @returns what the store says, however old that is */
+export function storedReading(row: EntityRow): string {
 	if (row.type === "output") return OUTPUT_STATES[outputReading(row.value, row.front).state];
 	if (row.type === "button") return "";
 	if (row.value === undefined) return isSensor(row) ? "No reading" : "Not set";
@@ -73,4 +69,10 @@ export function readingOf(row: EntityRow): string {
 	if (isUnexpected(row)) return `“${value}”`;
 	if ("on" in row) return meaningOf(row)[row.value === row.on ? 0 : 1];
 	return row.unit === undefined ? value : `${value} ${row.unit}`;
+}
+
+/** @returns the present reading. A dead board's record of an output stays in the store until its lease runs out */
+export function readingOf(row: EntityRow, { jobs }: KeysReply, site: Site): string {
+	const holder = jobs.find(({ name }) => name === recordedJob(row))?.holder;
+	return row.front && !isHeard(holder, site) ? OUTPUT_STATES.unknown : storedReading(row);
 }

@@ -1,5 +1,5 @@
 /** Sends a change, and shows what has become of it. */
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import type { KeysReply } from "../../../entities/model";
 import { KEYS, order } from "./server";
 
@@ -13,13 +13,15 @@ export interface Saving {
 /** @returns true if the change is stored */
 export type Save = (fields: Record<string, string>) => Promise<boolean>;
 
-export function useSaving(path: string, { readMs }: KeysReply): readonly [Saving, Save] {
+/** @returns also a function that takes away what it says about the last change */
+export function useSaving(path: string, { readMs }: KeysReply): readonly [Saving, Save, () => void] {
+	const underWay = useRef("");
 	const [saving, setSaving] = useState<Saving>({});
 	useEffect(() => {
 		const timer = saving.phase === "saved" ? setTimeout(setSaving, SAVED_MS, {}) : undefined;
 		return () => clearTimeout(timer);
 	}, [saving]);
-	const save: Save = async (fields) => {
+	const send: Save = async (fields) => {
 		setSaving({ phase: "saving" });
 		const { status, text } = await order(path, { ...fields, seen: `${readMs}` });
 		if (status === 200) {
@@ -30,7 +32,14 @@ export function useSaving(path: string, { readMs }: KeysReply): readonly [Saving
 		else setSaving({ problem: `Not saved: ${text || "the key or the value is too long"}` });
 		return status === 200;
 	};
-	return [saving, save];
+	const save: Save = async (fields) => {
+		const change = JSON.stringify(fields);
+		// A control shows the old value until the change is stored, so a double tap asks for the same change twice.
+		if (underWay.current === change) return false;
+		underWay.current = change;
+		return send(fields).finally(() => (underWay.current = ""));
+	};
+	return [saving, save, () => setSaving({})];
 }
 
 export function Receipt({ phase }: Saving) {

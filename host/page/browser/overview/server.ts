@@ -4,12 +4,14 @@ import { Boards } from "./boards";
 import { type Outcome, request } from "./request";
 
 const POLL_MS = 1000;
+/** The shortest pause between an answer and the next question. */
+const PAUSE_MS = 200;
 const SILENCE_MS = 20_000;
 
 const boards = ON_BOARD ? new Boards() : undefined;
 
 /** @returns what the boards know by themselves, while they have no majority */
-export const loneStates = () => (KEYS.status === 503 && boards?.lone) || [];
+export const outage = () => (KEYS.status === 503 ? boards?.outage : undefined);
 
 function call(method: string, path: string, fields: Record<string, string> = {}): Promise<Outcome> {
 	return boards?.call(path, fields) ?? request(method, path, fields, SILENCE_MS);
@@ -38,8 +40,13 @@ class Polled<Reply> {
 		this.#freshMs = freshMs;
 	}
 
+	/** How long ago the latest outcome was asked for. */
+	get sinceMs(): number {
+		return Math.abs(Date.now() - this.#answered.ms);
+	}
+
 	get isFresh(): boolean {
-		return this.status === 200 && Math.abs(Date.now() - this.#answered.ms) < this.#freshMs;
+		return this.status === 200 && this.sinceMs < this.#freshMs;
 	}
 
 	async ask(): Promise<void> {
@@ -61,7 +68,8 @@ class Polled<Reply> {
 		this.#onChange = onChange;
 		for (;;) {
 			await this.ask();
-			await new Promise((resolve) => setTimeout(() => requestAnimationFrame(resolve), POLL_MS));
+			const pauseMs = Math.max(POLL_MS - this.sinceMs, PAUSE_MS);
+			await new Promise((resolve) => setTimeout(() => requestAnimationFrame(resolve), pauseMs));
 		}
 	}
 }

@@ -1,15 +1,9 @@
 /** Says in everyday words whether all is well, and what has stopped if not. */
 import { phraseOf, WORDS, type Words } from "../../../../core/application/alerts/problem-words";
-import {
-	type BoardHealth,
-	type BoardProblem,
-	isAlarm,
-	type KeysReply,
-	type ListedProblem,
-	problemsAmong,
-	visible,
-} from "../../../entities/model";
-import { isBlind, isInTrouble, isUnexpected, readingOf } from "./readings";
+import { type Problem, THE_SITE } from "../../../../core/wire/problems";
+import { isProgramFailure, type KeysReply, visible } from "../../../entities/model";
+import { isBlind, isInTrouble, isUnexpected, storedReading } from "./readings";
+import { boardsWith, isMissing, jobProblem, listed, named, type Site, silentBoards } from "./site";
 
 export interface Summary {
 	readonly tone: "well" | "warning" | "alarm" | "unknown";
@@ -39,36 +33,29 @@ const ASK_FOR_HELP = "If this lasts, show this page to your installer.";
 /** More lines would push the controls off a phone's screen. */
 export const ALSO_MAX = 4;
 
-const listed = (words: readonly string[]) => new Intl.ListFormat("en-GB").format(words);
+export const ASKING: Summary = {
+	tone: "unknown",
+	title: "Waiting for an answer…",
+	advice: "The present state is unknown.",
+};
+
 const has = (things: readonly unknown[]) => (things.length === 1 ? "has" : "have");
-const isWorkProblem = ({ subject }: BoardProblem) => Boolean(subject);
-const isSilent = ({ role }: BoardHealth) => role === "silent";
+const isAlarm = ({ code }: Problem) => code === "ALARM";
+/** Such a problem names an alarm, a job, a queue or a budget. The others concern a whole board. */
+const isOfWork = (problem: Problem) => problem.name !== "" && !isProgramFailure(problem);
 
-export function named(boards: readonly BoardHealth[]): string {
-	if (boards.some(({ name }) => name)) return listed(boards.map(({ id, name }) => name ?? `board ${id}`));
-	return `${boards.length === 1 ? "board" : "boards"} ${listed(boards.map(({ id }) => `${id}`))}`;
+/** @returns a few words on the health of a board; undefined if it has no problem, and there is no recent word of it */
+export function stateOf(id: number, { isRecent, problems }: Site): string | undefined {
+	const states = problems.flatMap(({ board, code }) => (board === id ? (PROBLEMS[code] ?? WORDS.UNKNOWN).state : []));
+	return [...new Set(states)].join(", ") || (isRecent ? "healthy" : undefined);
 }
 
-/** @returns the name of the board that has this label, or else the label */
-export function holderName(holder: string, boards: readonly BoardHealth[] = []): string {
-	return boards.find(({ id }) => holder === `board ${id}`)?.name ?? visible(holder);
-}
+const textOf = ({ isLastKnown, text }: Problem) => (isLastKnown ? `${text} (last known)`.trim() : text);
 
-/** @returns a few words on the health of a board */
-export function stateOf({ problems }: BoardHealth): string {
-	return [...new Set(problems.map(({ name }) => (PROBLEMS[name] ?? WORDS.UNKNOWN).state))].join(", ") || "healthy";
-}
-
-/** @returns true if the label is that of a silent board. Such a board stays the holder until its lease runs out */
-export function isMissing(holder: string, boards: readonly BoardHealth[] = []): boolean {
-	return boards.some((board) => isSilent(board) && holder === `board ${board.id}`);
-}
-
-/** @returns the problem that says more about a job than its holder does. A fault concerns only its own board */
-export function jobProblem(job: string, boards: readonly BoardHealth[] = []): BoardProblem | undefined {
-	return boards
-		.flatMap(({ problems }) => problems)
-		.find(({ name, subject }) => subject === job && name.startsWith("JOB_") && name !== "JOB_FAULT");
+/** @returns the program's own words on a problem, or "" */
+export function detailOf(problem: Problem): string {
+	if (isOfWork(problem)) return [problem.name, textOf(problem)].filter(Boolean).join(": ");
+	return isProgramFailure(problem) ? problem.text : "";
 }
 
 /** @returns the name of the job's first entity, or else its own */
@@ -88,11 +75,13 @@ function workOf(keys: KeysReply | undefined): Work[] {
 }
 
 /** The page cannot tell a dead board from one that it cannot reach, so it never says for certain that the work has stopped. */
-function outage(jobs: readonly Work[], boards: readonly BoardHealth[], isAnyAlone: boolean): Summary {
+function outage(jobs: readonly Work[], site: Site): Summary {
+	const { boards, problems } = site;
+	const isAnyAlone = problems.some(({ code }) => code === "JOB_WITHOUT_MAJORITY");
 	const names = jobs.map(({ name }) => name);
 	const everything = isAnyAlone ? "Everything else has" : "Everything has";
 	const work = names.length === 0 || names.length > 3 ? everything : `${listed(names)} ${has(names)}`;
-	const silent = boards.filter(isSilent);
+	const silent = silentBoards(site);
 	if (silent.length === boards.length)
 		return {
 			tone: "alarm",
@@ -112,75 +101,81 @@ function outage(jobs: readonly Work[], boards: readonly BoardHealth[], isAnyAlon
 	};
 }
 
-function troubleOf(boards: readonly BoardHealth[]): Summary | undefined {
-	const unwell = boards.filter(({ problems }) => problems.length > 0);
-	if (unwell.length === 0) return undefined;
-	for (const [problem, { title }] of Object.entries(PROBLEMS)) {
-		const struck = unwell.filter(({ problems }) => problems.some(({ name }) => name === problem));
+function troubleOf(site: Site): Summary | undefined {
+	const { boards, isRecent } = site;
+	const problems = site.problems.filter((problem) => !isOfWork(problem));
+	if (problems.length === 0) return undefined;
+	const struckBy = (found: readonly Problem[]) =>
+		boards.filter(({ id }) => found.some(({ board }) => board === id || board === THE_SITE));
+	const unwell = struckBy(problems);
+	const others = isRecent && unwell.length < boards.length ? "The others carry on. " : "";
+	for (const [code, { title }] of Object.entries(PROBLEMS)) {
+		const struck = struckBy(problems.filter((problem) => problem.code === code));
 		if (struck.length === 0 || title === "") continue;
-		const check = `Check the power and the network of ${named(struck)}.`;
-		const tone = unwell.length === boards.length && problem !== "NO_SPARE_PATH" ? "alarm" : "warning";
-		return { tone, title: `${title} ${named(struck)}`, advice: problem === "NO_ANSWER" ? check : ASK_FOR_HELP };
+		const advice = code === "NO_ANSWER" ? `Check the power and the network of ${named(struck)}.` : ASK_FOR_HELP;
+		const tone = unwell.length === boards.length && code !== "NO_SPARE_PATH" ? "alarm" : "warning";
+		return { tone, title: `${title} ${named(struck)}`, advice: others + advice };
 	}
-	return { tone: "warning", title: `Something is wrong with ${named(unwell)}`, advice: ASK_FOR_HELP };
+	return { tone: "warning", title: `Something is wrong with ${named(unwell)}`, advice: others + ASK_FOR_HELP };
 }
 
 /** The summary while the cluster serves. */
-function service(keys: KeysReply, work: readonly Work[], boards: readonly BoardHealth[]): Summary {
-	const trouble = troubleOf(boards);
-	const stopped = work.filter(({ holder }) => holder === undefined || isMissing(holder, boards));
+function service(keys: KeysReply, work: readonly Work[], site: Site): Summary {
+	const trouble = troubleOf(site);
+	const stopped = work.filter(({ holder }) => holder === undefined || isMissing(holder, site));
 	if (stopped.length > 0) {
 		const how = stopped.some(({ holder }) => holder !== undefined) ? "probably stopped" : "stopped";
 		const title = `${listed(stopped.map(({ name }) => name))} ${has(stopped)} ${how}`;
 		return { tone: "alarm", title, advice: `${trouble?.title ?? "No board is in charge"}. ${ASK_FOR_HELP}` };
 	}
-	if (trouble?.tone === "warning" && boards.some(({ problems }) => problems.length === 0))
-		return { ...trouble, advice: `The others carry on. ${trouble.advice}` };
 	if (trouble !== undefined) return trouble;
+	if (!site.isRecent) return ASKING;
 	const odd = keys.entities.find(isUnexpected);
 	if (odd !== undefined)
 		return { tone: "warning", title: `${odd.name} has an unexpected value`, advice: "The boards are working." };
 	const blind = keys.entities.find(isBlind);
 	if (blind !== undefined)
 		return { tone: "warning", title: `${blind.name} has no reading`, advice: "The boards are working." };
-	const advice = boards.length === 1 ? "The board is working." : `All ${boards.length} boards are working.`;
+	const { length } = site.boards;
+	const advice = length === 1 ? "The board is working." : `All ${length} boards are working.`;
 	return { tone: "well", title: "All is well", advice };
 }
 
 /** @returns the line for a problem of the work, or for an alarm */
-function lineOf({ boards, detail, name, subject = "" }: ListedProblem, keys: KeysReply | undefined): string {
-	if (name === "ALARM") return detail ? `${subject}: ${detail}` : subject;
-	if (name === "JOB_FAULT") return `${jobName(subject, keys)} cannot run on ${named(boards)}: ${detail}`;
-	const phrase = phraseOf(name, detail ?? "").replace(/:$/, "");
-	return `${jobName(subject, keys)} ${phrase === WORDS.UNKNOWN.phrase ? `has a problem on ${named(boards)}` : phrase}`;
+function lineOf(problem: Problem, keys: KeysReply | undefined, site: Site): string {
+	if (isAlarm(problem)) return detailOf(problem);
+	const { board, code, name, text } = problem;
+	const job = jobName(name, keys);
+	const boards = named(boardsWith(site, (one) => one.code === code && one.name === name && one.text === text));
+	const phrase = phraseOf(code, text, board);
+	if (code === "JOB_FAULT") return `${job} ${board === THE_SITE ? phrase : `cannot run on ${boards}:`} ${text}`;
+	return `${job} ${phrase === WORDS.UNKNOWN.phrase ? `has a problem on ${boards}` : phrase.replace(/:$/, "")}`;
 }
 
 /** Puts the program's alarms, the sensors that report trouble, and the problems of the work before the rest. */
-export function withAlarms(rest: Summary, keys: KeysReply | undefined, boards: readonly BoardHealth[] = []): Summary {
-	const problems = problemsAmong(boards).filter(isWorkProblem);
+export function withAlarms(rest: Summary, keys: KeysReply | undefined, site: Site): Summary {
+	const problems = site.problems.filter(isOfWork);
 	const [alarms, others] = [problems.filter(isAlarm), problems.filter((problem) => !isAlarm(problem))];
 	const sensors = keys?.isCurrent ? keys.entities.filter(isInTrouble) : [];
+	const linesOf = (some: readonly Problem[]) => new Set(some.map((problem) => lineOf(problem, keys, site)));
 	const [title, ...more] = [
-		...alarms.map((problem) => lineOf(problem, keys)),
-		...sensors.map((row) => `${row.name}: ${readingOf(row)}`),
-		...new Set(others.map((problem) => lineOf(problem, keys))),
+		...linesOf(alarms),
+		...sensors.map((row) => `${row.name}: ${storedReading(row)}`),
+		...linesOf(others),
 	];
 	if (title === undefined) return rest;
-	const isUrgent = alarms.length + sensors.length > 0 || others.some(({ name }) => name === "JOB_FAILS");
+	const isStopped = ({ board, code }: Problem) => code === "JOB_FAILS" || (code === "JOB_FAULT" && board === THE_SITE);
+	const isUrgent = alarms.length + sensors.length > 0 || others.some(isStopped);
 	const tone = isUrgent || rest.tone === "alarm" ? "alarm" : "warning";
 	const also =
 		more.length > ALSO_MAX ? [...more.slice(0, ALSO_MAX - 1), `and ${more.length - ALSO_MAX + 1} more`] : more;
 	if (rest.tone !== "well") return { tone, title, also: [...also, rest.title], advice: rest.advice };
-	const reporters = boards.filter((board) => board.problems.some((one) => isAlarm(one) && !one.isSiteWide));
+	const reporters = boardsWith(site, isAlarm);
 	const source = reporters.length > 0 ? `The alarm comes from ${named(reporters)}.` : rest.advice;
 	return { tone, title, also, advice: others.length > 0 ? ASK_FOR_HELP : source };
 }
 
-/** @param boards their present health */
-export function summaryOf(keys: KeysReply | undefined, boards: readonly BoardHealth[]): Summary {
-	const machines = boards.map((board) => ({ ...board, problems: board.problems.filter((one) => !isWorkProblem(one)) }));
-	const work = workOf(keys).filter(({ job }) => jobProblem(job, boards) === undefined);
-	const isAnyAlone = boards.some(({ problems }) => problems.some(({ name }) => name === "JOB_WITHOUT_MAJORITY"));
-	const rest = keys?.isCurrent ? service(keys, work, machines) : outage(work, machines, isAnyAlone);
-	return withAlarms(rest, keys, boards);
+export function summaryOf(keys: KeysReply | undefined, site: Site): Summary {
+	const work = workOf(keys).filter(({ job }) => jobProblem(job, site) === undefined);
+	return withAlarms(keys?.isCurrent ? service(keys, work, site) : outage(work, site), keys, site);
 }

@@ -1,0 +1,27 @@
+/** Turns a board's state (core/application/page/protocol.ts) into the answers that `balsa view` gives. */
+import { recordedJob } from "../../../../core/application/page/entity";
+import type { State } from "../../../../core/application/page/protocol";
+import type { Problem } from "../../../../core/wire/problems";
+import type { BoardsReply, KeysReply } from "../../../entities/model";
+
+/** What `State.isRecent` promises. */
+const RECENT_MS = 3000;
+
+export function keysOf({ entities, events, mayWrite }: State): KeysReply {
+	const held = entities.flatMap((row) => (row.holder === undefined ? [] : [[row.job ?? recordedJob(row), row.holder]]));
+	const jobs = Array.from(new Map(held as [string, string][]), ([name, holder]) => ({ name, holder, waiting: 0 }));
+	return { keys: [], jobs, entities, events, isCurrent: true, readMs: Date.now(), note: "", prefix: "", mayWrite };
+}
+
+export const problemOf = (code: string, board: number): Problem => ({ code, board, name: "", text: "" });
+
+/** A board of 0.8.0 tells only by its list of problems which boards are silent. */
+export function boardsOf({ isRecent = true, members, problems, reminds, unheard = [] }: State): BoardsReply {
+	const lost = unheard.filter((id) => !problems.some(({ board, code }) => board === id && code === "NO_ANSWER"));
+	return {
+		boards: members.map(({ id, name }) => ({ id, name, isJustLost: lost.includes(id) })).sort((a, b) => a.id - b.id),
+		problems: [...problems, ...lost.map((id) => problemOf("NO_ANSWER", id))],
+		ageMs: isRecent ? RECENT_MS : undefined,
+		reminds,
+	};
+}
