@@ -19,6 +19,8 @@ export interface ProblemSource {
 
 /** The most `ProblemSource` objects, such as alarms, that a board keeps for one problem code. */
 export const SOURCES_MAX = 16;
+/** The setting with the alarms that outlast a restart (problems/alarm-setting.ts). */
+export const ALARMS_SETTING = "alarms";
 
 /** @returns the board's problem sources, the oldest first */
 export function sourcesOf(runtime: Runtime): ProblemSource[] {

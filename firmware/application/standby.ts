@@ -7,6 +7,7 @@
  *   page0   ["pump"]                      the arguments between the `Cluster` and the last one
  *   page1   {"pump/mode":{…},…}           some fields of the last argument
  */
+import type * as Recipes from "../../core/application/recipes/all";
 import type { Crashes } from "../board/crashes";
 import type { TextStore } from "../board/settings";
 
@@ -77,4 +78,14 @@ export function repeatCalls(store: TextStore, cluster: unknown, load: Load): voi
 			(exported as Record<string, (...given: unknown[]) => void>)[call](cluster, ...JSON.parse(first), last);
 		});
 	}
+}
+
+/**
+ * Lists the alarms from before the boot, even if the program calls `alarm` late or is left out. Any call does that, and this
+ * one changes no alarm. Only a program that imports `alarm` has its code.
+ */
+export function restoreAlarms(load: Load): void {
+	load("balsa/recipes")
+		.then((recipes) => (recipes as typeof Recipes).alarm((globalThis as { balsa?: never }).balsa as never, "-", null))
+		.catch(() => {});
 }

@@ -1,6 +1,7 @@
 /** Gives a user's program its modules and simulated hardware, and lets the chip's firmware start it. */
 import type { Cluster } from "../../core/application/cluster";
 import { ClusterError } from "../../core/application/errors";
+import { alarm } from "../../core/application/problems/recipes";
 import { seedRandom } from "../../platform/qemu/application/natives";
 import program from "../../platform/qemu/application/program";
 import { connectWiring, say, wiring } from "../../platform/qemu/application/wiring";
@@ -26,7 +27,7 @@ export class Program implements Guest {
 		const modules = provided({ Cluster: BoardCluster, ClusterError, recipes, sendAlerts, servePage, timers, wiring });
 		// For platform/qemu/application/main.js.
 		Object.assign(globalThis, { balsaProgram: () => program(modules, (...texts) => this.trace(texts.join(""))) });
-		start(async () => ({ keepEvents: recipes.keepEvents, sendAlerts, servePage }));
+		start(async () => ({ alarm, keepEvents: recipes.keepEvents, sendAlerts, servePage }));
 	}
 
 	begin(): void {

@@ -212,7 +212,7 @@ export const EPISODE_MUTANTS = [
 		name: "a restart forgets an alarm that no majority has stored",
 		promise: 17,
 		seed: 144,
-		edit: { in: "SavedAlarms.hold", find: "alarm === undefined", replace: "true" },
+		edit: { in: "SiteAlarms.hold", find: "alarm === undefined", replace: "true" },
 	},
 	{
 		name: '"Seen" never ends',

@@ -101,16 +101,21 @@ class Contact extends Follower {
 /**
  * Raises or clears an alarm. `balsa status`, the boards' web page, MQTT and `problems` show it, and it opens each
  * `faultContact`. The call needs no majority, so make it with each reading of your sensor. Without the option `site`,
- * the alarm is plain: it belongs to this board, is not written to flash, and ends with a restart.
+ * the alarm is plain: it belongs to this board.
+ *
+ * An alarm outlasts a restart, a power cut and an update of its board. It then ends 15 s after the program has cleared it,
+ * unless the program raises it again. That time begins once the board has loaded the store, and no `delay` is still false
+ * only because of the boot. `balsa put balsa/reset "2 cellar"` ends a plain alarm of board 2 in the same way, and
+ * `balsa put balsa/reset 2` ends all of them. A board saves at least 22 alarms, and a process on a computer saves none.
  *
  * A plain alarm may be missed if it lasts less than a second. Up to 16 alarms can have the option `site`, and further
- * ones are plain. The 16 are kept in the store, or only in RAM while there is no majority or no room. To spare the
+ * ones are plain. The 16 are kept in the store, or by their boards while there is no majority or no room. To spare the
  * flash, an alarm may end a minute late if it has returned quickly, and ten minutes or more once it chatters.
  * @param name a name of more than 32 bytes is shortened. A board lists 16 alarms, and counts further ones in one entry
- * @param text says what is wrong, in up to 120 bytes. `undefined` says that the cause is gone. For an alarm of the site,
- * `null` says that this board cannot judge: it no longer raises the alarm, and does not end it
- * @param options with `site`, all boards share one alarm of this name, which outlasts failovers, and power cuts unless
- * the store is full. It ends when for 15 s a board says that the cause is gone, and no board raises it.
+ * @param text says what is wrong, in up to 120 bytes. `undefined` says that the cause is gone. `null` says that this
+ * board cannot judge, as before its first reading: it does not end the alarm, and no longer raises one of the site
+ * @param options with `site`, all boards share one alarm of this name, which also outlasts failovers.
+ * It ends when for 15 s a board says that the cause is gone, and no board raises it.
  * @example
  * import { alarm } from "balsa/recipes";
  *
@@ -129,7 +134,7 @@ export function alarm(
 	// Skip the check of the options for `{ site: true }`, because the check allocates, and programs call `alarm` with
 	// each sensor reading.
 	if (options !== undefined && !isSiteWide) checkOptions(options, { site: "boolean" });
-	if ((text as unknown) === false || (text === null && !isSiteWide))
+	if ((text as unknown) === false)
 		throw new TypeError("the text of an alarm must be a string, or undefined to clear the alarm");
 	// Convert a number or an error to text. Throwing instead would crash the program just when the alarm is needed.
 	Alarms.of(runtime).set(name, text === undefined || text === null ? text : String(text), isSiteWide);

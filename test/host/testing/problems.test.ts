@@ -59,14 +59,6 @@ describe("the list of problems and the fault contacts", () => {
 		await s.shows("", others, 10_000);
 	});
 
-	it("lose the alarm of a board that restarts without it", async () => {
-		const { id, others, sick, site: s } = await site();
-		await s.on(sick, ({ alarm, cluster }) => alarm(cluster, "cellar", ""));
-		await s.shows(`ALARM cellar at ${id}`, others);
-		await s.restart(sick);
-		await s.shows("", others);
-	});
-
 	it("bound the alarms, and write nothing for one that flaps a thousand times", async () => {
 		const { boards, others, sick, site: s } = await site();
 		const lastIndex = () => s.leader.member?.raft.log.lastIndex;
