@@ -5,8 +5,8 @@
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { checkModules } from "../../host/build/esp32/check";
 import { type Build, BuildFailed, buildIn, configure, run, withSdk } from "../../host/build/moddable/build";
-import { checkModules } from "../../host/build/moddable/check";
 import { chipOf } from "../../host/build/moddable/chips";
 import { EXTRAS, extrasOf } from "../../host/build/moddable/extras";
 import {

@@ -3,8 +3,8 @@
  * with 3 without the SDKs.
  */
 import { basename, join } from "node:path";
+import { buildImage } from "../../host/build/esp32/firmware";
 import { BuildFailed, EXIT_NO_SDK, withSdk } from "../../host/build/moddable/build";
-import { buildImage } from "../../host/build/moddable/firmware";
 import { findEspIdf, findSdk, whereSought } from "../../host/build/moddable/installed";
 import { findUnchecked, INSTALL_IDF } from "../../host/build/moddable/release";
 import { manifestOf, type Variant } from "../../host/build/moddable/sdkconfig";

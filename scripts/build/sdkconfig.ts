@@ -1,7 +1,7 @@
 /** `npm run sdkconfig`: merges the ESP-IDF settings of a target with Balsa's, and prints the command that builds with them. */
 import { join } from "node:path";
+import { layoutOf } from "../../host/build/esp32/prepare";
 import { withSdk } from "../../host/build/moddable/build";
-import { layoutOf } from "../../host/build/moddable/prepare";
 import { findUnchecked, PORTABLE_IMAGE } from "../../host/build/moddable/release";
 import { manifestOf, mcconfigLine, type Variant, writeSettings } from "../../host/build/moddable/sdkconfig";
 import { targetCommand } from "../../host/build/moddable/target-command";

@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { type Command, Option } from "commander";
-import { checkModules } from "../../build/moddable/check";
-import { buildImage, type Image } from "../../build/moddable/firmware";
-import { layoutOf, prepare } from "../../build/moddable/prepare";
+import { checkModules } from "../../build/esp32/check";
+import { buildImage, type Image } from "../../build/esp32/firmware";
+import { layoutOf, prepare } from "../../build/esp32/prepare";
 import { mcconfigLine } from "../../build/moddable/sdkconfig";
 import {
 	checkTarget,

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { readLimited } from "../../../platform/node/files/limited-file";
 import { FIRMWARE_BYTES_MAX } from "../../admin/update/image";
-import type { Image } from "../../build/moddable/firmware";
+import type { Image } from "../../build/esp32/firmware";
 import { journalPlace, TABLE_BYTES } from "../../build/moddable/partition-table";
 import { FLASH_BAUD } from "../../build/moddable/tools";
 import { refused } from "../../terminal/exit";

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { buildImage } from "../../../host/build/moddable/firmware";
+import { buildImage } from "../../../host/build/esp32/firmware";
 import { journalPlace, TABLE_BYTES } from "../../../host/build/moddable/partition-table";
 import { buildTools, flashTools } from "../../../host/build/moddable/tools";
 import type { BoardState } from "../../../host/cli/boards/adopt/board-line";

@@ -4,11 +4,11 @@
  */
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { BuildFailed, environmentOf, errorsOf, run, workIn } from "./build";
-import { chipOf } from "./chips";
-import { findDevice } from "./findings";
-import { findSmallHeap } from "./heap";
-import { heapBytesOf, judgeImage } from "./image";
+import { BuildFailed, environmentOf, errorsOf, run, workIn } from "../moddable/build";
+import { chipOf } from "../moddable/chips";
+import { findDevice } from "../moddable/findings";
+import { findSmallHeap } from "../moddable/heap";
+import { heapBytesOf, judgeImage } from "../moddable/image";
 import { type Order, prepare } from "./prepare";
 
 interface ImageOrder extends Order {

@@ -2,14 +2,14 @@
 import { mkdtempSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Refusal } from "../../../platform/node/refusal";
+import { BuildFailed, configure } from "../moddable/build";
+import { extrasOf } from "../moddable/extras";
+import { findStack, hasTree } from "../moddable/findings";
+import { withPlainJson } from "../moddable/json-modules";
+import { contentsOf, partsOf } from "../moddable/manifest";
+import { findUnchecked, PORTABLE_IMAGE } from "../moddable/release";
+import { type Settings, writeSettings } from "../moddable/sdkconfig";
 import { targetIn } from "../project";
-import { BuildFailed, configure } from "./build";
-import { extrasOf } from "./extras";
-import { findStack, hasTree } from "./findings";
-import { withPlainJson } from "./json-modules";
-import { contentsOf, partsOf } from "./manifest";
-import { findUnchecked, PORTABLE_IMAGE } from "./release";
-import { type Settings, writeSettings } from "./sdkconfig";
 
 export interface Order {
 	/** Its path. */
@@ -86,7 +86,7 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 	plain.manifest = withPlainJson(join(work, "json"), manifest, contents);
 	if (interpreter || unchecked !== undefined) return plain;
 	// The parser and the bundler are optional dependencies.
-	const { findObstacle, writeTranslated } = await import("./translated");
+	const { findObstacle, writeTranslated } = await import("../moddable/translated");
 	const obstacle = findObstacle(contents);
 	if (obstacle !== undefined) {
 		warn(`Balsa's functions are not translated, so the image is slower: ${obstacle}`);
