@@ -7,7 +7,7 @@ import { ANY_CHIP, CHIP_MODELS } from "../../platform/simulated/chips";
 import { provided } from "../../platform/simulated/provided";
 import { ROOT } from "../paths";
 import { readModule } from "../system/text-file";
-import { type Drivers, driversOf, isInSdk, needsC } from "./drivers";
+import { type Drivers, driversOf, isDriver, needsC, notSimulated } from "./drivers";
 import { targetIn } from "./project";
 
 /** By name of a module that the host provides: the names of its exports. */
@@ -125,12 +125,12 @@ function loadingDrivers(hardware: string, mainFile: string): Plugin {
 				if (errors.length === 0) return undefined;
 				drivers ??= driversBeside(mainFile);
 				const path = drivers.modules.get(name);
-				if (path !== undefined && !needsC(path)) return isInSdk(path) ? { namespace, path } : { path };
+				if (path !== undefined && !needsC(path)) return isDriver(path) ? { namespace, path } : { path };
 				if (Object.hasOwn(BELOW_DRIVERS, name)) return { path: join(hardware, `${name}.ts`) };
 				// A program may catch the failure of `import()`.
-				if (path === undefined || kind === "dynamic-import") return undefined;
-				const text = `${name} has functions in C, which run only on a chip. In a test, give it a stand-in with the option modules`;
-				return { errors: [{ text }] };
+				if (kind === "dynamic-import" || (path === undefined && !drivers.unsimulated.has(name))) return undefined;
+				const why = path === undefined ? notSimulated(name) : `${name} has functions in C, which run only on a chip`;
+				return { errors: [{ text: `${why}. In a test, give it a stand-in with the option modules` }] };
 			});
 			builder.onLoad({ filter: /./, namespace }, ({ path }) => ({
 				contents: readFileSync(path),

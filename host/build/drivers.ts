@@ -2,7 +2,6 @@
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, normalize, resolve } from "node:path";
 import { Refusal } from "../../platform/node/refusal";
-import { ROOT } from "../paths";
 import { readModule } from "../system/text-file";
 import { findSdk, whereSought } from "./moddable/installed";
 import { isBalsas, type Locator, type Manifest, type Part, readManifest } from "./moddable/manifest";
@@ -24,17 +23,32 @@ const NATIVE = /[\w)]\s*@\s*"\w+"|\b[nN]ative\(\s*"\w+"/;
 const INCLUDE = 'For a driver of the Moddable SDK, add its manifest to "include" in manifest.json (docs/sensors.md).';
 const PROBLEMS_MAX = 3;
 
-export interface Drivers extends Pick<Manifest, "modules" | "preload"> {
+export interface Drivers extends Pick<Manifest, "modules" | "parts" | "preload"> {
+	/** The names of the other modules that the manifest takes from the SDK. */
+	readonly unsimulated: ReadonlySet<string>;
 	/** What to tell a program that imports a module which is not among them. */
 	readonly advice: string;
 }
 
-export function isInSdk(path: string): boolean {
+/** @returns the path with $(MODDABLE) in place of the SDK's folder */
+function fromSdk(path: string): string {
 	const sdk = findSdk();
-	return sdk !== undefined && OF_DRIVERS.test(path.replace(realpathSync(sdk), SDK));
+	return sdk === undefined ? path : realpathSync(path).replace(`${realpathSync(sdk)}/`, `${SDK}/`);
 }
 
+export const isDriver = (path: string): boolean => OF_DRIVERS.test(fromSdk(path));
+
+/** The SDK's examples are projects like any other. */
+export const isOfPlatform = (path: string): boolean =>
+	/^\$\(MODDABLE\)\/(build\/|modules\/|examples\/manifest_)/.test(fromSdk(path)) && !isDriver(path);
+
+export const notSimulated = (name: string): string =>
+	`${name} is a part of the Moddable SDK that is not simulated, so it runs only on a chip`;
+
 export const needsC = (path: string): boolean => NATIVE.test(readModule(path));
+
+/** Balsa's own manifests name no driver. */
+const isOwn = ({ path }: Part): boolean => isBalsas(realpathSync(path));
 
 /** Follows `parseBuild` and `resolveVariable` of the SDK's tools/mcmanifest.js. */
 class DriverLocator implements Locator {
@@ -53,13 +67,18 @@ class DriverLocator implements Locator {
 	}
 
 	include(part: Part, given: string): string | undefined {
-		const found = this.module(part, given);
+		if (isOwn(part) && given.includes("$(")) return undefined;
+		const found = this.#located(part, given);
 		if (found === undefined || existsSync(found)) return found;
 		if (given.includes("$(")) this.#blame(part, `${given}, but there is no ${found}. Correct that path.`);
 		return undefined;
 	}
 
 	module(part: Part, given: string): string | undefined {
+		return isOwn(part) ? undefined : this.#located(part, given);
+	}
+
+	#located(part: Part, given: string): string | undefined {
 		const text = normalize(this.#expanded(given));
 		const isOfSdk = text.startsWith(SDK);
 		const [, unknown] = /\$\(([^)]+)\)/.exec(isOfSdk ? text.slice(SDK.length) : text) ?? [];
@@ -69,8 +88,8 @@ class DriverLocator implements Locator {
 				`${given}, but ${unknown} has no value here. Set it in "build" of the manifest, or in the shell.`,
 			);
 		else if (!isOfSdk) return resolve(dirname(part.path), text);
-		else if (!OF_DRIVERS.test(text)) return undefined;
 		else if (this.#sdk !== undefined) return resolve(this.#sdk) + text.slice(SDK.length);
+		else if (!OF_DRIVERS.test(text)) this.#blame(part, `${notSimulated(`${given}, which`)}.`);
 		else
 			this.#blame(
 				part,
@@ -83,11 +102,9 @@ class DriverLocator implements Locator {
 		return text.replace(/\$\(([^)]+)\)/g, (all, name) => this.#variables.get(name) ?? process.env[name] ?? all);
 	}
 
-	/** Balsa's own manifests use variables that only mcconfig has, and name no driver. */
+	/** The manifests of the platform use variables that only mcconfig has. */
 	#blame({ path }: Part, problem: string): void {
-		const real = realpathSync(path);
-		if (!isBalsas(real) && dirname(real) !== realpathSync(ROOT))
-			this.problems.add(`${basename(path)} names ${problem}`);
+		if (!isOfPlatform(path)) this.problems.add(`${basename(path)} names ${problem}`);
 	}
 }
 
@@ -98,11 +115,14 @@ class DriverLocator implements Locator {
 export function driversOf(manifest: string, target?: string): Drivers {
 	const locator = new DriverLocator();
 	try {
-		const { modules, preload } = readManifest(manifest, target, locator);
+		const { modules, parts, preload } = readManifest(manifest, target, locator);
 		const advice = [...locator.problems].slice(0, PROBLEMS_MAX).join("\n") || INCLUDE;
-		return { modules: new Map([...modules].filter(([, path]) => !isBalsas(path))), preload, advice };
+		const unsimulated = new Set([...modules].flatMap(([name, path]) => (isOfPlatform(path) ? name : [])));
+		const loadable = [...modules].filter(([name, path]) => !isBalsas(path) && !unsimulated.has(name));
+		return { modules: new Map(loadable), parts, preload, unsimulated, advice };
 	} catch (error) {
 		if (!(error instanceof Refusal)) throw error;
-		return { modules: new Map(), preload: [], advice: existsSync(manifest) ? error.message : INCLUDE };
+		const advice = existsSync(manifest) ? error.message : INCLUDE;
+		return { modules: new Map(), parts: [], preload: [], unsimulated: new Set(), advice };
 	}
 }

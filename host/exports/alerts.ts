@@ -1,7 +1,6 @@
 /**
- * Sends the problems of a site to a phone, with no computer on the site. docs/alerts.md is the guide. On an ESP32-C6 or
- * ESP32-S3, the program's manifest must include `manifest-alerts.json`. A build with plain `mcconfig` also needs the
- * lines of `platform/moddable/alerts/sdkconfig.defaults`.
+ * Sends the problems of a site to a phone, with no computer on the site. docs/alerts.md is the guide. The chip must be an
+ * ESP32-C6 or ESP32-S3.
  */
 import { beginAlerts } from "../../core/application/alerts/sender";
 import type { AlertOptions } from "../../core/application/alerts/wording";

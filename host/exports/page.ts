@@ -1,6 +1,6 @@
 /**
  * Lets the boards serve the owner's page, with no computer on the site. docs/page.md is the guide. The chip must be an
- * ESP32-C6 or ESP32-S3, and the program's manifest must include `manifest-page.json`.
+ * ESP32-C6 or ESP32-S3.
  */
 import { Cluster } from "../../core/application/cluster";
 

@@ -5,10 +5,11 @@
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { needsOf } from "../../host/build/completion/needs";
 import { checkModules } from "../../host/build/esp32/check";
 import { type Build, BuildFailed, buildIn, configure, run, withSdk } from "../../host/build/moddable/build";
 import { chipOf } from "../../host/build/moddable/chips";
-import { EXTRAS, extrasOf } from "../../host/build/moddable/extras";
+import { EXTRAS } from "../../host/build/moddable/extras";
 import {
 	creationOf,
 	findDevice,
@@ -29,7 +30,7 @@ import { ROOT } from "../../host/paths";
 import { npmCommand } from "../../host/terminal/npm-command";
 import { loadEach, measureExamples, testExamples } from "./check-drivers";
 import { judgeSize, linkedBytes } from "./image-sizes";
-import { addTools, BALSA, installPackage, PROJECTS, SENSORS, writeProject } from "./package/projects";
+import { addTools, BALSA, installPackage, NEW, PROJECTS, SENSORS, writeProject } from "./package/projects";
 import { compileForRiscv } from "./riscv";
 
 const MANIFEST = join(ROOT, "manifest.json");
@@ -39,12 +40,14 @@ const PROFILE_F = join(ROOT, "firmware/manifests/manifest-profile-f.json");
 const BOARD = join(ROOT, "firmware/manifest-board.json");
 const APPLICATION = join(ROOT, "firmware/application/manifest.json");
 const OF_EXTRAS = EXTRAS.map(({ manifest }) => join(ROOT, "firmware/manifests", manifest));
-/** Each project is checked for these in the default form, and for the first also in the plain form. */
+/** Each example is checked for these in the default form, and for the first also in the plain form. */
 const TARGETS = ["esp32/esp32c3", "esp32/esp32c6", "esp32/esp32s3"];
 /** It has the largest images, so their sizes are checked for it. */
 const LARGEST = "esp32/esp32c6";
 /** All four chips, with either console, with settings of their own or none, and with PSRAM. */
 const BOARDS = ["esp32c3_cdc", "xiao_esp32c3", "xiao_esp32s3", "esp32c6", "m5stack_core2", "esp32s3", "wrover_kit"];
+/** The folders of the manifests that a build may write. Each includes the next. */
+const STAGES = ["translated", "json", "completed"];
 const PASSED = "the settings are right and the modules compile; `npm run build:esp32` makes an image";
 
 interface Case {
@@ -93,8 +96,8 @@ function findFieldOptions({ bytecode, environment, linked, makefile }: Build): s
 /** @param folder what `checkModules` has left @returns what is wrong there */
 function judge(sdk: string, folder: string, manifest: string, target: string, isPlain: boolean): string[] {
 	const build = buildIn(folder, target);
-	const built = isPlain ? manifest : join(folder, "translated/manifest.json");
-	if (!existsSync(built)) return ["Balsa's functions were not translated"];
+	if (!isPlain && !existsSync(join(folder, "translated"))) return ["Balsa's functions were not translated"];
+	const built = STAGES.map((stage) => join(folder, stage, "manifest.json")).find(existsSync) ?? manifest;
 	printSizes(build);
 	const { creation, first, modules } = readManifest(built, target);
 	const { hasMoreRam } = chipOf(target.replace("esp32/", ""));
@@ -156,8 +159,10 @@ function projectCases(sdk: string, scratch: string, name: string): Case[] {
 			return fits ? [] : [line];
 		},
 	});
+	// The pump and the well stand for a new project on the other chips.
+	if (name in NEW) return [caseOf(LARGEST, false), caseOf(LARGEST, true)];
 	const example = join(ROOT, "examples", name, "manifest.json");
-	const needsMoreRam = existsSync(example) && extrasOf(example, TARGETS[0]).length > 0;
+	const needsMoreRam = existsSync(example) && needsOf(example).extras.length > 0;
 	const targets = TARGETS.filter((target) => !needsMoreRam || chipOf(basename(target)).hasMoreRam);
 	return [...targets.map((target) => caseOf(target, false)), caseOf(targets[0], true)];
 }

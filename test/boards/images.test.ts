@@ -10,10 +10,12 @@ import { BUILD, ROOT, VERSION } from "../../host/paths";
 import { addTools, BALSA, installPackage, PROJECTS, writeProject } from "../../scripts/build/package/projects";
 
 const MORE_ON_C6_BYTES = 43_776;
+/** Their programs are those of other projects, at most in another language. */
+const LIKE_OTHERS = ["pump", "new-typescript", "new-site-javascript"];
 /** By project: the pins that its program switches on. */
 const PINS = {
 	"new-javascript": [4],
-	"new-typescript": [4],
+	"new-site-typescript": [4],
 	chargers: [5, 4],
 	door: [4],
 	greenhouse: [5],
@@ -57,7 +59,7 @@ describe("the image for a chip", () => {
 	}
 
 	it("is run here for each project", () =>
-		assert.deepEqual(["pump", ...Object.keys({ ...PINS, ...PRINTS })].sort(), [...PROJECTS].sort()));
+		assert.deepEqual([...LIKE_OTHERS, ...Object.keys({ ...PINS, ...PRINTS })].sort(), [...PROJECTS].sort()));
 
 	for (const [name, pins] of Object.entries(PINS))
 		it(`of ${name} switches its output on, and keeps its memory`, () => {
@@ -72,7 +74,7 @@ describe("the image for a chip", () => {
 			const { freeBytes, outputs, shrinksBytesPerHour }: Memory = JSON.parse(stdout);
 			assert.deepEqual([outputs, shrinksBytesPerHour], [pins, 0]);
 			// The page and the alerts are not for a C3.
-			if (name === "sump" || name === "well") return assert.ok(freeBytes > 32_768, stdout);
+			if (/sump|well|site/.test(name)) return assert.ok(freeBytes > 32_768, stdout);
 			const freeOnC3 = freeBytes - (targetIn(project)?.chip === "esp32c6" ? MORE_ON_C6_BYTES : 0);
 			assert.ok(freeOnC3 > 11_264 && freeOnC3 < 35_840, stdout);
 		});

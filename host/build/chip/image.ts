@@ -13,7 +13,7 @@ import { driversOf } from "../drivers";
 import { linkBoard } from "../emulated/build";
 import { nativesOf } from "../moddable/imports";
 import { isBalsas, type Manifest } from "../moddable/manifest";
-import { type Target, targetIn } from "../project";
+import type { Target } from "../project";
 import { bundle, NATIVE_MODULES, type NativeModule } from "../toolchain/bundle";
 import { compileBytecode } from "../toolchain/bytecode";
 import type { Report } from "../toolchain/engine";
@@ -104,15 +104,20 @@ function codeOf({ code, path }: Module, translated: string): string {
 }
 
 /**
- * @param path of the project's manifest
+ * @param completed the path of the project's manifest with all that its program needs
  * @param folder an empty one, for the sources and the result
  * @returns the path of the ELF file
  */
-export async function buildChipImage(path: string, plan: Plan, folder: string, report: Report): Promise<string> {
+export async function buildChipImage(
+	completed: string,
+	target: Target | undefined,
+	plan: Plan,
+	folder: string,
+	report: Report,
+): Promise<string> {
 	const translated = join(folder, "translated");
-	const target = targetIn(dirname(path));
-	const { manifest, natives } = await translate(path, target?.target ?? "esp32", translated);
-	const drivers = driversOf(path, target?.target);
+	const { manifest, natives } = await translate(completed, target?.target ?? "esp32", translated);
+	const drivers = driversOf(completed, target?.target);
 	const loaded = [...loadedBy(manifest, drivers)];
 	const preloadedDrivers = loaded
 		.map(([name]) => name)

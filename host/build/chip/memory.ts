@@ -5,6 +5,8 @@ import { CALM_MS } from "../../../firmware/board/crashes";
 import { Refusal } from "../../../platform/node/refusal";
 import { writeFlash } from "../../emulator/flash-file";
 import { run } from "../../system/process";
+import { writeCompleted } from "../completion/completed";
+import { needsOf } from "../completion/needs";
 import { boardParameters } from "../emulated/emulator";
 import { chipOf } from "../moddable/chips";
 import { readManifest } from "../moddable/manifest";
@@ -143,7 +145,8 @@ export function measureMemory(path: string, options: MemoryOptions): Promise<Mem
 	const { journal, minutes, report = () => {} } = options;
 	return inFolder(async (folder) => {
 		const target = targetIn(dirname(path));
-		const { creation, modules } = readManifest(path, target?.target);
+		const completed = writeCompleted(join(folder, "completed"), needsOf(path, target?.target), target?.chip);
+		const { creation, modules } = readManifest(completed, target?.target);
 		const kind = /profile-(\w+)\.js$/.exec(modules.get("balsa") ?? "")?.[1];
 		const isClient = kind === "client";
 		const profile = journal?.profile ?? (isClient ? "A" : kind?.toUpperCase());
@@ -154,7 +157,7 @@ export function measureMemory(path: string, options: MemoryOptions): Promise<Mem
 			);
 		if (target !== undefined) checkPools(creation, target.chip);
 		const plan = { minutes, periods: minutes * PERIODS_PER_MINUTE, room: ROOM, ...adopted(isClient) };
-		const elf = await buildChipImage(path, plan, realpathSync(folder), report);
+		const elf = await buildChipImage(completed, target, plan, realpathSync(folder), report);
 		const flash = join(folder, "flash");
 		writeFlash(flash, journalOf(profile, journal?.hasKey ?? true));
 		const { isTimedOut, output } = await outputOf(elf, flash, options);

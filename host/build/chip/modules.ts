@@ -5,8 +5,7 @@ import { transformSync } from "esbuild";
 import { Refusal } from "../../../platform/node/refusal";
 import { readModule } from "../../system/text-file";
 import { BELOW_DRIVERS, SIMULATED } from "../board-modules";
-import { type Drivers, needsC } from "../drivers";
-import { EXTRAS, lackOf } from "../moddable/extras";
+import { type Drivers, needsC, notSimulated } from "../drivers";
 import { importsOf, nativesOf } from "../moddable/imports";
 import { isBalsas, type Manifest, readManifest } from "../moddable/manifest";
 import { OTHER_COPY, writeTranslated } from "../moddable/translated";
@@ -69,8 +68,8 @@ export function loadedBy(manifest: Manifest, drivers?: Drivers): Map<string, Mod
 		loaded.set(name, undefined);
 		if (!manifest.modules.has(name) && OF_SDK.includes(name)) return;
 		const path = manifest.modules.get(name) ?? drivers?.modules.get(name);
-		const extra = EXTRAS.find(({ module }) => module === name);
-		if (path === undefined && extra) throw new Refusal("NO_MODULE", lackOf(extra));
+		if (path === undefined && drivers?.unsimulated.has(name))
+			throw new Refusal("BAD_PROGRAM", `${notSimulated(name)}. Read the free memory there, with \`balsa status\``);
 		if (path === undefined)
 			throw new Refusal(
 				"NO_MODULE",

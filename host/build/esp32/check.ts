@@ -33,7 +33,7 @@ function compileTypeScript({ bytecode, environment, makefile }: Build, assigns: 
 export async function checkModules(sdk: string, scratch: string, folder: string, order: Order): Promise<void> {
 	rmSync(folder, { recursive: true, force: true });
 	const { chip, manifest, variables } = await prepare(sdk, scratch, folder, order);
-	for (const line of findSmallHeap(order, chip)) order.warn(line);
+	for (const line of findSmallHeap({ ...order, manifest }, chip)) order.warn(line);
 	const build = configure(sdk, scratch, manifest, folder, order.target, variables.SDKCONFIGPATH, order.environment);
 	const header = join(build.sdkconfig, "../build/config");
 	mkdirSync(header, { recursive: true });

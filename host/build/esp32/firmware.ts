@@ -92,7 +92,7 @@ export async function buildImage(sdk: string, scratch: string, folder: string, o
 			run("mcconfig", ["-m", "-t", goal, ...options], { ...environmentOf(sdk, environment), ...variables }, output);
 		addComponents(components, make);
 		printed = make("build");
-		return judge(chip, workIn(output, target), folder, order);
+		return judge(chip, workIn(output, target), folder, { ...order, manifest });
 	} catch (error) {
 		if (!(error instanceof BuildFailed)) throw error;
 		// Only the output says why a file is missing although mcconfig has reported success.

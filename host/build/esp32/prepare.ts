@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Refusal } from "../../../platform/node/refusal";
 import { BuildFailed, configure } from "../moddable/build";
-import { extrasOf } from "../moddable/extras";
+import { checkSlots } from "../moddable/extras";
 import { findStack, hasTree } from "../moddable/findings";
-import { withPlainJson } from "../moddable/json-modules";
+import { withJsonModules } from "../moddable/json-modules";
 import { contentsOf, partsOf } from "../moddable/manifest";
 import { findUnchecked, PORTABLE_IMAGE } from "../moddable/release";
 import { type Settings, writeSettings } from "../moddable/sdkconfig";
@@ -59,21 +59,27 @@ export function layoutOf(order: Wish): "F" | "M" {
 /**
  * @param work a folder for the settings and for the translated sources
  * @throws BuildFailed
- * @throws Refusal SMALL_STACK
+ * @throws Refusal SMALL_STACK, SMALL_CHIP, NOT_A_MEMBER
  */
 export async function prepare(sdk: string, scratch: string, work: string, order: Order): Promise<Prepared> {
 	const { interpreter, manifest, target, warn } = order;
 	const unchecked = findUnchecked(sdk);
 	if (unchecked !== undefined) warn(`${unchecked} ${PORTABLE_IMAGE}`);
-	const extras = extrasOf(manifest, target, order.flash);
+	// They need esbuild, which most commands do without.
+	const { needsOf } = await import("../completion/needs");
+	const { writeCompleted } = await import("../completion/completed");
+	const needs = needsOf(manifest, target);
+	const { extras } = needs;
+	checkSlots(extras, order.flash);
 	for (const extra of extras) extra.prepare?.();
 	const variant = { ...order, extras, profile: layoutOf(order), isClient: includes(order, "manifest-client.json") };
 	const plain = { ...writeSettings(sdk, scratch, target, variant, work), manifest, components: [] as string[] };
 	const tested = targetIn(dirname(manifest))?.chip ?? plain.chip;
 	if (tested !== plain.chip)
 		warn(`this build is for an ${plain.chip}, but the tests simulate an ${tested}: change "target" in manifest.json`);
+	const completed = writeCompleted(join(work, "completed"), needs, plain.chip);
 	const makefile = readFileSync(
-		configure(sdk, scratch, manifest, mkdtempSync(join(scratch, "plain-")), target).makefile,
+		configure(sdk, scratch, completed, mkdtempSync(join(scratch, "plain-")), target).makefile,
 		"utf8",
 	);
 	for (const problem of findStack(makefile)) {
@@ -83,7 +89,7 @@ export async function prepare(sdk: string, scratch: string, work: string, order:
 	}
 	plain.components = Array.from(makefile.matchAll(/add-dependency "(.*?)"/g), ([, name]) => name);
 	const contents = contentsOf(makefile, sdk);
-	plain.manifest = withPlainJson(join(work, "json"), manifest, contents);
+	plain.manifest = withJsonModules(join(work, "json"), completed, contents);
 	if (interpreter || unchecked !== undefined) return plain;
 	// The parser and the bundler are optional dependencies.
 	const { findObstacle, writeTranslated } = await import("../moddable/translated");

@@ -48,8 +48,7 @@ function adviceFor(output: string): string[] {
 		return ["The SDK reads only plain JSON: remove the comments."];
 	const [, name] = /module "([^"]+)" not found/.exec(output) ?? [];
 	if (name === undefined) return [];
-	if (name.startsWith("embedded:"))
-		return ['Add "./node_modules/balsa/manifest-io.json" to the include of manifest.json.'];
+	if (name.startsWith("embedded:")) return [`Add the SDK's manifest for ${name} to the include of manifest.json.`];
 	const bare = name.replace(/^\.\/|\.(js|json)$/g, "");
 	return [`If that is a file of yours, add "./${bare}" to the modules of manifest.json, and import it as "${bare}".`];
 }

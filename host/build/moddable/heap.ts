@@ -28,6 +28,6 @@ export function findSmallHeap(
 	const lack = POST_BYTES - freeHeapBytes(heapBytes, creation);
 	if (!(lack > 0)) return [];
 	return [
-		`SMALL_HEAP: an ${chip} without PSRAM would lack about ${lack} bytes of heap for a post, so its alerts may never be sent. Lower heap.initial (16 bytes each) or chunk.initial under "creation" in manifest.json, and check the pools with \`balsa esp32 memory\`.`,
+		`SMALL_HEAP: an ${chip} without PSRAM would lack about ${lack} bytes of heap for a post, so its alerts may never be sent. Choose profile A or an ESP32-C6, and enlarge the pools under "creation" in manifest.json only as far as \`balsa esp32 memory\` needs.`,
 	];
 }

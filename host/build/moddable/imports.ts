@@ -3,9 +3,7 @@ import { posix } from "node:path";
 import { parse } from "@babel/parser";
 import { isClass, isIdentifier, type Node, traverseFast } from "@babel/types";
 import { readModule } from "../../system/text-file";
-
-/** XS binds a function or a class to C with `@ "symbol"`, which no other parser reads. */
-const NATIVE = /(\)|\bclass\b[\w\s$.]*?)\s*@\s*"(\w+)"/g;
+import { NATIVE, withoutNatives } from "./native-syntax";
 
 interface Import {
 	/** Of the imported module. */
@@ -68,12 +66,11 @@ function nameOf(specifier: string, importer: string): string {
 
 /** @param importer the module's name @throws SyntaxError */
 export function importsOf(importer: string, text: string, isTyped = false): Imports {
-	const standard = text.replace(NATIVE, (all, head) => (head === ")" ? "){}" : head).padEnd(all.length));
 	const options = { sourceType: "module", errorRecovery: true } as const;
 	const specifiers = new Map<Node, Import["taken"]>();
 	const found = { certain: [] as Import[], possible: [] as Import[], hasComputed: false, words: new Set<string>() };
 	const overrides: string[] = [];
-	traverseFast(parse(standard, { ...options, plugins: isTyped ? ["typescript"] : [] }), (node) => {
+	traverseFast(parse(withoutNatives(text), { ...options, plugins: isTyped ? ["typescript"] : [] }), (node) => {
 		const [specifier, string] = [specifierOf(node), stringOf(node)];
 		if (specifier) specifiers.set(specifier, takenBy(node));
 		if (specifier && stringOf(specifier) === undefined) found.hasComputed = true;

@@ -9,6 +9,15 @@ import { ROOT } from "../../paths";
 import { manifestFields } from "../manifest-file";
 import type { Creation } from "../toolchain/memory";
 
+/** A project includes one of these. */
+export const PROFILE_MANIFESTS = Object.freeze({
+	A: "manifest-application.json",
+	M: "manifest-application-m.json",
+	F: "manifest-application-f.json",
+	client: "manifest-client.json",
+});
+export type Profile = keyof typeof PROFILE_MANIFESTS;
+
 /** The modules of an image, without the SDK's own. */
 export interface Contents {
 	/** By name: the path of each module's source. */
@@ -24,6 +33,7 @@ export interface Manifest extends Contents {
 	readonly sources: readonly string[];
 	readonly creation: Creation;
 	readonly config: object;
+	readonly parts: readonly Part[];
 }
 
 type List<Item = string> = Item | readonly Item[] | undefined;
@@ -130,11 +140,16 @@ function merged(into: Record<string, unknown>, from: object | undefined): Record
 	return into;
 }
 
-/** @returns the pools that Balsa's manifest for a profile gives a program. They depend on the target's RAM */
+/** @returns the pools that these parts give */
+export function creationIn(parts: readonly Part[]): Partial<Creation> {
+	return parts.map((part) => part.creation).reduce<Record<string, unknown>>(merged, {});
+}
+
+/** @returns the pools in Balsa's manifest for a profile. They depend on the target's RAM */
 export function defaultCreation(profile: string, target = "esp32"): Creation {
-	const name = { A: "application", client: "client" }[profile] ?? `application-${profile.toLowerCase()}`;
-	const parts = partsOf(join(ROOT, `firmware/manifests/manifest-${name}.json`), target);
-	return parts.map((part) => part.creation).reduce<Record<string, unknown>>(merged, {}) as unknown as Creation;
+	return creationIn(
+		partsOf(join(ROOT, "firmware/manifests", PROFILE_MANIFESTS[profile as Profile]), target),
+	) as Creation;
 }
 
 /** @throws Refusal NO_MANIFEST, BAD_MANIFEST */
@@ -160,13 +175,14 @@ export function readManifest(path: string, target = "esp32", locator = WITHOUT_S
 			name.startsWith(pattern.slice(0, -1)) && !path.endsWith(".ts") ? name : [],
 		);
 	};
-	const creation = parts.map((part) => part.creation).reduce<Record<string, unknown>>(merged, { main: "main" });
+	const creation = { main: "main", ...creationIn(parts) };
 	return {
 		modules,
-		first: String(creation["main"]),
+		parts,
+		first: String(creation.main),
 		preload: [...new Set(parts.flatMap((part) => part.preload ?? []).flatMap(named))],
 		sources: [...new Set(files.map(({ path }) => path))].filter((path) => path.endsWith(".c")),
-		creation: creation as unknown as Creation,
+		creation: creation as Creation,
 		config: parts.map((part) => part.config).reduce<Record<string, unknown>>(merged, {}),
 	};
 }

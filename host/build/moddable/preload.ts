@@ -4,6 +4,7 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { manifestFields } from "../manifest-file";
 
 type Modules = Readonly<Record<string, string | readonly string[]>>;
 
@@ -21,7 +22,7 @@ function modulesIn(folder: string): string[] {
 }
 
 function read(manifest: string): Manifest {
-	return JSON.parse(readFileSync(manifest, "utf8")) as Manifest;
+	return manifestFields(manifest) as unknown as Manifest;
 }
 
 /** @returns the modules to preload: every module that the manifest's patterns match now, in order */

@@ -76,7 +76,7 @@ export function mergeSdkconfig(
 	extras: readonly Extra[] = [],
 ): string {
 	const { brownOutLevel, settings = [] } = chipOf(chip);
-	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${brownOutLevel}=y`, ...settings, ...settingsOf(extras, chip)];
+	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${brownOutLevel}=y`, ...settings, ...settingsOf(extras)];
 	if (isClient) ofChip.push(...OF_CLIENT);
 	if (flashMegabytes === 4) ofChip.push(...LEFT_OUT_OF_SMALL_SLOTS);
 	if (hasUsb) ofChip.push("CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG=y");

@@ -6,7 +6,7 @@
 import { basename, dirname, extname, join } from "node:path";
 import { type Plugin, transform } from "esbuild";
 import { readModule } from "../../system/text-file";
-import { listedBeside } from "./manifest";
+import { preloadedBeside } from "./manifest";
 
 const ADVICE = "make it in the default export, or take the module out of `preload` in manifest.json";
 
@@ -30,7 +30,7 @@ async function marked(path: string): Promise<string> {
 /** @returns a plugin of esbuild that marks the preloaded modules of a program, and the files that they import */
 export function preloading(mainFile: string): Plugin {
 	const folder = dirname(mainFile);
-	const names = listedBeside(mainFile, "preload");
+	const names = preloadedBeside(mainFile);
 	const stemOf = (path: string) => path.replace(/\.[jt]s$/, "");
 	const stems = new Set(names.map((name) => join(folder, name)));
 	return {

@@ -2,10 +2,8 @@
  * Estimates how much memory of XS the variables of a program hold. The estimate is low on purpose, so that a warning is
  * rarely wrong: it leaves out closures, promises and the objects of Balsa.
  */
-import { dirname } from "node:path";
 import { isProxy } from "node:util/types";
-import { defaultCreation } from "../../build/moddable/manifest";
-import { manifestIn, targetIn } from "../../build/project";
+import { poolsBeside } from "../../build/completion/pools";
 import type { LibraryName } from "../library";
 
 /** A property, an item of an array, and the head of an object each take one slot. */
@@ -13,13 +11,10 @@ export const SLOT_BYTES = 16;
 /** What Balsa and the pump take of both pools, by `npm run footprint -- --pump`. A client has no node. */
 const USED_BYTES = { A: 132_200, M: 172_500, F: 173_100, client: 0 };
 
-/** @returns the most bytes that a chip leaves to a program, whose manifest may have pools of its own */
+/** @returns the most bytes that a chip leaves to a program @throws Refusal if no chip would get the program */
 export function freeBytesOf(mainFile: string, profile: LibraryName): number {
-	const folder = dirname(mainFile);
-	const given = defaultCreation(profile, targetIn(folder)?.target);
-	const { chunk, heap } = Object(manifestIn(folder)["creation"]);
-	const bytes = (chunk?.initial ?? given.chunk.initial) + SLOT_BYTES * (heap?.initial ?? given.heap.initial);
-	return bytes - USED_BYTES[profile];
+	const { chunk, heap } = poolsBeside(mainFile, profile);
+	return chunk.initial + SLOT_BYTES * heap.initial - USED_BYTES[profile];
 }
 
 /** The variables of one boot. language/probes.ts lets the program report each declaration that it runs. */

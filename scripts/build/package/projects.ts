@@ -5,8 +5,13 @@ import { dirname, join } from "node:path";
 import { ROOT, VERSION } from "../../../host/paths";
 import { writeSensorProject } from "../sensors-page";
 
-/** By name: the options of `balsa new`. */
-const NEW: Readonly<Record<string, string[]>> = { "new-javascript": [], "new-typescript": ["--typescript"] };
+/** By name: each combination of the options of `balsa new`. */
+export const NEW: Readonly<Record<string, string[]>> = {
+	"new-javascript": [],
+	"new-typescript": ["--typescript"],
+	"new-site-javascript": ["--site"],
+	"new-site-typescript": ["--site", "--typescript"],
+};
 const EXAMPLES = readdirSync(join(ROOT, "examples"), { recursive: true, encoding: "utf8" })
 	.filter((path) => path.endsWith("/manifest.json") && !/\/(build|node_modules)\//.test(path))
 	.map(dirname)

@@ -1,11 +1,13 @@
 /** A JSON file that a program imports reads alike everywhere, however an editor has saved it. */
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadedBy } from "../../../host/build/chip/modules";
 import { bundleProgram } from "../../../host/build/emulated/program";
-import { withPlainJson } from "../../../host/build/moddable/json-modules";
+import { withJsonModules } from "../../../host/build/moddable/json-modules";
 import { readManifest } from "../../../host/build/moddable/manifest";
+import { ROOT } from "../../../host/paths";
 import { Boards } from "../../../host/testing/boards";
 import { projects } from "../testing/project";
 
@@ -39,11 +41,28 @@ for (const [form, bytes] of Object.entries(SAVED))
 		});
 
 		it("reaches the SDK as plain UTF-8", () => {
-			const built = withPlainJson(join(program, "../json"), manifest, readManifest(manifest));
+			const built = withJsonModules(join(program, "../json"), manifest, readManifest(manifest));
 			assert.equal(readFileSync(readManifest(built).modules.get("entities") ?? "", "utf8"), TEXT);
 			assert.equal(built === manifest, form === "UTF-8");
 		});
 	});
+
+describe("a file in JSON that TypeScript imports", () => {
+	const project = projects();
+
+	it("has a declaration for the SDK's compiler, which finds no JSON by a module's name", () => {
+		const manifest = join(project("", { modules: { "*": ["./typed", "./entities"] } }), "../manifest.json");
+		const write = (name: string, text: string) => writeFileSync(join(manifest, "..", name), text);
+		write("entities.json", TEXT);
+		write("typed.ts", 'import entities from "entities"; export const unit: number = entities.unit;');
+		const built = withJsonModules(join(manifest, "../json"), manifest, readManifest(manifest));
+		const paths = { entities: [join(built, "..", JSON.parse(readFileSync(built, "utf8")).modules.entities[0])] };
+		const compilerOptions = { module: "preserve", lib: ["es5"], noEmit: true, paths };
+		write("tsconfig.json", JSON.stringify({ compilerOptions, files: ["typed.ts"] }));
+		const { stdout } = spawnSync(join(ROOT, "node_modules/.bin/tsc"), { cwd: join(manifest, ".."), encoding: "utf8" });
+		assert.match(stdout, /^typed.ts.*'string' is not assignable to type 'number'.\n$/);
+	});
+});
 
 describe("a module of a program", () => {
 	const project = projects();

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ROOT, VERSION } from "../../../host/paths";
+import { NEW } from "../../../scripts/build/package/projects";
 import { runCommand } from "./in-process";
 
 describe("balsa new", () => {
@@ -51,12 +52,12 @@ describe("balsa new", () => {
 		assert.ok(read(".gitignore").split("\n").includes(`/${rehearsal}/`));
 	});
 
-	it("gives each project the spare path, and a whole site its manifests", async () => {
+	it("gives each project the spare path, and a whole site one manifest and no pools", async () => {
 		writeFileSync(join(folder, `balsa-${VERSION}.tgz`), "existing");
 		await runCommand(["new", folder, "--site"]);
-		const { config, include } = JSON.parse(read("manifest.json"));
-		const manifests = ["application", "alerts", "page"].map((name) => `./node_modules/balsa/manifest-${name}.json`);
-		assert.deepEqual([config.sparePath, include], ["1", manifests]);
+		const { config, creation, include } = JSON.parse(read("manifest.json"));
+		assert.deepEqual(include, ["./node_modules/balsa/manifest-application.json"]);
+		assert.deepEqual([config.sparePath, creation], ["1", undefined]);
 		assert.match(read("main.test.mjs"), /well is dry.*router is off/s);
 		assert.match(read("main.js"), /remindMinutes: 15/);
 	});
@@ -75,6 +76,14 @@ describe("balsa new", () => {
 		const { out } = await runCommand(["new", folder, "--site"]);
 		const [, listed] = /^wrote (.*)\. Next/.exec(out) ?? assert.fail(out);
 		assert.deepEqual([...listed.split(", "), `balsa-${VERSION}.tgz`].sort(), readdirSync(folder).sort());
+	});
+
+	it("has each combination of its options among the projects that are checked with the SDK", async () => {
+		const options = (await runCommand(["new", "--help"])).out.match(/(?<=^ {2})--\w+/gm) ?? [];
+		const all = options
+			.sort()
+			.reduce((lines, word) => lines.flatMap((line) => [line, [...line, word]]), [[]] as string[][]);
+		assert.deepEqual(Object.values(NEW).sort(), all.sort());
 	});
 
 	it("writes no main.ts beside a main.js", async () => {

@@ -85,18 +85,6 @@ describe("a simulated board", () => {
 		assert.deepEqual(process.listeners("unhandledRejection"), listeners);
 	});
 
-	it("refuses hardware that the manifest would leave out of the image", async () => {
-		const withIncludes = (text: string, ...names: string[]) =>
-			start({ "main.js": text, "manifest.json": JSON.stringify({ include: names.map((name) => `./balsa/${name}`) }) });
-		const analog = 'import Analog from "embedded:io/analog"; new Analog({ pin: 1 });';
-		await assert.rejects(withIncludes(analog, "manifest-application.json"), /would lack analog: add .*manifest-io/);
-		await assert.rejects(withIncludes("trace(device.pin)", "manifest-application-m.json"), /lack device: add .*-io/);
-		await withIncludes(analog, "manifest-application.json", "manifest-io.json");
-		await withIncludes(`${IDLE} new Digital(4, Digital.Output).write(Time.ticks);`, "manifest-application.json");
-		const digital = 'import Pin from "embedded:io/digital"; new Pin({ pin: 4, mode: Pin.Output });';
-		await withIncludes(`${IDLE} ${digital}`, "manifest-application.json");
-	});
-
 	it("has its Cluster right after the start", async () => {
 		const boards = await start(IDLE);
 		await boards.wait(boards.all[0].cluster.put("a", "1"));

@@ -68,12 +68,11 @@ describe("tryFaults", () => {
 			await tried(PUMP + right, { extraMs: 0, strict: true });
 		});
 
-	it("knows that a C6 has larger pools than a C3, unless the program has chosen its own", () => {
+	it("knows that a C6 has larger pools than a C3, and that a program may choose larger ones", () => {
 		const free = (target: string, creation = {}) => freeBytesOf(project("", { balsa: { target }, creation }), "A");
 		assert.equal(free("esp32/esp32c3"), freeBytesOf(project(""), "A"));
 		for (const target of ["esp32/esp32c6", "esp32/m5nanoc6"]) assert.ok(free(target) >= 64_000, target);
-		const own = { heap: { initial: 5200 }, chunk: { initial: 70_000 } };
-		assert.equal(free("esp32/esp32c6", own), free("esp32/esp32c3", own));
+		assert.equal(free("esp32/esp32c6", { heap: { initial: 7400 } }), free("esp32/esp32c6") + 16_000);
 	});
 
 	it("counts no table in flash, and follows the pools of the manifests", async () => {

@@ -104,9 +104,6 @@ describe("a simulated board", () => {
 			boards.setInternet(false);
 			assert.deepEqual(await said(5000), ["a.example,192.0.2.1", "a.example,"]);
 		});
-
-		it("unless its manifest lacks it", () =>
-			assert.rejects(start("System.restart();", {}, including("application")), /would lack System: .*manifest-io/));
 	});
 
 	it("has the profile of its manifest, unless the test gives one", async () => {

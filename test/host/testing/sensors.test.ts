@@ -112,6 +112,17 @@ describe("a driver of the SDK", () => {
 		it("names it if it has no value", () => assert.rejects(saidWith({}), /PROBES has no value/));
 	});
 
+	it("is told apart from a module of the SDK that is not simulated, and whose manifest is included", async () => {
+		write(String(process.env["MODDABLE"]), {
+			"modules/network/mqtt/manifest.json": '{ "modules": { "*": "$(MODULES)/network/mqtt/*" } }',
+			"modules/network/mqtt/mqtt.js": 'export { default } from "socket";',
+		});
+		const program = project('import "mqtt";', { include: "$(MODDABLE)/modules/network/mqtt/manifest.json" });
+		const saysWhy = ({ message }: Error) => /mqtt.* not simulated/.test(message) && !/add its manifest/.test(message);
+		for (process.env["MODDABLE"] of [process.env["MODDABLE"], dirname(project(""))])
+			for (const load of [said, bundleProgram]) await assert.rejects(load(program), saysWhy);
+	});
+
 	it("says what to do if it cannot load", async () => {
 		await assert.rejects(said(project(PROGRAM)), /add its manifest to "include"/);
 		await assert.rejects(

@@ -1,0 +1,25 @@
+/** Writes the manifest from which an image is built: the project's own, with all that its program needs. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { creationIn } from "../moddable/manifest";
+import type { Creation } from "../toolchain/memory";
+import type { Needs } from "./needs";
+import { poolsOf } from "./pools";
+
+/** @returns only what differs, so that pools from a manifest that only mcconfig can read still count */
+function changes(from: Partial<Creation>, to: Creation): object {
+	const size = (value: unknown) => Object(value).initial ?? value;
+	return Object.fromEntries(Object.entries(to).filter(([name, value]) => size(value) !== size(Object(from)[name])));
+}
+
+/** @returns the path of the new manifest, or of the project's own if that lacks nothing @throws as `poolsOf` */
+export function writeCompleted(folder: string, needs: Needs, chip?: string): string {
+	const { additions, manifest, parts, profile } = needs;
+	const creation = profile === undefined ? {} : changes(creationIn(parts), poolsOf(needs, profile, chip));
+	if (additions.length === 0 && Object.keys(creation).length === 0) return manifest;
+	const path = join(folder, "manifest.json");
+	mkdirSync(folder, { recursive: true });
+	// A later manifest counts more, so the project's `config` wins over that of the SDK's modules.
+	writeFileSync(path, JSON.stringify({ include: [...additions, manifest], creation }, null, "\t"));
+	return path;
+}

@@ -1,0 +1,69 @@
+/**
+ * What a program needs beside the manifest of its profile. The build for a chip, the tests, the emulated boards and the
+ * check of the memory all ask here, so they agree.
+ */
+import { basename, dirname } from "node:path";
+import { Refusal } from "../../../platform/node/refusal";
+import { driversOf } from "../drivers";
+import { chipOf } from "../moddable/chips";
+import { EXTRAS, type Extra } from "../moddable/extras";
+import { type Part, PROFILE_MANIFESTS, type Profile } from "../moddable/manifest";
+import { IO_GLOBAL, usesOf } from "./uses";
+
+const IO = "manifest-io.json";
+/** What that manifest brings. Every image has `Digital`. */
+const OF_IO = [
+	...["analog", "i2c", "pulsecount", "pulsewidth", "pwm", "serial", "smbus", "spi"].map(
+		(name) => `embedded:io/${name}`,
+	),
+	...["listener", "tcp", "udp"].map((name) => `embedded:io/socket/${name}`),
+	...["embedded:provider/builtin", "sntp", IO_GLOBAL],
+];
+
+export interface Needs {
+	/** The path of the project's manifest. */
+	readonly manifest: string;
+	/** That manifest, behind all that it includes. */
+	readonly parts: readonly Part[];
+	/** Undefined if it includes no manifest of a profile. */
+	readonly profile: Profile | undefined;
+	/** Those that the program imports, or that the manifest includes. */
+	readonly extras: readonly Extra[];
+	/** The paths of Balsa's manifests that the build must add. */
+	readonly additions: readonly string[];
+}
+
+export const includes = (parts: readonly Part[], name: string): boolean =>
+	parts.some(({ path }) => basename(path) === name);
+
+/**
+ * @param manifest the path of the project's manifest, which need not exist
+ * @param main the path of the program; by default the manifest's module "main"
+ * @throws Refusal NOT_A_MEMBER, and as `readModule`
+ */
+export function needsOf(manifest: string, target?: string, main?: string): Needs {
+	const drivers = driversOf(manifest, target);
+	const { modules, parts } = drivers;
+	const program = main ?? modules.get("main");
+	const uses = program === undefined ? new Set() : usesOf(program, drivers);
+	const profile = (Object.keys(PROFILE_MANIFESTS) as Profile[]).find((each) =>
+		includes(parts, PROFILE_MANIFESTS[each]),
+	);
+	const extras = EXTRAS.filter((extra) => uses.has(extra.module) || includes(parts, extra.manifest));
+	if (profile === "client" && extras.length > 0)
+		throw new Refusal("NOT_A_MEMBER", `${extras[0].module} is only for members; leave it out of a client board.`);
+	const wanted = [...(OF_IO.some((name) => uses.has(name)) ? [IO] : []), ...extras.map((extra) => extra.manifest)];
+	// They come from the same copy of Balsa as the profile. A project with only the library chooses its own.
+	const base = profile && parts.find((part) => includes([part], PROFILE_MANIFESTS[profile]));
+	const additions = wanted.flatMap((name) => (base && !includes(parts, name) ? `${dirname(base.path)}/${name}` : []));
+	return { manifest, parts, profile, extras, additions };
+}
+
+/** @throws Refusal SMALL_CHIP */
+export function checkChip({ extras }: Needs, chip: string): void {
+	if (extras.length > 0 && !chipOf(chip).hasMoreRam)
+		throw new Refusal(
+			"SMALL_CHIP",
+			`an ${chip} has too little RAM for ${extras[0].module}. Choose an ESP32-C6 or ESP32-S3, or leave out that module (docs/esp32-budget.md).`,
+		);
+}
