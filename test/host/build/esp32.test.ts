@@ -286,10 +286,10 @@ describe("the builds for an ESP32", () => {
 				readFileSync(join(sdks, "project/build/image/work/translated/manifest.json"), "utf8"),
 			);
 			assert.deepEqual(Object.keys(modules), ["balsa", "core/reply", "*", "~"]);
-			assert.match(run("main.ts"), /is slower: .*main.ts needs the types of core\/reply.*project\/manifest.json/s);
-			assert.match(run("main.js", " --interpreter"), /manifest \S+\/project\/manifest.json/);
+			assert.match(run("main.ts"), /is slower: .*main.ts needs the types of core\/reply.*completed\/manifest.json/s);
+			assert.match(run("main.js", " --interpreter"), /manifest \S+\/completed\/manifest.json/);
 			write("tools/VERSION", "9.5.0\n");
-			assert.match(run("main.js"), /UNCHECKED_SDK: .* is 9.5.0.*manifest \S+\/project\/manifest.json/s);
+			assert.match(run("main.js"), /UNCHECKED_SDK: .* is 9.5.0.*manifest \S+\/completed\/manifest.json/s);
 		});
 
 		it("refuse profile F with a stack of 512 slots, and warn of a stack that is too small for any member", () => {
