@@ -40,6 +40,8 @@ export const END_MS = 30_000;
 /** If a sent post is not noted in the store after this long, the board assumes that it had no majority. */
 const RECORDING_MS = 10_000;
 export const DAY_MS = 86_400_000;
+/** An alarm that has stood for so long without a gap is no chatter, however often it has come before. */
+export const STANDING_MS = 600_000;
 
 export function isSent(state: State): boolean {
 	return state !== UNSENT && state !== UNCERTAIN;
@@ -68,6 +70,14 @@ export class Entry {
 	declare isHearsay?: true;
 	/** How often the problem had occurred lately, when its present occurrence began (pace.ts). */
 	declare count?: number;
+	/** How often the alarm's cause has been gone in this occurrence, for too short a time to end it. */
+	declare gaps?: number;
+	/** When the alarm's cause last returned; Infinity while it is gone. */
+	declare returnedMs?: number;
+	/** True if the alarm has chattered, and has now stood for STANDING_MS. False if it has stood, but is nothing new. */
+	declare outlastsChatter?: boolean;
+	/** The earliest time for the first post of this occurrence, if that is held back. */
+	declare heldMs?: number;
 	/** True once the counted occurrence is over, so that the next begin is a new one. */
 	declare isPast?: true;
 	/** True if a post about the same alarm on another board has already told the owner of this occurrence. */
@@ -96,11 +106,21 @@ export class Entry {
 		return this.problem.code === "ALARM";
 	}
 
+	/** Since when an active problem has stood without a gap; Infinity while its cause is gone. */
+	get standsMs(): number {
+		return Math.max(this.statusMs, this.returnedMs ?? 0);
+	}
+
+	/** True if the last post, and any "Seen", was about the chatter of a door that now stays open. */
+	private get isUntoldStanding(): boolean {
+		return this.outlastsChatter === true && (this.sentMs ?? 0) < this.standsMs;
+	}
+
 	/** The kind of post to send next about this problem, even if it is not due yet; undefined if none. */
 	get next(): Kind | undefined {
 		const { status, state } = this;
 		if (status !== "active") return status === "cleared" && state !== UNSENT ? "end" : undefined;
-		return state === SEEN ? undefined : isSent(state) ? "reminder" : "begin";
+		return state === SEEN && !this.isUntoldStanding ? undefined : isSent(state) ? "reminder" : "begin";
 	}
 
 	/**
@@ -109,9 +129,19 @@ export class Entry {
 	 */
 	readyMs(kind: Kind, remindMs: number): number {
 		if (kind === "end" && this.state === UNCERTAIN && isSent(this.recorded)) return Infinity;
-		if (kind !== "reminder") return this.statusMs + (kind === "end" ? END_MS : 0);
+		if (kind !== "reminder") return kind === "end" ? this.statusMs + END_MS : Math.max(this.statusMs, this.heldMs ?? 0);
+		const { sentMs = 0, standsMs } = this;
+		if (this.isUntoldStanding) return standsMs + STANDING_MS;
 		const pauseMs = this.state === SENT || remindMs === Infinity ? remindMs : DAY_MS;
-		return Math.max(this.statusMs, (this.sentMs ?? 0) + pauseMs);
+		return Math.max(standsMs, sentMs + pauseMs);
+	}
+
+	/** Follows the cause of an alarm, which may come and go within one occurrence. */
+	followCause(isGone: boolean, nowMs: number): void {
+		if (isGone === (this.returnedMs === Infinity)) return;
+		this.returnedMs = isGone ? Infinity : nowMs;
+		if (isGone) this.gaps = (this.gaps ?? 0) + 1;
+		delete this.outlastsChatter;
 	}
 
 	see(status: Status, nowMs: number): void {
@@ -151,7 +181,7 @@ export class Entry {
 		const { state } = this;
 		const reminded = state === REMINDED ? REMINDED_AGAIN : REMINDED;
 		if (kind === "end" || !isSent(state)) this.enter(kind === "end" ? UNSENT : SENT);
-		else this.enter(kind === "reminder" && state !== SEEN ? reminded : state);
+		else this.enter(kind === "reminder" && (state !== SEEN || this.isUntoldStanding) ? reminded : state);
 		this.sentMs = nowMs;
 	}
 

@@ -9,7 +9,19 @@
  */
 import { type Problem, THE_SITE } from "../../wire/problems";
 import { Backoff } from "./backoff";
-import { END_MS, Entry, isSent, type Kind, SEEN, SENT, type State, type Status, UNCERTAIN, UNSENT } from "./entry";
+import {
+	END_MS,
+	Entry,
+	isSent,
+	type Kind,
+	SEEN,
+	SENT,
+	STANDING_MS,
+	type State,
+	type Status,
+	UNCERTAIN,
+	UNSENT,
+} from "./entry";
 import { isPromised, Pace } from "./pace";
 import { isDelivered, mayHaveArrived, NO_URL, tidy } from "./post";
 
@@ -24,6 +36,13 @@ const ADDED_MAX = 16;
 const HANDOVER_MS = 15_000;
 /** An alarm that has stood on another board for longer may have another cause, so a new one needs its own post. */
 const COPY_MS = 360_000;
+/**
+ * The post about a fault at a job waits so long. One cause may be about to reach the other boards too, and then only the
+ * job's stop is told. And a fit board may be about to join the queue of a job that seems to have stopped.
+ */
+const FAULT_MS = 10_000;
+/** After a job's stop, the boards that have not resumed it return within their backoff of at most a minute. */
+const RESUMING_MS = 70_000;
 
 export class Ledger {
 	entries: Entry[] = [];
@@ -153,6 +172,17 @@ export class Ledger {
 		}
 	}
 
+	/** Notes the gaps of each alarm, and finds those that have stood for long. */
+	followCauses(list: { isEnding(problem: Problem): boolean }, nowMs: number): void {
+		for (let at = 0; at < this.entries.length; at++) {
+			const entry = this.entries[at];
+			if (!entry.isAlarm || entry.status === "unknown") continue;
+			entry.followCause(entry.status !== "active" || list.isEnding(entry.problem), nowMs);
+			if (entry.outlastsChatter === undefined && nowMs >= entry.standsMs + STANDING_MS)
+				this.pace.countStanding(entry, nowMs);
+		}
+	}
+
 	/**
 	 * Counts one new occurrence, or looks up the count of one from before the boot.
 	 * @returns false if there was none
@@ -170,11 +200,19 @@ export class Ledger {
 		if (kind === "end") entry.isPast = true;
 		if (kind !== "begin") return true;
 		delete entry.isPast;
+		delete entry.gaps;
+		if (entry.problem.code === "JOB_FAULT") this.holdFault(entry, nowMs);
 		const fresh = this.namesakesOf(entry).filter((one) => !one.problem.isLastKnown && nowMs < one.statusMs + COPY_MS);
 		const isTold = (one: Entry) => one.status === "active" && isSent(one.state) && isPromised(one, "begin");
 		if (fresh.some(isTold)) entry.isCopy = true;
 		else delete entry.isCopy;
 		return true;
+	}
+
+	private holdFault(entry: Entry, nowMs: number): void {
+		const { board, isWarning } = entry.problem;
+		const followsStop = this.namesakesOf(entry).some(({ problem }) => problem.board === THE_SITE);
+		entry.heldMs = nowMs + (isWarning && followsStop ? RESUMING_MS : isWarning || board === THE_SITE ? FAULT_MS : 0);
 	}
 
 	/**

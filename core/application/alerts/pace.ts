@@ -8,7 +8,7 @@
  */
 import { TokenBucket } from "../token-bucket";
 import { countIn, headOf, lowered, withCount } from "./counts";
-import { DAY_MS, type Entry, type Kind, UNSENT } from "./entry";
+import { DAY_MS, type Entry, type Kind, STANDING_MS, UNSENT } from "./entry";
 
 /** For yesterday and today together, so that it holds for any 24 hours. */
 const ALLOWANCE = 120;
@@ -29,6 +29,8 @@ const DEPTH = Object.freeze({
 	freshAlarm: 54,
 	/** A later occurrence of an alarm that does not chatter. */
 	rareAlarm: 50,
+	/** An alarm that has chattered, and now stands. */
+	standing: 45,
 	/** A problem that the owner takes for over, or an alarm that the owner may have missed whole. Chatter cannot repeat it. */
 	unknown: 40,
 	/** A steady state of a rare alarm, or any state that is all but certainly the last word on its problem. */
@@ -85,6 +87,15 @@ export class Pace {
 		return count;
 	}
 
+	/**
+	 * Judges an alarm that has just stood for STANDING_MS. Such long occurrences have a count of their own, so that an alarm
+	 * which always lasts that long still chatters.
+	 */
+	countStanding(entry: Entry, nowMs: number): void {
+		const beginnings = (entry.count ?? 0) + (entry.gaps ?? 0);
+		entry.outlastsChatter = beginnings > FEW && this.count(`${entry.id}\n`, 1, nowMs) <= MANY && beginnings > MANY;
+	}
+
 	tick(nowMs: number): void {
 		if (this.isIdle || nowMs < this.dayMs + DAY_MS) return;
 		this.counts = lowered(this.counts, MANY);
@@ -98,6 +109,7 @@ export class Pace {
 	depthOf(entry: Entry, kind: Kind, nowMs: number): number {
 		const { count = 0, statusMs } = entry;
 		if (isPromised(entry, kind)) return count <= FEW ? DEPTH.freshAlarm : DEPTH.rareAlarm;
+		if (entry.outlastsChatter && kind !== "end" && nowMs >= entry.standsMs + STANDING_MS) return DEPTH.standing;
 		if (isUnknown(entry, kind)) return DEPTH.unknown;
 		const isSteady = count <= FEW || kind === "reminder" || nowMs >= statusMs + STEADY_MS;
 		if (isSteady) return isRare(entry) || nowMs >= statusMs + LASTING_MS ? DEPTH.lastWord : DEPTH.steady;
@@ -108,7 +120,14 @@ export class Pace {
 	freeMs(entry: Entry, kind: Kind, tokens: number): number {
 		if (this.isAllowed(entry, kind, tokens)) return 0;
 		const from = (atMs: number) => Math.max(atMs, this.bucket.freeMs(this.depthOf(entry, kind, atMs) + 1 - tokens));
-		return Math.min(from(entry.statusMs), from(entry.statusMs + STEADY_MS), from(entry.statusMs + LASTING_MS));
+		// Chatter is not announced while its cause is gone.
+		const sinceMs = kind === "end" || isRare(entry) ? entry.statusMs : entry.standsMs;
+		return Math.min(
+			from(sinceMs),
+			from(sinceMs + STEADY_MS),
+			from(entry.standsMs + STANDING_MS),
+			from(sinceMs + LASTING_MS),
+		);
 	}
 
 	/** Pays for a delivered post, also for that of another board, and also if the limit would not have allowed it. */

@@ -28,6 +28,7 @@ function postsOf(minutes: number, source: Source, senders = 1, downMinutes = 0) 
 		for (let isWhole = false; !isWhole;) isWhole = ledger.see(source(minute), () => "cleared", nowMs);
 		while (ledger.countNext(nowMs));
 		ledger.pace.tick(nowMs);
+		ledger.followCauses({ isEnding: () => false }, nowMs);
 		ledger.closeEnded(END_MS, nowMs + END_MS);
 		for (let entry = ledger.due(nowMs + END_MS, turns); entry?.next; entry = ledger.due(nowMs + END_MS, turns)) {
 			if (minute >= downMinutes) posts.push({ minute, name: entry.problem.name, kind: entry.next });
@@ -68,6 +69,15 @@ describe("the pace of posts", () => {
 			assert.ok(lastOf("stuck")?.kind !== "end" && (lastOf("stuck")?.minute ?? 0) >= 120);
 		});
 	}
+
+	it("tells of a dead board at once, beside ten alarms that each stand for half of every hour", () => {
+		const dead = returning("NO_ANSWER", 1, DAY, DAY);
+		const source = (minute: number) => [
+			...returning("ALARM", 10, 60, 30, 6)(minute),
+			...(minute < 2 * DAY ? [] : dead(0)),
+		];
+		assert.equal(postsOf(2 * DAY + 1, source).at(-1)?.name, "NO_ANSWER 0");
+	});
 
 	for (const senders of [1, 3, 7])
 		it(`stays below 250 a day with 72 different alarms, if ${senders} boards send each post`, () => {

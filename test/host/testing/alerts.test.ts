@@ -97,7 +97,7 @@ describe("sendAlerts", () => {
 		alarm(1, "pit", "full");
 		await posted("pit: full (board 1)");
 		await boards.advance(3000);
-		boards.all[0].inside(({ activities }) => activities.find((one) => "sendersKey" in one)?.close());
+		boards.all[0].inside(({ activities }) => activities.find((one) => "turns" in one)?.close());
 		await boards.wait(boards.all[0].cluster.delete(SENDERS));
 		await fill();
 		boards.all[0].powerOn();

@@ -298,7 +298,8 @@ describe("an occurrence of an alarm", () => {
 			alarm(lone.id, "pit", "full");
 			await boards.advance(20_000);
 			alarm(lone.id, "pit");
-			await boards.advance(25_000);
+			// The end is due so soon that the leader has no time to miss the board.
+			await boards.advance(33_000);
 			boards.split(lone);
 			await boards.advance(laterMs);
 			alarm(lone.id, "pit", "again");
