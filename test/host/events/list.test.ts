@@ -118,6 +118,32 @@ describe("the list of events", function () {
 			);
 		});
 
+	// While a member has yet to report to a new leader, no alarm of the site ends.
+	for (const elections of [0, 3])
+		it(`has an alarm once if a board that missed its end returns to a death and ${elections} elections`, async () => {
+			const { alarm, boards, words } = await site({ ofSite: true });
+			const [away, victim, other] = boards.all;
+			boards.split(away);
+			for (const text of ["full", undefined]) {
+				for (const id of [1, 2]) alarm(id, "pit", text);
+				await boards.advance(text ? 30_000 : 90_000);
+			}
+			other.powerOn();
+			await boards.advance(5000);
+			boards.heal();
+			await boards.advance(4000);
+			victim.cutPower();
+			for (let election = 0; election < elections; election++) {
+				await boards.advance(15_000);
+				other.powerOn();
+			}
+			await boards.advance(100_000);
+			assert.deepEqual(
+				(await words()).filter((line) => line.includes("pit")),
+				["pit: full", "Over: pit"],
+			);
+		});
+
 	it("has the change that crashes the program, and goes on without the program", async () => {
 		const more = ({ cluster, Timer }: Kit) =>
 			Timer.repeat(() => assert.ok(cluster.get("speed") !== "0", "planted"), 1000);
