@@ -80,7 +80,9 @@ describeInBrowser("both pages of emulated boards", () => {
 		writeFileSync(entities, ENTITIES);
 		const options = ["--folder", cluster, "--app", program];
 		launcher = new Program(process.execPath, ["--import=tsx", "scripts/start/start.ts", ...options]);
-		await launcher.until(() => /^Ready after/m.test(launcher.output) || launcher.child.exitCode !== null);
+		await launcher.until(
+			() => (/^Ready after/m.test(launcher.output) && holder() > 0) || launcher.child.exitCode !== null,
+		);
 		assert.equal(launcher.child.exitCode, null, launcher.output);
 		process.env["BALSA_STATE"] = statePath(cluster);
 		view = new Program(process.execPath, ["host/cli/balsa.mjs", "view", "--entities", entities]);

@@ -31,8 +31,11 @@ export interface State {
 	readonly members: readonly { readonly id: number; readonly name?: string; readonly address: string }[];
 	/** The ids of the members that miss the leader's heartbeats. They get the problem NO_ANSWER only much later. */
 	readonly unheard?: readonly number[];
-	/** True if the leader has heard each other member in the last three seconds. A board of 0.8.0 sends neither field. */
-	readonly isRecent?: boolean;
+	/**
+	 * So long after the request, the board knew that the leader had heard each other member within three seconds. It is
+	 * missing if the board has waited for that in vain. A board of 0.8.0 sends neither this field nor `unheard`.
+	 */
+	readonly waitedMs?: number;
 	/** True if the site's owner will get a reminder alert for at least one of the active problems. */
 	readonly reminds?: boolean;
 	readonly problems: readonly Problem[];

@@ -134,6 +134,29 @@ describe("the record of an output", () => {
 		assert.deepEqual([shown.state, shown.starts, model.starts], ["off", 120, 120]);
 	});
 
+	for (const hasJob of [true, false])
+		it(`says off within 30 s although its writes are limited and one is lost, ${hasJob ? "with" : "without"} a job`, async () => {
+			const { a, join, leader, plant } = await site(0);
+			const output = hasJob
+				? (await join(a, 1)).output
+				: a.cluster.output(PIN, { record: outputRecord(a.cluster, KEY) });
+			const stored = () => recordOf(leader.cluster.get(KEY));
+			for (let second = 0; second <= 60; second++) {
+				output.write(1 - (second % 2));
+				await plant.advance(1000);
+			}
+			await plant.until(() => stored()?.state === "on", 30_000);
+			const { passes } = plant;
+			let lostUntilMs = 0;
+			plant.passes = (one) => {
+				if (one.from !== a.id || !Buffer.from(one.bytes).includes(" starts ")) return passes(one);
+				lostUntilMs ||= plant.nowMs + 6000;
+				return plant.nowMs > lostUntilMs;
+			};
+			output.write(0);
+			await plant.until(() => stored()?.state === "off", 30_000);
+		});
+
 	it("goes on in a full store, and without room the pump runs and the owner is told", async () => {
 		const { a, join, leader, plant, shown } = await site(1000);
 		const { isOn, output } = await join(a, 0);

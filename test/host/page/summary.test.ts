@@ -181,19 +181,24 @@ describe("what the boards' page makes of a state", () => {
 			["All is well", "healthy", "Running"],
 			["Waiting for an answer…", undefined, "Unknown"],
 		];
-		assert.deepEqual(shown("board 2", { isRecent: true, unheard: [] }, 2000), well);
-		assert.deepEqual(shown("board 2", { isRecent: true, unheard: [] }, 3000), unknown);
-		assert.deepEqual(shown("board 2", { isRecent: false, unheard: [] }), unknown);
+		assert.deepEqual(shown("board 2", { waitedMs: 0, unheard: [] }, 2000), well);
+		assert.deepEqual(shown("board 2", { waitedMs: 0, unheard: [] }, 3000), unknown);
+		assert.deepEqual(shown("board 2", { waitedMs: 1000, unheard: [] }, 3000), well);
+		assert.deepEqual(shown("board 2", { unheard: [] }), unknown);
 		assert.deepEqual(shown("board 2", {}), well, "the state of a board of 0.8.0");
 	});
 
 	it("does not show the output of an unheard board, nor one that may be that board's", () => {
 		const readings = (more: Partial<State>) =>
 			["board 2", "board 1", "a label of the program", undefined].map((holder) => shown(holder, more)[2]);
-		assert.deepEqual(shown("board 2", { unheard: [2] }), ["“pump” has probably stopped", "no answer", "Unknown"]);
-		assert.deepEqual(readings({ unheard: [2] }), ["Unknown", "Running", "Unknown", "Unknown"]);
+		assert.deepEqual(shown("board 2", { waitedMs: 0, unheard: [2] }), [
+			"“pump” has probably stopped",
+			"no answer",
+			"Unknown",
+		]);
+		assert.deepEqual(readings({ waitedMs: 0, unheard: [2] }), ["Unknown", "Running", "Unknown", "Unknown"]);
 		const problems = [problemOf("NO_ANSWER", 2)];
-		assert.deepEqual(readings({ unheard: [2], problems }), ["Unknown", "Running", "Running", "Running"]);
+		assert.deepEqual(readings({ waitedMs: 0, unheard: [2], problems }), ["Unknown", "Running", "Running", "Running"]);
 	});
 
 	it("calls a board silent without a majority only if each board that answers has said which one it is", () => {

@@ -4,7 +4,7 @@ import type { State } from "../../../../core/application/page/protocol";
 import type { Problem } from "../../../../core/wire/problems";
 import type { BoardsReply, KeysReply } from "../../../entities/model";
 
-/** What `State.isRecent` promises. */
+/** What `State.waitedMs` promises. */
 const RECENT_MS = 3000;
 
 export function keysOf({ entities, events, mayWrite }: State): KeysReply {
@@ -16,12 +16,14 @@ export function keysOf({ entities, events, mayWrite }: State): KeysReply {
 export const problemOf = (code: string, board: number): Problem => ({ code, board, name: "", text: "" });
 
 /** A board of 0.8.0 tells only by its list of problems which boards are silent. */
-export function boardsOf({ isRecent = true, members, problems, reminds, unheard = [] }: State): BoardsReply {
+export function boardsOf(state: State): BoardsReply {
+	const { members, problems, reminds, unheard = [] } = state;
+	const waitedMs = state.unheard ? state.waitedMs : 0;
 	const lost = unheard.filter((id) => !problems.some(({ board, code }) => board === id && code === "NO_ANSWER"));
 	return {
 		boards: members.map(({ id, name }) => ({ id, name, isJustLost: lost.includes(id) })).sort((a, b) => a.id - b.id),
 		problems: [...problems, ...lost.map((id) => problemOf("NO_ANSWER", id))],
-		ageMs: isRecent ? RECENT_MS : undefined,
+		ageMs: waitedMs === undefined ? undefined : RECENT_MS - waitedMs,
 		reminds,
 	};
 }
