@@ -63,10 +63,7 @@ describe("the examples in docstrings", () => {
 		folder = mkdtempSync(join(tmpdir(), "balsa-examples-"));
 		// The guide is written for a new project. test/host/cli/new.test.ts checks that this is its manifest.
 		const [, shown] = /```json\n(.*?)```/s.exec(page("application.md")) ?? assert.fail();
-		const manifest = JSON.parse(shown);
-		// The pages tell the reader to add these.
-		for (const part of ["alerts", "io", "page"]) manifest.include.push(`./node_modules/balsa/manifest-${part}.json`);
-		writeFileSync(join(folder, "manifest.json"), JSON.stringify(manifest));
+		writeFileSync(join(folder, "manifest.json"), shown);
 		copyFileSync(join(ROOT, "examples/pump/main.js"), join(folder, "main.js"));
 		const counter = readFileSync(join(ROOT, "examples/counter.ts"), "utf8");
 		writeFileSync(join(folder, "counter.ts"), counter.replace("balsa/core", join(ROOT, "host/exports/core.ts")));
@@ -173,7 +170,7 @@ describe("the examples in docstrings", () => {
 	});
 
 	it("are good files of entities, those of docs/page.md and docs/recipes.md", () => {
-		const blocks = [...(page("page.md") + page("recipes.md")).matchAll(/^```jsonc?\n(\{.*?)^```/gms)];
+		const blocks = [...(page("page.md") + page("recipes.md")).matchAll(/^```jsonc?\n(.*?)^```/gms)];
 		assert.ok(blocks.length >= 3);
 		for (const [, json] of blocks) assert.notDeepEqual(readEntities(write(json), "", assert.fail), []);
 	});
