@@ -64,6 +64,6 @@ export function checkChip({ extras }: Needs, chip: string): void {
 	if (extras.length > 0 && !chipOf(chip).hasMoreRam)
 		throw new Refusal(
 			"SMALL_CHIP",
-			`an ${chip} has too little RAM for ${extras[0].module}. Choose an ESP32-C6 or ESP32-S3, or leave out that module (docs/esp32-budget.md).`,
+			`an ${chip} has too little RAM for ${extras[0].module}. Choose an ESP32-C6 or ESP32-S3, or leave out that module (docs/esp32.md).`,
 		);
 }
