@@ -22,7 +22,7 @@ async function startPump() {
 		},
 	);
 	const { boards } = site;
-	await site.sendersListed();
+	await boards.advance(10_000);
 	await boards.until(() => boards.high(PUMP).length === 1);
 	const onJob = (board: Board, act: (job: Job) => void) => site.site.on(board, () => act(jobs.get(board.id) as Job));
 	const setFault = (board: Board, text?: string) => onJob(board, (job) => job.setFault(text));
