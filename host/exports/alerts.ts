@@ -31,7 +31,11 @@ export type { AlertOptions };
  *   end. An alarm that came and went before it was posted gets only its end, with its text, or a late begin if the end
  *   cannot be posted yet. Only a board that has seen the alarm since its boot has that text. Such boards go first, but one
  *   without the text may succeed first after failed posts.
- * - On a busy day, an alarm of the site that keeps returning within two minutes may stay one occurrence.
+ * - On a busy day, an alarm of the site that keeps returning may stay one occurrence. No reminder comes while its cause is gone.
+ * - An alarm that has chattered is told again once it has stood for ten minutes, also after "Seen". If the last message has
+ *   called it active, the new one is a reminder. That holds for eleven such long occurrences a day.
+ * - A job that no board can run gets one message, with `board: 0`. That message waits 10 s, and so does the warning about one
+ *   board's fault, so that a cause on all boards is told once. After such a stop, a warning waits 70 s.
  * - An alarm of the site gets one message, with `board: 0`. A plain alarm gets one for each board, and its end says if it
  *   still stands on another board. If it begins on several boards within six minutes, the first promise covers only the
  *   first message. A plain alarm that chatters on one board and later on another counts as two of the ten.
