@@ -14,9 +14,10 @@ import { indexOfSource, type ProblemSource, SOURCES_MAX, sourcesOf, TimedProblem
 import type { Runtime } from "../runtime";
 import { AlarmSetting } from "./alarm-setting";
 import { isDelayBehind } from "./delays-behind";
-import { ProblemList } from "./list";
+import type { ProblemList } from "./list";
 import { Reporter } from "./reporter";
 import { END_MS, type SiteAlarms } from "./site-alarms";
+import { followList } from "./site-list";
 
 export const NAME_BYTES_MAX = ALARM_BYTES_MAX;
 /** The length of the suffix of a shortened name: a tilde and eight hexadecimal digits. */
@@ -61,7 +62,7 @@ export class Alarms implements ProblemSource {
 	private readonly shortNames: string[] = [];
 	/** The plain alarms that stand, the oldest first. The first SOURCES_MAX are also among the board's problem sources. */
 	private readonly plain: PlainAlarm[] = [];
-	declare private list?: ProblemList;
+	declare private list?: ProblemList | undefined;
 	/** To save RAM, it is created at the first alarm. */
 	declare private setting?: AlarmSetting;
 	/** It exists while a plain alarm stands, so that a request never ends a later alarm. */
@@ -81,9 +82,9 @@ export class Alarms implements ProblemSource {
 		return alarms;
 	}
 
-	private get site(): SiteAlarms {
-		this.list ??= ProblemList.follow(this.runtime);
-		return this.list.siteAlarms;
+	private get site(): SiteAlarms | undefined {
+		this.list ??= followList(this.runtime);
+		return this.list?.siteAlarms;
 	}
 
 	private restore(): void {
@@ -91,8 +92,8 @@ export class Alarms implements ProblemSource {
 		const setting = new AlarmSetting(host);
 		for (const { code, name, text } of setting.read()) {
 			this.setting = setting;
-			if (code === "ALARM") this.add(name, text).isRestored = true;
-			else this.site.hold(name, text);
+			if (code === "SITE_HELD" && this.site) this.site.hold(name, text);
+			else this.add(name, text).isRestored = true;
 		}
 		// The board may have looked already, and must not report that it has no alarm.
 		if (this.setting) host.lookForProblems?.();
@@ -102,7 +103,8 @@ export class Alarms implements ProblemSource {
 	problem(): Finding | undefined {
 		const { plain, runtime } = this;
 		if (plain.length > 0) this.endDue(runtime.nowMs);
-		const standing = this.list?.site?.count ? this.withUnstored(runtime.nowMs) : plain;
+		const site = this.list?.site;
+		const standing = site?.count ? this.withUnstored(site, runtime.nowMs) : plain;
 		if (standing.length > 0) this.setting ??= new AlarmSetting(runtime.host);
 		this.setting?.follow(standing, runtime.nowMs);
 		const further = plain.length - SOURCES_MAX;
@@ -112,9 +114,9 @@ export class Alarms implements ProblemSource {
 	}
 
 	/** @returns the plain alarms, and this board's alarms of the site that the store lacks */
-	private withUnstored(nowMs: number): Finding[] {
+	private withUnstored({ alarms }: SiteAlarms, nowMs: number): Finding[] {
 		const all: Finding[] = this.plain.slice();
-		for (const { isCleared, isOwn, isUnstored, name, raisedMs, text } of this.site.alarms)
+		for (const { isCleared, isOwn, isUnstored, name, raisedMs, text } of alarms)
 			if (isUnstored && !isCleared && ((isOwn && nowMs >= raisedMs + STORING_MS) || this.setting?.has(name)))
 				all.push({ code: "SITE_HELD", name, text });
 		return all;
@@ -139,7 +141,7 @@ export class Alarms implements ProblemSource {
 		const name = this.shorten(given);
 		const text = whole && whole.length > TEXT_LENGTH_MAX ? cutShort(whole.slice(0, TEXT_LENGTH_MAX - 1)) : whole;
 		// If there is no room for another alarm of the site, it becomes an alarm of this board.
-		if ((isSiteWide && this.site.say(name, text)) || text === undefined) this.clear(this.find(name));
+		if ((isSiteWide && this.site?.say(name, text)) || text === undefined) this.clear(this.find(name));
 		else if (text !== null) this.raise(name, text);
 		else this.holdBack(this.find(name));
 	}
