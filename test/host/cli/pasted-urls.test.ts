@@ -23,12 +23,16 @@ describe("a pasted URL", () => {
 		}
 	});
 
-	it("gets a warning if signs of life would use up the messages of ntfy", async () => {
+	it("is refused if signs of life would use up the messages of ntfy.sh", async () => {
 		// Without its key the cluster stores nothing, and its member has no program that could post.
-		const said = async (option: string) =>
-			(await cluster.balsa("alerts", option, "https://ntfy.invalid/a", "--timeout", "100")).error;
-		assert.match(await said("--alive-url"), /^warning: .* 250 messages a day/m);
-		assert.doesNotMatch(await said("--url"), /warning/);
+		const said = async (option: string, url: string) => {
+			const { code, error } = await cluster.balsa("alerts", option, url, "--timeout", "100");
+			return `${code} ${error}`;
+		};
+		for (const url of ["https://ntfy.sh/a", "http://NTFY.sh.:80/a", "https://ntfy.sh"])
+			assert.match(await said("--alive-url", url), /^2 balsa: --alive-url cannot be at ntfy\.sh.*hc-ping/);
+		assert.doesNotMatch(await said("--url", "https://ntfy.sh/a"), /^2 |250/);
+		assert.doesNotMatch(await said("--alive-url", "https://ntfy.sh.invalid/a"), /^2 |250/);
 	});
 
 	it("is stored for the alerts without the spaces around it", async () => {
