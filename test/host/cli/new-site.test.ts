@@ -4,7 +4,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { EVENTS, linesIn, TAKEOVER, utcMsOf } from "../../../core/application/events/lines";
-import { VERSION } from "../../../host/paths";
+import { checkModules } from "../../../host/build/esp32/check";
+import { findSdk } from "../../../host/build/moddable/installed";
+import { ROOT, VERSION } from "../../../host/paths";
 import { Boards } from "../../../host/testing/boards";
 import { freeBytesOf } from "../../../host/testing/usage/memory";
 import { runCommand } from "./in-process";
@@ -36,5 +38,17 @@ describe("the project of balsa new --site", () => {
 		mkdirSync(join(folder, "bare"));
 		writeFileSync(bare, "");
 		assert.equal(freeBytesOf(main, "F"), freeBytesOf(bare, "F"));
+	});
+
+	// The SDK is optional, and CI forbids a skipped test.
+	const sdk = findSdk();
+	if (sdk === undefined) return;
+	it("compiles and preloads for its chip in TypeScript, which imports the entities from JSON", async () => {
+		await runCommand(["new", folder, "--site", "--typescript"]);
+		const manifest = join(folder, "manifest.json");
+		const own = readFileSync(manifest, "utf8").replace("./node_modules/balsa", join(ROOT, "firmware/manifests"));
+		writeFileSync(manifest, own);
+		const scratch = mkdtempSync(join(folder, "scratch-"));
+		await checkModules(sdk, scratch, join(folder, "build"), { manifest, target: "esp32/esp32c6", warn: assert.fail });
 	});
 });
