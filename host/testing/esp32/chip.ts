@@ -312,7 +312,9 @@ export class Chip {
 	}
 
 	private natives(resetReason: number): typeof Natives & typeof Sleep & typeof Page & Poster {
-		const { flash } = this;
+		const { flash, timers } = this;
+		// What follows an `await` may still run after a restart, and must not reach the pins of the next boot.
+		const outputs = () => (this.timers === timers ? this.outputs : null);
 		const timeServer = new SimulatedTimeServer({
 			dateMs: () => this.air.startMs + this.turnMs,
 			isOnline: () => this.isOnline,
@@ -343,13 +345,13 @@ export class Chip {
 			timeReceive: (packet) => timeServer.receive(packet),
 			resetReason: () => resetReason,
 			outputOpen: (pin, offLevel) => {
-				this.outputs?.open(pin, offLevel);
+				outputs()?.open(pin, offLevel);
 				return true;
 			},
-			outputDrive: (pin, untilMs) => this.outputs?.drive(pin, untilMs) ?? false,
+			outputDrive: (pin, untilMs) => outputs()?.drive(pin, untilMs) ?? false,
 			outputsRestartAt: (atMs) => {
 				// A script that has been held up for too long runs on ahead of the network's time, but cannot undo the restart.
-				if (this.uptimeMs < this.overdueMs) this.overdueMs = atMs || Infinity;
+				if (this.timers === timers && this.uptimeMs < this.overdueMs) this.overdueMs = atMs || Infinity;
 			},
 			freeBytes: () => 0,
 			heapUsedBytes: () => 0,

@@ -137,6 +137,25 @@ describe("a job on a bad site", () => {
 	});
 });
 
+describe("a crash in the turn in which a loop wakes up", () => {
+	it("keeps that loop away from the outputs of the next boot", async () => {
+		const loop: Behaviour = async ({ Cluster, Timer }, { boots }) => {
+			const output = new Cluster().lead("pump").output(PIN + 1);
+			if (boots > 1) return;
+			await new Promise<void>((resolve) =>
+				Timer.set(() => {
+					resolve();
+					throw new Error("on purpose");
+				}, 8000),
+			);
+			output.write(1);
+		};
+		const boards = await start(loop, { boards: 1, expectedErrors: /on purpose/ });
+		await boards.advance(15_000);
+		assert.deepEqual([boards.all[0].boots, boards.high(PIN + 1)], [2, []]);
+	});
+});
+
 describe("a restart from the console", () => {
 	it("keeps the promises of the old boot away from the new one", async () => {
 		const boards = await settled(({ Cluster }) => {
