@@ -1,5 +1,9 @@
 /** The boards' page, open in the owner's browser. Like the real page, it asks another board if one fails. */
 import type { State } from "../../core/application/page/protocol";
+import { readingOf } from "../../host/page/browser/overview/readings";
+import { siteOf } from "../../host/page/browser/overview/site";
+import { boardsOf, keysOf } from "../../host/page/browser/overview/state";
+import { summaryOf } from "../../host/page/browser/overview/summary";
 import type { Board } from "../../host/testing/board";
 import { subjectOf } from "./phone";
 
@@ -30,6 +34,8 @@ export class Browser {
 	readonly taps = new Set<"Seen" | "button">();
 	readonly presses: Press[] = [];
 	readonly #owner: Owner;
+	/** The last answer, unless the last request has failed, and when the page has asked for it. */
+	#answer: { readonly state: State; readonly askedMs: number } | undefined = undefined;
 	#steps: Generator | undefined = undefined;
 
 	constructor(owner: Owner) {
@@ -43,11 +49,28 @@ export class Browser {
 
 	/** The link has stopped working. With the next one, the owner enters the wish again. */
 	close(): void {
-		this.#steps = this.problems = this.accepted = undefined;
+		this.#steps = this.#answer = this.problems = this.accepted = undefined;
 	}
 
 	get isOpen(): boolean {
 		return this.#steps !== undefined;
+	}
+
+	get saysAllIsWell(): boolean {
+		const view = this.#view;
+		return view !== undefined && summaryOf(view.keys, view.site).title === "All is well";
+	}
+
+	get saysRunning(): boolean {
+		const view = this.#view;
+		return view?.keys.entities.some((row) => readingOf(row, view.keys, view.site) === "Running") ?? false;
+	}
+
+	/** What the real page draws from at this moment. It takes time, so ask only when the answer matters. */
+	get #view() {
+		if (!this.#answer) return undefined;
+		const { askedMs, state } = this.#answer;
+		return { keys: keysOf(state), site: siteOf(boardsOf(state), this.#owner.nowMs - askedMs) };
 	}
 
 	step(): void {
@@ -56,9 +79,10 @@ export class Browser {
 
 	*#browse(token: string, choose: () => Board | undefined): Generator {
 		for (;;) {
-			const board = choose();
+			const [board, askedMs] = [choose(), this.#owner.nowMs];
 			const state = parsed(board && (yield* request(board, `GET /state?token=${token}`)));
 			const { wish } = this;
+			this.#answer = state && { state, askedMs };
 			this.problems = state?.problems.map(subjectOf);
 			this.shown = state?.entities[0].value;
 			if (board && state && wish !== this.accepted) {

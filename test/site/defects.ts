@@ -8,8 +8,8 @@ export type Defect = (typeof DEFECTS)[number];
 
 /** The owner expects a repaired board back at work by then. */
 export const RETURN_MS = 120_000;
-/** So many brown-outs are more than bad luck. */
-const BROWN_OUTS = 8;
+/** So many brown-outs or power cuts are more than bad luck. */
+export const RESTARTS = 5;
 /** Shorter than any watchdog. */
 const HELD_UP_MS = 1000;
 
@@ -54,7 +54,7 @@ export class Defects {
 	}
 
 	keepsRestarting(id: number): boolean {
-		return (this.#brownOuts.get(id) ?? 0) >= BROWN_OUTS;
+		return (this.#brownOuts.get(id) ?? 0) >= RESTARTS;
 	}
 
 	/** True if the board is fit, and its program has since run for long enough to return to work. */

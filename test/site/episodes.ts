@@ -10,9 +10,13 @@ interface Cast {
 	readonly smokeBoard: number;
 }
 
-/** All rooms but the last chatter. That one, or the smoke, comes up to ten times meanwhile. */
+/**
+ * All rooms but the last chatter. That one, or the smoke, comes up to ten times meanwhile. Of several doors, the first is
+ * left open in the end.
+ */
 function chatter(dice: Dice, { rooms }: Cast): Spell[] {
 	const doors = Array.from({ length: rooms - 1 }, (_, at) => recurring(dice, "alarm", at + 1, dice.below(60), 22));
+	if (rooms > 2) doors[0] = [...doors[0].slice(0, 13), ["alarm", 1, doors[0][13][2], 2400]];
 	const [rare, times] = [dice.pick(0, rooms), dice.pick(2, 3, 10)];
 	const floods = Array.from({ length: times }, (_, at) =>
 		lasting("alarm", [rare], 1800 - (times - at) * (times === 10 ? 175 : 450), dice.between(8, 40)),

@@ -15,6 +15,8 @@ import { OLD_BOARD, STEP_MS, type World } from "./world";
 const SLACK_MS = 4000;
 /** A board needs up to this time to notice that a problem has begun or ended. */
 const NOTICE_MS = 45_000;
+/** A board that has worked for so long has waited for the pump. */
+const WAITING_MS = 15_000;
 const PREFIX = Buffer.from(EVENTS);
 
 interface Span {
@@ -38,6 +40,9 @@ class History {
 	readonly #last = new Map<string, { readonly kind: string; readonly fromMs: number }>();
 	/** The boards whose present boot the list lacks. */
 	readonly unlisted = new Set<number>();
+	/** The board that has taken the pump over from a dead one, until the list has that. */
+	successor: Board | undefined;
+	#holder: Board | undefined;
 	/** By serial number: when the list got an event. */
 	readonly #listedMs = new Map<number, number>();
 	/** By problem that the list shows as active: the serial number of its begin. */
@@ -71,6 +76,15 @@ class History {
 		for (const { isSiteWide, subject } of wasApart || plan.freeKeys !== undefined ? sensors : [])
 			if (isSiteWide && this.#held(`${id} lists ${subject}`, downMs - SLACK_MS, downMs))
 				this.note(`${subject} may stand`, nowMs);
+	}
+
+	followPump({ defects, health, plan }: World): void {
+		const holder = health.members.find(({ jobs }) => jobs.has("pump"));
+		if (holder !== this.successor || !holder || !health.works(holder.id)) this.successor = undefined;
+		if (!holder || holder === this.#holder) return;
+		const hasWaited = health.workedMs(holder.id) > WAITING_MS && defects.isProven(holder.id) && !plan.isRestless;
+		if (hasWaited && this.#holder?.isOn === false) this.successor = holder;
+		this.#holder = holder;
 	}
 
 	#of(fact: string): Span[] {
@@ -121,8 +135,11 @@ class History {
 		}
 		this.#followActive(listed);
 		const found = listed.filter(({ serial }) => serial > this.#serial);
-		// A crowded list may get and drop an event within one step, and that may have been a boot.
-		if (found.some(({ serial }) => serial > this.#serial + found.length)) this.unlisted.clear();
+		// A crowded list may get and drop an event within one step, and that may have been a boot or a failover.
+		if (found.some(({ serial }) => serial > this.#serial + found.length)) {
+			this.unlisted.clear();
+			this.successor = undefined;
+		}
 		this.#serial = found.at(-1)?.serial ?? this.#serial;
 		for (const { serial } of found) this.#listedMs.set(serial, nowMs);
 		this.#noteActive(found);
@@ -202,13 +219,14 @@ const histories = new WeakMap<Judge, History>();
 
 export const TRUE_EVENTS: SitePromise = {
 	sentence:
-		"No listed event is invented: it has happened at its time, and is listed once. While a majority works and the store has room, each boot is listed within a minute.",
+		"No listed event is invented: it has happened at its time, and is listed once. While a majority works and the store has room, each boot and each failover from a dead board is listed within a minute.",
 	check(world, boards, judge) {
 		const { health, nowMs, plan } = world;
 		if (!plan.events) return;
 		const history = histories.get(judge) ?? new History(boards, world);
 		histories.set(judge, history);
 		for (const fact of factsOf(world, boards)) history.note(fact, nowMs);
+		history.followPump(world);
 		for (const event of history.news(boards, world)) {
 			const atMs = event.utcMs === null ? undefined : event.utcMs - boards.network.startMs;
 			world.onEvent(`  the list gets "${event.message}" with the time ${atMs}`);
@@ -219,8 +237,11 @@ export const TRUE_EVENTS: SitePromise = {
 			if (!history.explains(event, (atMs ?? 0) - slackMs, (atMs ?? nowMs) + slackMs))
 				judge.fail(`the list invents "${event.message}"`);
 			if (event.kind === "restart") history.unlisted.delete(event.board);
+			if (event.kind === "takeover" && event.board === history.successor?.id) history.successor = undefined;
 		}
-		for (const id of health.isCalm && plan.freeKeys === undefined ? history.unlisted : [])
+		if (!health.isCalm || plan.freeKeys !== undefined) return;
+		if (history.successor) judge.allow(60_000, `the failover to board ${history.successor.id} is not listed`);
+		for (const id of history.unlisted)
 			if (health.works(id)) judge.allow(60_000, `the boot of board ${id} is not listed`);
 	},
 };

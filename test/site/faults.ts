@@ -185,6 +185,27 @@ const unfitBoards: SiteFault = async (stage, dice, world) => {
 	await stage.pass(300_000, () => world.nowMs > defects.awaitedMs + 5000 && world.health.isWhole);
 };
 
+const blackoutInAlarm: SiteFault = async (stage, dice, world) => {
+	await victims(stage, dice, world);
+	world.sensors[1].isBad = true;
+	world.note("room0 is cold");
+	await stage.pass(dice.between(15_000, 35_000));
+	await FAULTS.blackout(stage, dice, world);
+};
+
+/** Only one board is warm enough to raise an alarm, and it stays off after a blackout. So only the store can remember. */
+const lostRaiser: SiteFault = async (stage, dice, world) => {
+	const [raiser, ...others] = await victims(stage, dice, world);
+	world.isLively = false;
+	for (const board of others) board.powerOn();
+	world.sensors[1].isBad = true;
+	world.note(`room0 is cold, and all boards but ${raiser.id} restart`);
+	await stage.pass(dice.between(25_000, 35_000));
+	for (const board of others) board.powerOn();
+	await strike(stage, raiser, `${powerCut(raiser)}, and the others restart`, 55_000);
+	world.isLively = true;
+};
+
 export const FAULTS: Readonly<Record<FaultName, SiteFault>> = {
 	ordinary: (stage, dice) => dice.pick(...KINDS)(stage, dice),
 	takeover: TAKEOVER,
@@ -210,13 +231,8 @@ export const FAULTS: Readonly<Record<FaultName, SiteFault>> = {
 		await strike(stage, null, "the site has no power", dice.below(6000));
 		await stage.pass(dice.below(15_000));
 	},
-	async "blackout in an alarm"(stage, dice, world) {
-		await victims(stage, dice, world);
-		world.sensors[1].isBad = true;
-		world.note("room0 is cold");
-		await stage.pass(dice.between(15_000, 35_000));
-		await FAULTS.blackout(stage, dice, world);
-	},
+	"blackout in an alarm": (stage, dice, world) =>
+		dice.pick(blackoutInAlarm, lostRaiser, lostRaiser)(stage, dice, world),
 	async internet(stage, dice) {
 		stage.boards.setInternet(false);
 		await strike(stage, null, "the site has no internet", dice.below(40_000));

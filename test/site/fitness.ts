@@ -73,7 +73,7 @@ const UNFIT_BOARD_STOPS: SitePromise = {
 
 const UNFIT_BOARD_IS_TOLD: SitePromise = {
 	sentence:
-		"While the server answers, the owner hears of an unfit board within six minutes, also if a standby does its work. A load or a supply shows its defect only when it is tried. A supply is told after eight brown-outs.",
+		"While the server answers, the owner hears within six minutes of each failure of a board, also if a standby does its work, and that no board is left for the pump. A load or a supply shows its defect only when it is tried. The first brown-out is told, and that a board keeps restarting after five of them or five power cuts.",
 	everyMs: SECOND,
 	check(world, boards, judge) {
 		const { defects, health, nowMs, phone, plan } = world;

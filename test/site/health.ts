@@ -2,6 +2,7 @@
 import { RESET_POWER_ON, RESETS } from "../../core/text/resets";
 import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
+import { HOUR_MS } from "../../host/testing/faults/duration";
 
 /** Erasing flash blocks a board for less. */
 const HANG_MS = 450;
@@ -11,6 +12,9 @@ const SEARCH_MS = 15_000;
 
 /** A board that lives for less cannot join the Wi-Fi, elect a leader and post. */
 const POSTING_MS = 3000;
+
+/** A new board has joined its cluster by then. */
+const SETTLING_MS = 20_000;
 
 type Place = "timer" | "loop" | "watch" | "onStart" | "onStop";
 type Delays = { delay(milliseconds: number): void };
@@ -54,6 +58,10 @@ export class Health {
 	readonly failedMs = new Map<number, number>();
 	/** By id: how often the board has got its power back, and when it has last restarted for any reason. */
 	readonly restarts = new Map<number, { readonly powerCuts: number; readonly lastMs: number }>();
+	/** By id of each board that has settled in its cluster: its power cuts since, each within an hour of the boot before. */
+	readonly cutsInARow = new Map<number, number>();
+	/** The boards whose last boot was a brown-out. */
+	readonly brownedOut = new Set<number>();
 	/** By id: what the program runs into. */
 	readonly traps = new Map<number, (place: Place, timer: Delays) => void>();
 	/** By id: when the board was last reachable. */
@@ -88,8 +96,17 @@ export class Health {
 	noteBoot(id: number, reason: number): void {
 		this.unstarted.add(id);
 		if (reason === RESET_POWER_ON) this.failedMs.delete(id);
-		const powerCuts = (this.restarts.get(id)?.powerCuts ?? 0) + Number(/power|brown/.test(RESETS[reason]));
-		this.restarts.set(id, { powerCuts, lastMs: this.#nowMs });
+		const cut = Number(/power|brown/.test(RESETS[reason]));
+		if (RESETS[reason] === "brown-out") this.brownedOut.add(id);
+		else this.brownedOut.delete(id);
+		const inARow = this.cutsInARow.get(id);
+		if (inARow !== undefined) this.cutsInARow.set(id, (this.hasBootedLately(id) ? inARow : 0) + cut);
+		this.restarts.set(id, { powerCuts: (this.restarts.get(id)?.powerCuts ?? 0) + cut, lastMs: this.#nowMs });
+	}
+
+	/** True if the board's last boot is less than an hour ago by any clock. */
+	hasBootedLately(id: number): boolean {
+		return this.#nowMs < (this.restarts.get(id)?.lastMs ?? 0) + 0.98 * HOUR_MS;
 	}
 
 	noteStart(id: number): void {
@@ -161,6 +178,8 @@ export class Health {
 		for (const { id } of reachable) this.reachableMs[id] = nowMs;
 		for (const { id } of working) if (!this.works(id)) this.#sinceMs[id] = nowMs;
 		[this.members, this.reachable, this.working] = [members, reachable, working];
+		for (const { id } of this.isCalm ? working : [])
+			if (!this.cutsInARow.has(id) && this.workedMs(id) > SETTLING_MS) this.cutsInARow.set(id, 0);
 		for (const board of members) this.#boots.set(board, board.boots);
 	}
 }

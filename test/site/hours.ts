@@ -10,6 +10,9 @@ export class HourMeter {
 	/** By id: what the board's program has last read. */
 	readonly shown = new Map<number, OutputRecord>();
 	running: readonly Board[] = [];
+	/** The board whose pin was on last, and until when. */
+	lastBoard: Board | undefined;
+	lastMs = 0;
 	starts = 0;
 	#onMs = 0;
 	/** What faults may have cost. */
@@ -42,6 +45,7 @@ export class HourMeter {
 		}
 		for (const [id, ms] of this.#sinceFaultMs)
 			if (!health.works(id) && this.#sinceFaultMs.delete(id)) this.#lostMs += Math.min(ms, UNSAVED_MS);
+		if (this.running.length > 0) [this.lastBoard, this.lastMs] = [this.running[0], nowMs];
 		this.starts += running.filter((board) => !this.running.includes(board)).length;
 		[this.running, this.#nowMs] = [running, nowMs];
 	}

@@ -58,11 +58,14 @@ export class Judge {
 		return nowMs - span.firstMs;
 	}
 
-	/** Something is wrong in this step, which the promise allows for a time. */
-	allow(milliseconds: number, what: string): void {
+	/**
+	 * Something is wrong in this step, which the promise allows for a time.
+	 * @param isAwaited false if the run may end meanwhile
+	 */
+	allow(milliseconds: number, what: string, isAwaited = true): void {
 		const lastedMs = this.lasted(what);
 		// A restless pump is off for a moment in each turn, which may fall on a step again and again.
-		if (lastedMs > 0) this.pendingMs = this.#world.nowMs;
+		if (lastedMs > 0 && isAwaited) this.pendingMs = this.#world.nowMs;
 		this.longestMs.set(what, Math.max(lastedMs, this.longestMs.get(what) ?? 0));
 		if (lastedMs > milliseconds) this.fail(`${what} for more than ${seconds(milliseconds)}`);
 	}

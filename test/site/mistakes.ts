@@ -7,6 +7,7 @@ import { FAULTS, type SiteFault, victims } from "./faults";
 import { hasRoomForJobs, takeoverMsOf } from "./fitness";
 import type { SitePromise } from "./judge";
 import { isNewsOwed, PATIENCE_MS } from "./owner";
+import { wordsFor } from "./phone";
 import type { MistakeName } from "./plan";
 import { PINS, STEP_MS, type World } from "./world";
 
@@ -185,7 +186,7 @@ const FAILURE_IS_TOLD: SitePromise = {
 	check(world, boards, judge) {
 		const { boiler, browser, health, nowMs, phone, plan } = world;
 		for (const id of health.hasMajority ? boiler.untold : []) {
-			const subjects = [`JOB_FAULT ${id} boiler`, `PROGRAM_CRASHED ${id}`, `PROGRAM_LEFT_OUT ${id}`];
+			const subjects = [...wordsFor(`JOB_FAULT ${id} boiler`), `PROGRAM_CRASHED ${id}`, `PROGRAM_LEFT_OUT ${id}`];
 			const canPost = plan.hasAlerts && phone.answers && boards.network.hasInternet;
 			const lacksPost = canPost && subjects.every((subject) => isNewsOwed(world, subject));
 			if (!lacksPost && (!plan.hasPage || browser.problems?.some((subject) => subjects.includes(subject))))

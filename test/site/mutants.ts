@@ -12,10 +12,16 @@ import { lasting, type Spell } from "./spells";
 import type { Night } from "./timetable";
 
 const SMOKE: Spell = ["alarm", 0, 0, 999];
+const TWO_DOORS = { rooms: 2, hasLongNames: false, areOfHolder: false, smokeBoard: 1, site: { warmUpMs: 0 } } as const;
 const WATCHED = { watchdogMs: 2000 };
 
 function defective(defect: Defect, ...ids: number[]): Spell[] {
 	return lasting(defect, ids, 0, 999);
+}
+
+/** The door of a room, which is open for the first seconds of each period. */
+function door(sensor: number, times: number, period: number, seconds: number): Spell[] {
+	return Array.from({ length: times }, (_, at) => lasting("alarm", [sensor], at * period + sensor, seconds)).flat();
 }
 
 export const MUTANTS: readonly { readonly name: string; readonly seed: number; readonly edit: Edit }[] = [
@@ -99,9 +105,15 @@ export const NIGHT_MUTANTS: readonly {
 		name: "an alarm of the site is never stored",
 		promise: 4,
 		edit: { in: "SiteAlarms.advance", find: "toStore = alarm", replace: "toStore = undefined" },
-		night: { spells: [["alarm", 1, 0, 999], ...[1, 2, 3].map((id) => ["no power", id, 30, 35] as const)] },
-		// A board that posts an alarm also keeps it in its settings.
-		site: { hasAlerts: false },
+		// A board that raises an alarm also keeps it in its settings, so only board 1 does, and it stays off.
+		night: {
+			seconds: 100,
+			spells: [
+				["alarm", 1, 2, 999],
+				["no power", 1, 35, 999],
+				...[0, 35].flatMap((from) => lasting("no power", [2, 3], from, 1)),
+			],
+		},
 	},
 	{
 		name: "the pause between retries grows too fast",
@@ -176,9 +188,22 @@ export const NIGHT_MUTANTS: readonly {
 	{
 		name: "the fault of the last fit board is a mere warning",
 		promise: 4,
-		edit: { in: "Fitness.problem", find: "place.hasStandby", replace: "true" },
+		edit: { in: "Fitness.problem", find: "const { hasStandby } = place;", replace: "const hasStandby = true;" },
 		night: { seconds: 90, spells: defective("dead sensor", 1, 2, 3) },
 		site: WATCHED,
+	},
+	{
+		name: "a job that no board can run reads like a board's fault",
+		promise: 4,
+		edit: { in: "Fitness.problem", find: "hasStandby === false", replace: "false" },
+		night: { seconds: 90, spells: defective("dead sensor", 1, 2, 3) },
+		site: WATCHED,
+	},
+	{
+		name: "only a board's first failure is posted",
+		promise: 12,
+		edit: { in: "Ledger.count", find: "delete entry.isPast;", replace: 'if (entry.count > 1) entry.state = "=";' },
+		night: { seconds: 600, spells: [...lasting("no power", [3], 0, 40), ...lasting("no power", [3], 150, 999)] },
 	},
 	{
 		name: "brown-outs are not counted",
@@ -187,6 +212,32 @@ export const NIGHT_MUTANTS: readonly {
 		// Three boards pass the pump on so quickly that all of them are often restarting, which the promise excuses.
 		night: { seconds: 700, spells: defective("brown-out", 1, 2, 3, 4, 5) },
 		site: { ...WATCHED, boards: 5 },
+	},
+	{
+		name: "power cuts are not counted",
+		promise: 4,
+		edit: { in: "Restarts.constructor", find: 'before !== ""', replace: 'before !== "" && !/on$/.test(boot.reason)' },
+		night: { seconds: 120, spells: [30, 35, 40, 45, 50].flatMap((from) => lasting("no power", [3], from, 1)) },
+	},
+	{
+		name: "a door that stays open remains chatter",
+		promise: 28,
+		edit: { in: "Pace.countStanding", find: "beginnings > MANY", replace: "false" },
+		night: { seconds: 2000, spells: [...door(1, 20, 60, 30), ...lasting("alarm", [1], 1200, 999)] },
+		site: { alarms: TWO_DOORS },
+	},
+	{
+		name: "a door that is shut gets a reminder",
+		promise: 29,
+		edit: { in: "Entry.followCause", find: "isGone ? Infinity : nowMs", replace: "0" },
+		night: { seconds: 1600, spells: [...door(1, 15, 105, 5), ...door(2, 15, 105, 5)] },
+		site: { alarms: TWO_DOORS },
+	},
+	{
+		name: "the page is not told of an unheard board",
+		promise: 30,
+		edit: { in: "ProblemList.unheard", find: "this.boardsIn(MEMBER_UNHEARD)", replace: "[]" },
+		night: { spells: [1, 2, 3].flatMap((id) => lasting("no power", [id], 40 * id - 20, 15)), seconds: 120 },
 	},
 ];
 

@@ -1,6 +1,7 @@
 /** What a site promises its owner. The bounds are the owner's, and do not follow from how the boards limit their posts. */
 import type { Board } from "../../host/testing/board";
-import type { SitePromise } from "./judge";
+import { HOUR_MS } from "../../host/testing/faults/duration";
+import type { Judge, SitePromise } from "./judge";
 import { POSTS_A_DAY } from "./phone";
 import { BEGINS_A_DAY, type Occurrence, type Sensor } from "./sensor";
 import { isAllWell, isCrowded, isHastyOld, isListed, truthOf } from "./truth";
@@ -36,6 +37,11 @@ function hasPostsForNews({ sensors }: World): boolean {
 	return sensors.reduce((sum, sensor) => sum + earlyBeginsOf(sensor), 0) <= 11 * BEGINS_A_DAY;
 }
 
+/** An alarm that has stood for ten minutes is no chatter, except for the last release. */
+function hasStood({ raisers }: Sensor, id: number, { nowMs, oldBoards }: World): boolean {
+	return nowMs >= (raisers.get(id)?.firstMs ?? Infinity) + 10 * MINUTE && oldBoards.length === 0;
+}
+
 const NEWS: SitePromise = {
 	sentence:
 		"An alarm chatters once it has begun more than ten times in a day. Until then, the owner hears of each occurrence within six minutes and with its text, once a board that still knows it can reach the server. Ten chattering alarms and Balsa's own problems do not change that, unless more alarms are active than a board lists. If that board does not raise it any more, it needs a majority. After a lost post, the server must answer, because only one post is retried at a time.",
@@ -58,35 +64,45 @@ const NEWS: SitePromise = {
 	},
 };
 
-/**
- * After this many further posts (world.ts), a site may keep the rest of its day's posts for new alarms. Ends, reminders
- * and chatter may then wait for longer than a run lasts, so they are not judged.
- */
+/** After this many further posts (world.ts), the day is busy, and a site may keep most of its posts for new alarms. */
 const FURTHER_POSTS = 20;
-/** The same for the first post about each of Balsa's own problems. */
+/** The same for the begins of Balsa's own problems. */
 const FURTHER_POSTS_FOR_NEWS = 36;
-/** Beyond these, Balsa's own problems may wait as chatter does. */
+/** Beyond these, the ends of Balsa's own problems may wait as chatter does. */
 const FURTHER_POSTS_FOR_OWN = 8;
 const CHATTER_PATIENCE_MS = 20 * MINUTE;
+/** On a busy day, the next of the messages that are owed may take a night. */
+export const BUSY_PATIENCE_MS = 8 * HOUR_MS;
+/** The messages that are owed after so many posts may take more than a day. Only a script waits for them. */
+export const FLOOD_POSTS = 60;
 
 /** True if a further post fits below this number, even if it counts for each board. */
 function fits({ furtherPosts, plan }: World, posts: number): boolean {
 	return furtherPosts + plan.boards <= posts;
 }
 
+/** A message is owed. On a busy day it may wait behind the others, as long as those keep coming. */
+function owe({ phone }: World, judge: Judge, patienceMs: number, what: string): void {
+	const { length } = phone.messages;
+	if (patienceMs < BUSY_PATIENCE_MS) judge.allow(patienceMs, what);
+	else judge.allow(patienceMs, `${what} after post ${length}`, length <= FLOOD_POSTS);
+}
+
 const REMINDERS: SitePromise = {
 	sentence:
-		"An alarm that is active and unseen, and does not chatter, is repeated as remindMinutes says, at most six minutes late. That holds for the site's first 20 further posts.",
+		"An alarm that is active and unseen is repeated as remindMinutes says, at most six minutes late. After the site's first 20 further posts, it may wait while some post comes every eight hours.",
 	everyMs: SECOND,
 	check(world, _, judge) {
 		const { nowMs, phone, plan, remindMs, sensors } = world;
-		if (!phone.answers || !fits(world, FURTHER_POSTS) || isCrowded(world)) return;
-		for (const { chatters, current, newsMs, raisers, subject } of sensors) {
-			if (!current || chatters || current.isReminded || current.isTapped || current.heardMs + remindMs === Infinity)
-				continue;
+		if (!phone.answers || isCrowded(world)) return;
+		const patienceMs = fits(world, FURTHER_POSTS) ? PATIENCE_MS : BUSY_PATIENCE_MS;
+		for (const sensor of sensors) {
+			const { chatters, current, newsMs, raisers, subject } = sensor;
+			if (!current || current.isReminded || current.isTapped || current.heardMs + remindMs === Infinity) continue;
 			for (const { id } of tellersOf(current, world)) {
+				if (chatters && !hasStood(sensor, id, world)) continue;
 				const dueMs = Math.max(newsMs, raisers.get(id)?.firstMs ?? Infinity) + remindMs;
-				if (nowMs > dueMs) judge.allow(PATIENCE_MS, `board ${id} does not remind of ${subject}`);
+				if (nowMs > dueMs) owe(world, judge, patienceMs, `board ${id} does not remind of ${subject}`);
 				// If the server has dropped the first post, all depends on the reminder. So the run waits for it.
 				else if (plan.server === "drops" && dueMs < Infinity) judge.pendingMs = nowMs;
 			}
@@ -106,25 +122,22 @@ const SEEN: SitePromise = {
 	},
 };
 
-/** True if the owner has never heard of this problem of Balsa's own, and the site has posts to spare for it. */
+/** True if the owner does not know that this problem of Balsa's own stands, and the site has posts to spare for it. */
 export function isNewsOwed(world: World, subject: string): boolean {
-	return !world.phone.words.has(subject) && fits(world, FURTHER_POSTS_FOR_NEWS);
+	return !world.phone.tellsOf(subject) && fits(world, FURTHER_POSTS_FOR_NEWS);
 }
 
-/** @returns how long the phone may be wrong about this subject; undefined if it is not judged */
-function wordPatienceMsOf(world: World, subject: string, stands: boolean): number | undefined {
-	const { phone, sensors } = world;
-	const sensor = sensors.find((one) => one.subject === subject);
-	if (!isListed(world, subject, stands)) return undefined;
+/** @returns how long the phone may be wrong about this subject */
+function wordPatienceMsOf(world: World, subject: string, stands: boolean): number {
+	const sensor = world.sensors.find((one) => one.subject === subject);
 	if (stands && (sensor ? !sensor.chatters && hasPostsForNews(world) : isNewsOwed(world, subject))) return PATIENCE_MS;
-	if (!stands && phone.forgotten.has(subject)) return undefined;
-	if (!fits(world, FURTHER_POSTS) || !hasPostsForNews(world)) return undefined;
+	if (!fits(world, FURTHER_POSTS) || !hasPostsForNews(world)) return BUSY_PATIENCE_MS;
 	return (sensor ? sensor.chatters : !fits(world, FURTHER_POSTS_FOR_OWN)) ? CHATTER_PATIENCE_MS : PATIENCE_MS;
 }
 
 const LAST_WORD: SitePromise = {
 	sentence:
-		"While the server answers, the last message about a problem becomes true within six minutes. An end needs all boards. A chattering alarm may take 20 minutes, and so may Balsa's own problems after eight further posts. The begin of an alarm that does not chatter has no further condition. That of a new problem is judged for the site's first 36 further posts, and the rest for 20.",
+		"While the server answers, the last message about a problem becomes true within six minutes, also if the problem has been there before. An end needs all boards. A chattering alarm may take 20 minutes, and so may the end of one of Balsa's own problems after eight further posts. The begin of an alarm that does not chatter has no further condition. After the site's first 36 further posts the begin of another problem, and after 20 the rest, may wait while some post comes every eight hours.",
 	everyMs: SECOND,
 	check(world, boards, judge) {
 		const { health, phone, plan, sensors } = world;
@@ -133,16 +146,17 @@ const LAST_WORD: SitePromise = {
 		for (const { current, raisers, subject } of sensors)
 			if (current && tellersOf(current, world).some(({ id }) => raisers.has(id))) truth.set(subject, true);
 		for (const [subject, stands] of truth) {
-			const patienceMs = phone.says(subject) === stands ? undefined : wordPatienceMsOf(world, subject, stands);
+			const isWrong = stands ? !phone.tellsOf(subject) : phone.says(subject) && !phone.forgotten.has(subject);
+			if (!isWrong || !isListed(world, subject, stands)) continue;
 			const what = `the phone is silent about the ${stands ? "begin" : "end"} of ${subject}`;
-			if (patienceMs) judge.allow(patienceMs, what);
+			owe(world, judge, wordPatienceMsOf(world, subject, stands), what);
 		}
 	},
 };
 
 const NO_FALSE_COMFORT: SitePromise = {
 	sentence:
-		'Once a board has posted an alarm of the site, neither its end nor "All is well" is posted while its cause lasts. That holds without a stored copy too, and after a power cut of all boards. Other boards must have had the time to hear from that one.',
+		'Once a board has posted an alarm of the site, or one that only a single board judges, neither its end nor "All is well" is posted while its cause lasts. That holds without a stored copy too, and after a power cut of all boards. Other boards must have had the time to hear from that one.',
 	check(world, _, judge) {
 		const { health, posted, sensors } = world;
 		for (const { message, sender, state, subject } of posted)
@@ -223,6 +237,42 @@ const ONE_ACT: SitePromise = {
 		if (!press || press.hasActed || press.confirmedMs === Infinity || !health.isWhole) return;
 		if (health.working.every(({ id }) => nowMs - health.workedMs(id) < press.confirmedMs - 30 * SECOND))
 			judge.allow(15 * SECOND, "a press does not act");
+	},
+};
+
+export const STANDING_IS_TOLD: SitePromise = {
+	sentence:
+		'While the server answers, a chattering alarm that has stood for ten minutes is told within six more, unless the owner has tapped "Seen". A message about an earlier begin does not count.',
+	everyMs: SECOND,
+	check(world, _, judge) {
+		const { phone, plan, sensors } = world;
+		if (!plan.hasAlerts || !phone.answers || isCrowded(world)) return;
+		for (const sensor of sensors) {
+			const { begins, chatters, current, subject, toldMs } = sensor;
+			if (!chatters || !current || current.isTapped || toldMs >= begins[begins.length - 1].atMs) continue;
+			for (const { id } of tellersOf(current, world))
+				if (hasStood(sensor, id, world)) judge.allow(PATIENCE_MS, `board ${id} takes ${subject} for chatter`);
+		}
+	},
+};
+
+export const TRUE_POSTS: SitePromise = {
+	sentence:
+		"A post names the board that has its problem. Once a problem has been gone for a minute, nobody reminds of it, and only an alarm may still get its begin. The last release may remind of an alarm of the site that ends late.",
+	everyMs: SECOND,
+	check(world, boards, judge) {
+		const { nowMs, oldBoards, phone } = world;
+		const posts = phone.messages.filter(({ atMs }) => atMs > nowMs - SECOND);
+		for (const { board, message } of posts)
+			if (board > 0 && !message.includes(`board ${board}`)) judge.fail(`"${message}" does not name board ${board}`);
+		for (const [gone, stands] of truthOf(world, boards)) {
+			if (stands || judge.lasted(gone) <= MINUTE) continue;
+			for (const { code, message, reminder, sender, state, subject } of posts) {
+				const isExcused = code === "ALARM" && (!reminder || oldBoards.length > 0);
+				if (subject === gone && state === "begun" && !isExcused)
+					judge.fail(`board ${sender} posts "${message}", which is over`);
+			}
+		}
 	},
 };
 

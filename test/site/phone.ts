@@ -13,6 +13,11 @@ export function subjectOf({ board, code, name = "" }: Pick<Post, "board" | "code
 	return code?.startsWith("JOB_") ? `${code} ${board} ${name}` : `${code} ${board}`;
 }
 
+/** @returns the subjects that tell of this one. A job that no board can run stands for the faults of its boards */
+export function wordsFor(subject: string): string[] {
+	return [subject, subject.replace(/^JOB_FAULT \d+/, "JOB_FAULT 0")];
+}
+
 export interface Message extends Post {
 	readonly subject: string;
 	readonly atMs: number;
@@ -55,6 +60,10 @@ export class Phone {
 
 	says(subject: string): boolean {
 		return this.words.get(subject) ?? false;
+	}
+
+	tellsOf(subject: string): boolean {
+		return wordsFor(subject).some((one) => this.says(one));
 	}
 
 	/** A new cluster knows only of the posts before that time. */

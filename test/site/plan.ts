@@ -84,7 +84,7 @@ function drawAlarms(dice: Dice) {
 		areOfHolder: dice.chance(250),
 		/** The only board with a smoke detector. */
 		smokeBoard: dice.between(1, 3),
-		/** Makes the rooms' alarms those of the site. After a restart, a board needs this time to be sure of a cold room. */
+		/** Makes the rooms' alarms those of the site. After a restart, a board needs this time to be sure of any cause. */
 		site: dice.maybe(500, { warmUpMs: dice.pick(0, 90_000) }),
 	};
 }

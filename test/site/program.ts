@@ -30,6 +30,7 @@ function entitiesOf({ plan }: World): object {
 		[SETTING]: { type: "number", name: "Speed", min: 0, max: 9, default: 1, job: "pump" },
 		...(plan.hasButton && { [BUTTON]: { type: "button" } }),
 		...(plan.night && { [TARIFF]: { type: "number", min: 0, max: 999 } }),
+		...(plan.hasRecords && { "pump/record": { type: "output" } }),
 	};
 }
 
@@ -90,7 +91,7 @@ function pumping(kit: Kit, world: World, name: "pump" | "sump", restMs: number, 
 }
 
 const pumpWithAlarms: Feature = (kit, world, id) => {
-	const { alarms, pump } = world.plan;
+	const { alarms, old, pump } = world.plan;
 	const drive = pumping(kit, world, "pump", pump.restMs, { seconds: pump.seconds, ...callbacks(kit, world, id) });
 	const sensors = world.sensors.filter(({ board = id }) => board === id);
 	const warmMs = world.nowMs && world.nowMs + (alarms?.site?.warmUpMs ?? 0);
@@ -99,9 +100,11 @@ const pumpWithAlarms: Feature = (kit, world, id) => {
 		for (const sensor of sensors) {
 			const text = sensor.isBad ? ALARM_TEXT : undefined;
 			const { isSiteWide } = sensor;
-			const knows = sensor.board || (judgesRooms && (!sensor.isBad || world.nowMs >= warmMs));
+			// The last release forgets a plain alarm in a restart, so the smoke detectors of a mixed site need no warm-up.
+			const isSure = !sensor.isBad || world.nowMs >= warmMs || (sensor.board && old);
+			const knows = isSure && (sensor.board || judgesRooms);
 			if (isSiteWide) kit.alarm(kit.cluster, sensor.name, knows ? text : null, { site: true });
-			else kit.alarm(kit.cluster, sensor.name, knows ? text : undefined);
+			else if (isSure) kit.alarm(kit.cluster, sensor.name, knows ? text : undefined);
 			if (isSiteWide && alarms?.areOfHolder && judgesRooms) sensor.holder = id;
 			if (knows) sensor.read(id, world);
 		}

@@ -9,7 +9,9 @@ import { FALLING_MS } from "./garage";
 import type { SitePromise } from "./judge";
 import { LOCKOUT_PROMISES } from "./lockouts";
 import { MISTAKE_PROMISES } from "./mistakes";
-import { OWNERS_PROMISES, PATIENCE_MS } from "./owner";
+import { OWNERS_PROMISES, PATIENCE_MS, STANDING_IS_TOLD, TRUE_POSTS } from "./owner";
+import { TRUE_PAGE } from "./page";
+import { wordsFor } from "./phone";
 import { endLagMsOf, isHastyOld, isListed, mayBeSetAside, mayBeWarning, truthOf } from "./truth";
 import { HEATERS_AMPERES, heaterAmperes, PINS, STEP_MS, UNWIRED, type World } from "./world";
 
@@ -57,10 +59,19 @@ const WITHIN_TOTAL: SitePromise = {
 	},
 };
 
-/** @param problem matches the subjects that name this work @returns false if the owner must believe that it is being done */
-function isOwnerWarned({ browser, health, phone, plan }: World, boards: Boards, problem: RegExp): boolean {
+/** A board's fault does not say that the pump has stopped, because it reads the same beside a standby. */
+function tellsOfNoPump({ defects, health, oldBoards }: World, subject: string): boolean {
+	const [code, board, job] = subject.split(" ");
+	// A board that browns out at each start cannot know that its pump never runs.
+	if (code === "RESTARTS") return defects.of(+board) === "brown-out" || health.sick.has(+board);
+	return job === "pump" && (code === "JOB_FAILS" || (code === "JOB_FAULT" && (board === "0" || oldBoards.length > 0)));
+}
+
+/** @param namesWork true for the subjects that name this work @returns false if the owner must believe that it is being done */
+function isOwnerWarned(world: World, boards: Boards, namesWork: (subject: string) => boolean): boolean {
+	const { browser, health, phone, plan } = world;
 	const concernsWork = (subject: string) =>
-		problem.test(subject) ||
+		namesWork(subject) ||
 		(!health.isCalm && /^(NO_MAJORITY|PROGRAM_)/.test(subject)) ||
 		(plan.freeKeys !== undefined && /^(NO_SPACE|WRITE_REFUSED)/.test(subject));
 	if (plan.hasAlerts && [...phone.words.keys()].some((subject) => concernsWork(subject) && phone.says(subject)))
@@ -89,7 +100,7 @@ const WORK_GETS_DONE: SitePromise = {
 				judge.allow(fullMs + takeovers * takeoverMsOf(world) + 1.03 * pump.restMs, NO_PUMP);
 			// In a long outage no post may get through, but the owner sees that the page is gone.
 			const isGone = !health.hasMajority && !world.browser.problems && judge.lasted("an outage") > MINUTE;
-			if ((health.isCalm || !isGone) && !isOwnerWarned(world, boards, /^(JOB_FA\w+ \d+ pump|RESTARTS)/))
+			if ((health.isCalm || !isGone) && !isOwnerWarned(world, boards, (subject) => tellsOfNoPump(world, subject)))
 				judge.allow(10 * MINUTE + 3 * pump.restMs, "the owner does not learn that no pump runs");
 		}
 		const isAwake = boards.network.members.every(
@@ -99,7 +110,7 @@ const WORK_GETS_DONE: SitePromise = {
 			judge.allow(sump.afterMs + 2 * sump.restMs + 20 * SECOND, "no sump pump runs");
 		if (!isSteady || !health.isCalm || plan.freeKeys !== undefined) return;
 		const undone = orders.findIndex(({ doneMs, isAccepted }) => isAccepted && !doneMs);
-		if (undone >= 0 && !isOwnerWarned(world, boards, /^ITEMS_SET_ASIDE/))
+		if (undone >= 0 && !isOwnerWarned(world, boards, (subject) => subject.startsWith("ITEMS_SET_ASIDE")))
 			judge.allow(orders[undone].doses > 0 && plan.hasAlerts ? PATIENCE_MS : 2 * MINUTE, `dose ${undone} waits`);
 		if (garage?.hasRoomForAll)
 			for (const { id } of health.working)
@@ -125,8 +136,10 @@ const TRUE_WORDS: SitePromise = {
 			const isStale = isFault && judge.lasted(`${subject} ${holder}`) > 45 * SECOND;
 			if (isStale && content && !mayBeMissed && !isHastyOld(world, content))
 				judge.fail(`board ${content} shows that all is well, despite ${subject}`);
-			if (!health.hasMajority || browser.problems?.includes(subject) !== !stands || !isListed(world, subject, stands))
-				continue;
+			if (isStale && !mayBeMissed && nowMs % SECOND === 0 && isListed(world, subject, true) && browser.saysAllIsWell)
+				judge.fail(`the page shows that all is well, despite ${subject}`);
+			const isShown = (stands ? wordsFor(subject) : [subject]).some((one) => browser.problems?.includes(one));
+			if (!health.hasMajority || !browser.problems || isShown === stands || !isListed(world, subject, stands)) continue;
 			const lagMs = stands ? 0 : endLagMsOf(world, subject);
 			judge.allow(45 * SECOND + lagMs, `the page is wrong about ${subject}`);
 		}
@@ -204,4 +217,7 @@ export const PROMISES = [
 	...FITNESS_PROMISES,
 	...MISTAKE_PROMISES,
 	...LOCKOUT_PROMISES,
+	STANDING_IS_TOLD,
+	TRUE_POSTS,
+	TRUE_PAGE,
 ];

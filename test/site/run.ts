@@ -22,7 +22,7 @@ import { MISTAKES, setMode } from "./mistakes";
 import { newRouter } from "./new-router";
 import { liveThrough } from "./night";
 import { Operator } from "./operator";
-import { PATIENCE_MS } from "./owner";
+import { BUSY_PATIENCE_MS, PATIENCE_MS } from "./owner";
 import type { Message } from "./phone";
 import type { Plan, ProcedureName } from "./plan";
 import { adoption, operate } from "./procedures";
@@ -33,7 +33,7 @@ import { World } from "./world";
 
 const TIMELINE_LINES = 40;
 /** Longer than any promise allows. */
-const SETTLING_MS_MAX = 2_400_000;
+const SETTLING_MS_MAX = 3 * BUSY_PATIENCE_MS;
 
 const STEPS: Readonly<Record<string, SiteFault>> = { ...FAULTS, ...MISTAKES };
 

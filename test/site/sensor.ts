@@ -73,7 +73,7 @@ export class Sensor {
 	readonly begins: Begin[] = [];
 	/** By id of each board whose program raises it now. */
 	readonly raisers = new Map<number, { readonly firstMs: number; lastMs: number }>();
-	/** The boards that have posted it as an alarm of the site since its cause came. */
+	/** The boards that must remember it, because it was posted since its cause came, as theirs or by them for the site. */
 	readonly posters = new Set<number>();
 	current: Occurrence | undefined;
 	isBad = false;
@@ -85,9 +85,11 @@ export class Sensor {
 	holder: number | undefined;
 	/** When the last post came that was no reminder. */
 	newsMs = Infinity;
+	/** When the last post came which said that it stands. */
+	toldMs = -Infinity;
 	#begin: Begin | undefined;
-	/** Its last post, until the sender has noted that. */
-	#post: Message | undefined;
+	/** Its last post, and the board that must remember it. */
+	#post: { readonly atMs: number; readonly id: number } | undefined;
 	#raisedMs = -Infinity;
 	#clearedMs = 0;
 	/** The last times at which a working majority was not raising it, and not clearing it. */
@@ -117,6 +119,8 @@ export class Sensor {
 			if (health.works(id)) this.#clearedMs = nowMs;
 			return;
 		}
+		// Any begin of a chattering alarm may be the one that lasts, so each needs its own reminder.
+		if (!this.#begin && this.current && this.chatters) this.current.isReminded = false;
 		if (!this.#begin)
 			this.begins.push((this.#begin = { atMs: nowMs, gapMs: nowMs - this.#raisedMs, boards: new Set() }));
 		this.#raisedMs = nowMs;
@@ -133,8 +137,8 @@ export class Sensor {
 
 	#followPost(nowMs: number): void {
 		if (!this.isBad) this.posters.clear();
-		if (this.#post && !this.raisers.has(this.#post.sender)) this.#post = undefined;
-		if (this.#post && nowMs >= this.#post.atMs + NOTED_MS) this.posters.add(this.#post.sender);
+		if (this.#post && !this.raisers.has(this.#post.id)) this.#post = undefined;
+		if (this.#post && nowMs >= this.#post.atMs + NOTED_MS) this.posters.add(this.#post.id);
 	}
 
 	step({ health, nowMs }: Site, { all }: Boards): void {
@@ -176,10 +180,14 @@ export class Sensor {
 			(one) => one.heardMs === Infinity && isEnough(one) && (state === "begun" || one !== current || isOver),
 		);
 		for (const one of told) one.heardMs = nowMs;
-		if (state === "begun" && isAnswered && this.#isKept(plan)) this.#post = post;
+		const outlastsRestart = this.#isKept(plan) || (this.board && !plan.old);
+		if (state === "begun" && isAnswered && outlastsRestart) this.#post = { atMs: nowMs, id: post.board || post.sender };
 		if (!reminder) this.newsMs = nowMs;
 		if (!reminder) current?.seenMs.clear();
-		if (current && state === "begun" && (reminder || nowMs > current.heardMs + remindMs)) current.isReminded = true;
+		if (current && state === "begun") {
+			current.isReminded ||= reminder || (!this.chatters && nowMs > current.heardMs + remindMs);
+			this.toldMs = nowMs;
+		}
 		return told.some(({ isChatter }) => !isChatter);
 	}
 }

@@ -12,11 +12,13 @@ import {
 	OPERATED_MUTANTS,
 	withMutant,
 } from "./mutants";
-import { PATIENCE_MS } from "./owner";
+import { BUSY_PATIENCE_MS, FLOOD_POSTS, PATIENCE_MS } from "./owner";
 import { drawLife, drawPlan, type Plan } from "./plan";
 import { remove } from "./procedures";
 import { type RunOptions, runSite } from "./run";
 import type { Spell } from "./spells";
+
+const PLAIN_ALARMS = { rooms: 1, hasLongNames: false, areOfHolder: false, smokeBoard: 1, site: undefined };
 
 async function pass(plan: Plan, options?: RunOptions) {
 	const { failure, figures } = await runSite(plan, options);
@@ -102,8 +104,7 @@ describe("the simulator of whole sites", function () {
 			["no power", 1, 12, 70],
 			["no power", 2, 12, 260],
 		];
-		const alarms = { rooms: 1, hasLongNames: false, areOfHolder: false, smokeBoard: 1, site: undefined };
-		return pass(scriptedNight({ seconds: 280, seenSeconds: 40, spells }, { alarms, boards: 3 }));
+		return pass(scriptedNight({ seconds: 280, seenSeconds: 40, spells }, { alarms: PLAIN_ALARMS, boards: 3 }));
 	});
 
 	it("expects no work while a witness waits for the board that has the single copy", () =>
@@ -123,6 +124,20 @@ describe("the simulator of whole sites", function () {
 				await stage.pass(10_000);
 				await remove(operator, sender);
 				await stage.pass(PATIENCE_MS + 60_000);
+			},
+		}));
+
+	it("goes on posting ends after a flood of alarms, for which no seed waits", () =>
+		pass(scriptedNight({}, { alarms: { ...PLAIN_ALARMS, rooms: 14 }, hasPage: false, events: undefined }), {
+			async script({ stage, world: { phone, sensors } }) {
+				for (const isBad of [true, false, true, false]) {
+					for (const sensor of sensors) sensor.isBad = isBad;
+					await stage.pass(PATIENCE_MS);
+				}
+				const { length } = phone.messages;
+				assert.ok(length > FLOOD_POSTS && sensors.some(({ subject }) => phone.says(subject)));
+				await stage.pass(2 * BUSY_PATIENCE_MS, () => phone.messages.length > length);
+				assert.equal(phone.messages.at(-1)?.state, "ended");
 			},
 		}));
 

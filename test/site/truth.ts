@@ -1,24 +1,41 @@
 /** What is really wrong at a site, by the model of its world. */
 import type { Boards } from "../../host/testing/boards";
 import { HOUR_MS } from "../../host/testing/faults/duration";
+import { RESTARTS } from "./defects";
 import type { Order, World } from "./world";
 
-/** One or two power cuts are no problem. More of them may be one for an hour. */
-function mayListRestarts({ health, nowMs }: World, id: number): boolean {
+/** A few power cuts are no problem. More of them may be one for so long. */
+function mayListRestarts({ health, nowMs }: World, id: number, hours: number): boolean {
 	const { lastMs = 0, powerCuts = 0 } = health.restarts.get(id) ?? {};
-	return powerCuts > 2 && nowMs < lastMs + 1.02 * HOUR_MS;
+	return powerCuts >= RESTARTS && nowMs < lastMs + 1.02 * hours * HOUR_MS;
+}
+
+function keepsRestarting({ defects, health }: World, id: number): boolean {
+	if (defects.keepsRestarting(id)) return health.wasReachable(id, 10_000);
+	return (health.cutsInARow.get(id) ?? 0) >= RESTARTS && health.works(id) && health.hasBootedLately(id);
+}
+
+/** True if no board is left for a job. The last release tells only of each board's fault. */
+function isStopped({ health, oldBoards }: World, isUnfit: (id: number) => boolean): boolean {
+	// A sick board may still wait for the job.
+	return health.isCalm && health.working.every(({ id }) => isUnfit(id)) && health.sick.size + oldBoards.length === 0;
 }
 
 /** @returns the part of `truthOf` that is about unfit boards */
 export function* unfitnessOf(world: World): Generator<[subject: string, stands: boolean]> {
-	const { defects, health, plan } = world;
+	const { defects, health, oldBoards, plan } = world;
 	for (const { id } of health.members) {
 		const fault = `JOB_FAULT ${id} pump`;
 		if (defects.isEvident(id) && health.works(id)) yield [fault, true];
 		if (plan.watchdogMs && health.isWhole && defects.isProven(id)) yield [fault, false];
-		if (defects.keepsRestarting(id) && health.wasReachable(id, 10_000)) yield [`RESTARTS ${id}`, true];
-		else if (health.isWhole && !mayListRestarts(world, id)) yield [`RESTARTS ${id}`, false];
+		if (keepsRestarting(world, id)) yield [`RESTARTS ${id}`, true];
+		else if (health.isWhole && !mayListRestarts(world, id, 48)) yield [`RESTARTS ${id}`, false];
+		// The last release has no word for a brown-out.
+		if (health.brownedOut.has(id) && health.works(id) && oldBoards.length === 0) yield [`BROWN_OUT ${id}`, true];
+		else if (!health.brownedOut.has(id) && health.isWhole) yield [`BROWN_OUT ${id}`, false];
 	}
+	if (isStopped(world, (id) => defects.isEvident(id))) yield ["JOB_FAULT 0 pump", true];
+	else if (health.isWhole && health.members.some(({ id }) => defects.isProven(id))) yield ["JOB_FAULT 0 pump", false];
 }
 
 /** Just after its boot, a board of 0.8.0 says that all is well if a new leader lacks the report of a problem. */
@@ -26,10 +43,11 @@ export function isHastyOld({ health, oldBoards }: World, id: number): boolean {
 	return oldBoards.some((board) => board.id === id) && health.workedMs(id) < 10_000;
 }
 
-/** A board's fault at a job may be a mere warning while another board waits for that job. */
+/** A brown-out is a mere warning, and so may be a board's fault at a job while another board waits for that job. */
 export function mayBeWarning({ defects, health, mixer }: World, subject: string): boolean {
+	if (subject.startsWith("BROWN_OUT")) return true;
 	const mayWait = (id: number) => (subject.endsWith("mixer") ? mixer.isFit(id) : !defects.isEvident(id));
-	return subject.startsWith("JOB_FAULT") && health.members.some(({ id, isOn }) => isOn && mayWait(id));
+	return /^JOB_FAULT [^0]/.test(subject) && health.members.some(({ id, isOn }) => isOn && mayWait(id));
 }
 
 /** @returns by subject, whether a problem stands. What the boards cannot know is left out */
@@ -46,6 +64,7 @@ export function truthOf(world: World, { network }: Boards): Map<string, boolean>
 		else if (!isBad && isHeard && health.isWhole && (hasHolder || !plan.alarms?.areOfHolder)) truth.set(subject, false);
 	}
 	for (const id of mixer.latchedMs.keys()) if (health.works(id)) truth.set(`JOB_FAULT ${id} mixer`, true);
+	if (isStopped(world, (id) => mixer.latchedMs.has(id))) truth.set("JOB_FAULT 0 mixer", true);
 	if (plan.dividesBySetting)
 		for (const { id } of health.reachable) if (health.crashed.has(id)) truth.set(`PROGRAM_LEFT_OUT ${id}`, true);
 	for (const { id, isOn } of network.members) if (!isOn || health.isWhole) truth.set(`NO_ANSWER ${id}`, !isOn);
@@ -98,7 +117,7 @@ export function isAllWell(world: World, boards: Boards): boolean {
 		defects.count === 0 &&
 		world.boiler.ended.size === 0 &&
 		health.members.every(({ id }) => world.mixer.isFit(id)) &&
-		!health.members.some(({ id }) => mayListRestarts(world, id)) &&
+		!health.members.some(({ id }) => mayListRestarts(world, id, 1)) &&
 		!plan.isRestless &&
 		health.worn.size === 0 &&
 		plan.freeKeys === undefined &&

@@ -197,6 +197,7 @@ export class World {
 	/** A board leaves the site for good, with what only its flash knows. */
 	loseBoard(id: number): void {
 		this.phone.loseSender(id, this.health.reachableMs[id] - RECORDING_MS);
+		this.health.cutsInARow.delete(id);
 		for (const { posters } of this.sensors) posters.delete(id);
 	}
 
