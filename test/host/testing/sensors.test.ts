@@ -1,7 +1,9 @@
 /** Drivers from an SDK, and the simulated hardware below them. `npm run check -- moddable` runs the real SDK's drivers. */
 import assert from "node:assert/strict";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { indexOfSource } from "../../../core/application/problem-sources";
+import type { Runtime } from "../../../core/application/runtime";
 import { bundleProgram } from "../../../host/build/emulated/program";
 import { type Board, Boards, type BoardsOptions } from "../../../host/exports/testing";
 import { tryQuietly } from "../../../host/testing/faults/try-faults";
@@ -221,6 +223,28 @@ describe("the examples of docs/sensors.md that need no SDK", () => {
 		holder.attachOneWire(2, [{ celsius: -2.5 }]);
 		for (const board of boards.all) if (board !== holder) board.attachOneWire(2, []);
 		await boards.until(() => holder.pin(18), 120_000);
+	});
+
+	it("raise no alarm and start no fan at a missed reading of the hygrometer, but after some", async () => {
+		let humidity: number | undefined = 40;
+		// It stands in for the SDK's driver, which `npm run check -- moddable` runs.
+		class SHT3x {
+			sample = () => ({ hygrometer: { humidity: humidity ?? assert.fail("no answer") } });
+		}
+		const modules = { "embedded:sensor/Humidity-Temperature/SHT3x": () => SHT3x };
+		const program = example("humidity");
+		const manifest = join(dirname(program), "manifest.json");
+		const { include, ...rest } = JSON.parse(readFileSync(manifest, "utf8"));
+		writeFileSync(manifest, JSON.stringify({ ...rest, include: include.filter((path: string) => path[0] !== "$") }));
+		const boards = await Boards.start({ program, ...QUICK, modules });
+		const [board] = boards.all;
+		const hasAlarm = () => indexOfSource(board.runtime as Runtime, "ALARM", "hygrometer") >= 0;
+		await boards.advance(11_000);
+		humidity = undefined;
+		assert.equal(await boards.pass(() => hasAlarm() || board.pin(19) === 1, 10_000), false);
+		await boards.until(() => hasAlarm() && board.pin(19), 12_000);
+		humidity = 40;
+		await boards.until(() => !hasAlarm() && !board.pin(19), 6000);
 	});
 
 	it("count each pulse once if the contact bounces for 20 ms", async () => {
