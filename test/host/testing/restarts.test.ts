@@ -28,7 +28,7 @@ describe("a board that loses its power", function () {
 		const { boards, lose, told } = await startSite();
 		await lose([boards.all[1]], 5, HOUR_MS + MINUTE_MS);
 		await lose([boards.all[1]], 1, 5 * MINUTE_MS);
-		assert.deepEqual([told(), boards.high(CONTACT)], [["begun RESTARTS 2"], []]);
+		assert.deepEqual([told(), boards.high(CONTACT).length], [["begun RESTARTS 2"], 0]);
 	});
 
 	it("is told at its first brown-out, because a standby may hide the next ones", async () => {
