@@ -181,9 +181,12 @@ class History {
 		// A board that was held up lists this for less than a step.
 		const wasApart = (id: number) => code === "NO_MAJORITY" && this.#held(`NO_ANSWER ${id} may stand`, fromMs, toMs);
 		const had = (id: number, untilMs = toMs) => wasApart(id) || this.#held(`${id} ${code} ${name}`, fromMs, untilMs);
-		const isOfSeveral = board === 0 && this.#ids.filter((id) => had(id, Infinity)).length > 1;
+		const isOfSeveral =
+			event.message.endsWith("(several boards)") && this.#ids.filter((id) => had(id, Infinity)).length > 1;
 		const hasBegun = had(board) || (isOfSeveral && this.#ids.some((id) => had(id)));
 		if (last.kind === kind || (kind === "begun" && !hasBegun)) return false;
+		if (kind === "ended" && /^JOB_FAULT \d+ pump$/.test(subject))
+			return this.#held(`${subject} may end`, fromMs - NOTICE_MS, toMs);
 		// The world has a model only of these problems.
 		if (!/^(room|smoke|NO_ANSWER)/.test(subject)) return true;
 		if (kind === "begun") return this.#held(`${subject} may stand`, last.fromMs - NOTICE_MS, toMs);
@@ -192,7 +195,8 @@ class History {
 	}
 }
 
-function* factsOf({ browser, health, plan, replaced, sensors }: World, { all, network }: Boards): Generator<string> {
+function* factsOf(world: World, { all, network }: Boards): Generator<string> {
+	const { browser, defects, health, plan, replaced, sensors } = world;
 	yield `wish ${browser.wish}`;
 	if (browser.taps.has("button")) yield "wish PRESS";
 	for (const { isBad, subject } of sensors) yield `${subject} may ${isBad ? "stand" : "end"}`;
@@ -203,6 +207,9 @@ function* factsOf({ browser, health, plan, replaced, sensors }: World, { all, ne
 		if (board.isOn) yield `${id} has power`;
 		if (board.isOn || !network.members.includes(board)) yield `NO_ANSWER ${id} may end`;
 		if (!health.works(id) || plan.alarms?.areOfHolder || sensors.length > 16) yield `${id} may forget`;
+		// A board of 0.8.0 takes the death of the unfit boards for the end of their common fault.
+		if (board.isOn ? !defects.isEvident(id) : plan.old) yield "JOB_FAULT 0 pump may end";
+		if (!defects.isEvident(id) || !network.members.includes(board)) yield `JOB_FAULT ${id} pump may end`;
 		for (const job of board.jobs.keys()) yield `${id} holds ${job}`;
 	}
 	// In a live replacement, the old board is the member at first.

@@ -9,7 +9,8 @@
  *   T     1      c.tnq5a9                  sump                   a takeover
  *   C     3      d.tnq600                  sump/mode  off         a value changed on the boards' web page
  *
- * A problem that several boards have from one cause has a single line, with board 0.
+ * A problem that several boards have from one cause has a single line, with board 0. So has a job that no board can run,
+ * and its text begins with STOPPED.
  *
  * `begin` and `end` are stamps: a serial number, a dot, and the seconds since 1970 (0 if unknown), both in base 36.
  */
@@ -26,6 +27,8 @@ export const TAKEOVER = "T";
 export const CHANGE = "C";
 export const BY_CRASH = "c";
 export const STANDING = "-------------";
+/** Tells a job that no board can run from the faults of several boards, which release 0.8.0 merges into a like line. */
+export const STOPPED = "\v";
 
 /** What identifies an event. An event with the same kind, board and name as another counts as a repeat of it. */
 export interface Cause {
