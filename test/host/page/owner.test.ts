@@ -240,8 +240,9 @@ describeInBrowser("the owner's page", () => {
 		await start("--allow-writes");
 		await seeTitle("All is well");
 		view.child.kill("SIGSTOP");
-		await seeNothingAsCurrent("Waiting for an answer…");
-		view.child.kill("SIGCONT");
+		// The word of the boards expires a second before the keys do.
+		await see(page, ":text('The last known values are from')");
+		await seeNothingAsCurrent("Waiting for an answer…").finally(() => view.child.kill("SIGCONT"));
 		await seeTitle("All is well");
 	});
 
