@@ -8,6 +8,7 @@ import {
 	type Line,
 	linesIn,
 	RESTART,
+	STOPPED,
 	serialOf,
 	TAKEOVER,
 	utcMsOf,
@@ -33,6 +34,8 @@ export interface SiteEvent {
 }
 
 const TOGETHER_MS = 60_000;
+/** Stands in for the board of a line that several boards share. */
+const SEVERAL = -1;
 const RESTARTS: Readonly<Record<string, string>> = {
 	"power-on": "started when its power came on",
 	"brown-out": "restarted because its voltage was too low",
@@ -73,16 +76,17 @@ function eventOf(
 			message: `${who} ${RESTARTS[cause] ?? `restarted (${cause})`}`,
 		};
 	}
-	const problem = { board, code: PROBLEM_CODES[+kind] ?? "UNKNOWN", name, text };
+	const isStop = board === THE_SITE && text.startsWith(STOPPED);
+	const problem = { board, code: PROBLEM_CODES[+kind] ?? "UNKNOWN", name, text: text.replace(STOPPED, "") };
+	const isMerged = board === THE_SITE && !isAlarm(line) && !isStop && problem.code !== "NO_SPACE";
 	const isUnwatched = text === "" && METER_CODES.includes(problem.code);
-	const { message } = new Wording({ boards }).post(
+	const { message } = new Wording({ boards: { ...boards, [SEVERAL]: "several boards" } }).post(
 		isEnd ? "end" : "begin",
-		problem,
+		{ ...problem, board: isMerged ? SEVERAL : board },
 		undefined,
 		isUnwatched ? "unwatched" : undefined,
 	);
-	const isMerged = board === THE_SITE && !isAlarm(line) && problem.code !== "NO_SPACE";
-	return { kind: isEnd ? "ended" : "begun", ...problem, message: isMerged ? `${message} (several boards)` : message };
+	return { kind: isEnd ? "ended" : "begun", ...problem, message };
 }
 
 /** @returns the events, the oldest first */
