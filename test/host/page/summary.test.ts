@@ -144,6 +144,15 @@ describe("what `balsa view` makes of the boards' reports", () => {
 		}
 	});
 
+	it("is a mere warning for an alarm that is one, which yields to a silent board", () => {
+		const report: Finding[] = [{ code: "ALARM", name: "balsa/alerts", text: "no URL", isWarning: true }];
+		const problems = found(report, report, report);
+		const { title, tone } = summaryOf(keysWith(), siteWith(...problems));
+		assert.deepEqual([tone, title, stateOf(1, siteWith(...problems))], ["warning", "balsa/alerts: no URL", "healthy"]);
+		const { title: later } = summaryOf(keysWith(), siteWith(...problems, problemOf("NO_ANSWER", 3)));
+		assert.equal(later, "No answer from board 3");
+	});
+
 	it("is one problem for a job that no board can run", () => {
 		const fault = (text: string): Finding[] => [{ code: "JOB_FAULT", name: "pump", text, isStopped: true }];
 		const site = siteWith(...found(fault("dry"), fault("hot"), fault("dry")));

@@ -11,7 +11,7 @@ import { isInTrouble } from "./readings";
 import { TOKEN } from "./request";
 import { Receipt, useSaving } from "./saving";
 import { BOARDS, KEYS, outage } from "./server";
-import { holderName, isHeard, jobProblem, type Site, siteOf, UNKNOWN_SITE } from "./site";
+import { holderName, isHeard, jobProblem, problemsOf, type Site, siteOf, UNKNOWN_SITE } from "./site";
 import { ALSO_MAX, ASKING, detailOf, type Summary, stateOf, summaryOf, withAlarms } from "./summary";
 
 const DRAW_MS = 250;
@@ -144,7 +144,7 @@ function Boards({ outputs, site }: { site: Site; outputs: BoardsReply["outputs"]
 		<ul>
 			{site.boards.map(({ id, name }) => {
 				const state = stateOf(id, site);
-				const problems = site.problems.filter(({ board }) => board === id);
+				const problems = problemsOf(id, site);
 				return (
 					<li key={id}>
 						<span class="name">

@@ -24,9 +24,16 @@ export function named(boards: readonly BoardRow[]): string {
 	return `${boards.length === 1 ? "board" : "boards"} ${listed(boards.map(({ id }) => `${id}`))}`;
 }
 
+/** An alarm that is only a warning tells the installer of something that is not set up. It says nothing about a board. */
+export const isNotice = ({ code, isWarning }: Problem) => code === "ALARM" && isWarning === true;
+
+export function problemsOf(id: number, { problems }: Site): Problem[] {
+	return problems.filter((one) => one.board === id && !isNotice(one));
+}
+
 /** @returns the boards that have a problem of their own which passes the test */
-export function boardsWith({ boards, problems }: Site, test: (problem: Problem) => boolean): BoardRow[] {
-	return boards.filter(({ id }) => problems.some((one) => one.board === id && test(one)));
+export function boardsWith(site: Site, test: (problem: Problem) => boolean): BoardRow[] {
+	return site.boards.filter(({ id }) => problemsOf(id, site).some(test));
 }
 
 export const silentBoards = (site: Site) => boardsWith(site, ({ code }) => code === "NO_ANSWER");

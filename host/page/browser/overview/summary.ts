@@ -3,7 +3,17 @@ import { phraseOf, WORDS, type Words } from "../../../../core/application/alerts
 import { type Problem, THE_SITE } from "../../../../core/wire/problems";
 import { isProgramFailure, type KeysReply, visible } from "../../../entities/model";
 import { isBlind, isInTrouble, isUnexpected, storedReading } from "./readings";
-import { boardsWith, isMissing, jobProblem, listed, named, type Site, silentBoards } from "./site";
+import {
+	boardsWith,
+	isMissing,
+	isNotice,
+	jobProblem,
+	listed,
+	named,
+	problemsOf,
+	type Site,
+	silentBoards,
+} from "./site";
 
 export interface Summary {
 	readonly tone: "well" | "warning" | "alarm" | "unknown";
@@ -20,7 +30,7 @@ interface Work {
 	readonly holder: string | undefined;
 }
 
-const { NO_SPARE_PATH, NO_WIFI, ...FAULTS } = WORDS;
+const { BROWN_OUT, NO_SPARE_PATH, NO_WIFI, ...FAULTS } = WORDS;
 /** With the problems that only a host sees. The most urgent comes first. */
 const PROBLEMS: Readonly<Record<string, Omit<Words, "phrase">>> = {
 	...FAULTS,
@@ -28,6 +38,7 @@ const PROBLEMS: Readonly<Record<string, Omit<Words, "phrase">>> = {
 	NO_LEADER: { title: "The work is interrupted on", state: "waits for the others" },
 	NO_WIFI,
 	NO_SPARE_PATH,
+	BROWN_OUT,
 };
 const ASK_FOR_HELP = "If this lasts, show this page to your installer.";
 /** More lines would push the controls off a phone's screen. */
@@ -45,9 +56,9 @@ const isAlarm = ({ code }: Problem) => code === "ALARM";
 const isOfWork = (problem: Problem) => problem.name !== "" && !isProgramFailure(problem);
 
 /** @returns a few words on the health of a board; undefined if it has no problem, and there is no recent word of it */
-export function stateOf(id: number, { isRecent, problems }: Site): string | undefined {
-	const states = problems.flatMap(({ board, code }) => (board === id ? (PROBLEMS[code] ?? WORDS.UNKNOWN).state : []));
-	return [...new Set(states)].join(", ") || (isRecent ? "healthy" : undefined);
+export function stateOf(id: number, site: Site): string | undefined {
+	const states = problemsOf(id, site).map(({ code }) => (PROBLEMS[code] ?? WORDS.UNKNOWN).state);
+	return [...new Set(states)].join(", ") || (site.isRecent ? "healthy" : undefined);
 }
 
 const textOf = ({ isLastKnown, text }: Problem) => (isLastKnown ? `${text} (last known)`.trim() : text);
@@ -113,7 +124,8 @@ function troubleOf(site: Site): Summary | undefined {
 		const struck = struckBy(problems.filter((problem) => problem.code === code));
 		if (struck.length === 0 || title === "") continue;
 		const advice = code === "NO_ANSWER" ? `Check the power and the network of ${named(struck)}.` : ASK_FOR_HELP;
-		const tone = unwell.length === boards.length && code !== "NO_SPARE_PATH" ? "alarm" : "warning";
+		const tone =
+			unwell.length === boards.length && code !== "NO_SPARE_PATH" && code !== "BROWN_OUT" ? "alarm" : "warning";
 		return { tone, title: `${title} ${named(struck)}`, advice: others + advice };
 	}
 	return { tone: "warning", title: `Something is wrong with ${named(unwell)}`, advice: others + ASK_FOR_HELP };
@@ -136,6 +148,8 @@ function service(keys: KeysReply, work: readonly Work[], site: Site): Summary {
 	const blind = keys.entities.find(isBlind);
 	if (blind !== undefined)
 		return { tone: "warning", title: `${blind.name} has no reading`, advice: "The boards are working." };
+	const notice = site.problems.find(isNotice);
+	if (notice !== undefined) return { tone: "warning", title: detailOf(notice), advice: "The boards are working." };
 	const { length } = site.boards;
 	const advice = length === 1 ? "The board is working." : `All ${length} boards are working.`;
 	return { tone: "well", title: "All is well", advice };
@@ -154,7 +168,7 @@ function lineOf(problem: Problem, keys: KeysReply | undefined, site: Site): stri
 
 /** Puts the program's alarms, the sensors that report trouble, and the problems of the work before the rest. */
 export function withAlarms(rest: Summary, keys: KeysReply | undefined, site: Site): Summary {
-	const problems = site.problems.filter(isOfWork);
+	const problems = site.problems.filter((problem) => isOfWork(problem) && !isNotice(problem));
 	const [alarms, others] = [problems.filter(isAlarm), problems.filter((problem) => !isAlarm(problem))];
 	const sensors = keys?.isCurrent ? keys.entities.filter(isInTrouble) : [];
 	const linesOf = (some: readonly Problem[]) => new Set(some.map((problem) => lineOf(problem, keys, site)));
