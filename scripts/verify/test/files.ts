@@ -40,7 +40,7 @@ const OF_REPLICAS = below("core", "lsm/ replica/ secure/ store/");
 const MAIN_ON_HOST = [
 	"release/lists",
 	...below("host/connect", "connect"),
-	...below("host/cli", "advice command.test completion each-store exit files format new parse restore"),
+	...below("host/cli", "advice command.test completion each-store exit files format new.test parse restore"),
 	...below("host/cli", "status-json status-problems status-table store-commands transaction-text"),
 	...below("host/testing", "last-known moves outputs"),
 	...below("host/build", "firmware/formulas firmware/rewrite moddable/findings moddable/sdkconfig setup/"),

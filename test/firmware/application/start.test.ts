@@ -66,14 +66,14 @@ describe("an application on an ESP32", () => {
 		);
 		const classes = ["digital", "analog", "pwm", "i2c", "smbus", "serial"].map((name) => `~.embedded/io/${name}`);
 		try {
-			for (const target of ["esp32", "esp32/esp32c6"]) {
+			for (const [target, chunkBytes] of Object.entries({ esp32: 76_928, "esp32/esp32c6": 98_304 })) {
 				writeFileSync(join(folder, "manifest.json"), JSON.stringify({ include: manifests.reverse() }));
 				const build = configure(SDK, folder, join(folder, "manifest.json"), "io", target);
 				const makefile = readFileSync(build.makefile, "utf8");
 				for (const name of [...classes, "~.embedded/provider/builtin", "system", "time", "sntp"])
 					assert.ok(makefile.includes(`$(MODULES_DIR)/${name}.xsb:`), name);
 				assert.doesNotMatch(makefile, /setup\/network/);
-				assert.match(makefile, /^CREATION = -c 76928,.*,firmware\/application\/start,/m);
+				assert.match(makefile, new RegExp(`^CREATION = -c ${chunkBytes},.*,firmware/application/start,`, "m"));
 			}
 		} finally {
 			rmSync(folder, { recursive: true });
