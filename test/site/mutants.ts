@@ -216,7 +216,7 @@ export const NIGHT_MUTANTS: readonly {
 	{
 		name: "power cuts are not counted",
 		promise: 4,
-		edit: { in: "Restarts.constructor", find: 'before !== ""', replace: 'before !== "" && !/on$/.test(boot.reason)' },
+		edit: { in: "Restarts.constructor", find: "/power|brown|unknown/", replace: "/brown/" },
 		night: { seconds: 120, spells: [30, 35, 40, 45, 50].flatMap((from) => lasting("no power", [3], from, 1)) },
 	},
 	{
