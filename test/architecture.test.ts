@@ -124,6 +124,7 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 		"core/application/alerts/problem-words",
 		"core/application/page/",
 		"core/application/recipes/press",
+		"core/wire/problems",
 		"host/entities/events",
 		"host/entities/model",
 		"sim/",

@@ -9,7 +9,6 @@ import { roleName } from "../../core/wire/status";
 import type { Peer, Status, StatusAnswer } from "../../platform/node/client/client";
 import { memberRoleName } from "../../platform/node/client/membership";
 import type { Endpoint } from "../../platform/node/drivers/network";
-import { isProgramFailure } from "../entities/model";
 import type { Diagnosis } from "./status-problems";
 
 const PEER_STATES: { readonly [state: number]: string } = Object.freeze({
@@ -40,7 +39,7 @@ export function memberJson(member: Endpoint, answer: StatusAnswer, problems: rea
 	const names = [...new Set(own.map(({ code }) => code))];
 	const work = own.filter(({ name }) => name !== undefined);
 	const workProblems = work.map(({ code, name, text }) => ({ code, name, text }));
-	const programError = own.find(isProgramFailure)?.text;
+	const programError = own.find(({ code }) => code.startsWith("PROGRAM_"))?.text;
 	const { reason, status } = answer;
 	if (status === undefined) return { ...where, error: reasonName(reason), problems: names };
 	return {

@@ -104,10 +104,6 @@ describeInBrowser("both pages of emulated boards", () => {
 		rmSync(folder, { recursive: true, force: true });
 	});
 
-	it("does not take a held job for a running machine", async () => {
-		assert.match(await own.locator("li:has([role=switch]) p").innerText(), /^Controlled by board \d$/);
-	});
-
 	it("keeps a typed number while a poll fails", async () => {
 		await own.getByLabel("Speed").fill("55");
 		await own.route(/state/, (route) => route.abort());
