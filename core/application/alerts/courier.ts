@@ -1,6 +1,6 @@
 /** Hands one post at a time to the platform's HTTP client, and waits for its outcome. */
 import { bytesOf } from "../../client/recipes/names";
-import { NO_STATUS, type Post, type Poster, UNDER_WAY } from "./post";
+import { NO_STATUS, NO_URL, type Post, type Poster, UNDER_WAY } from "./post";
 import type { Url } from "./urls";
 
 /** The timeout of a post, in case the HTTP client hangs in spite of its own timeouts. */
@@ -11,6 +11,8 @@ type OnOutcome = (outcome: number, nowMs: number) => void;
 export class Courier {
 	/** While a post is under way: when it times out. Otherwise: the earliest time to send the next. */
 	untilMs = 0;
+	/** Set once a post has failed for want of a URL. That never happens where a board prints or records such a post. */
+	declare needsUrl?: true;
 	private readonly poster: Poster;
 	private onOutcome: OnOutcome | undefined = undefined;
 
@@ -40,6 +42,7 @@ export class Courier {
 		if (outcome === UNDER_WAY && nowMs < this.untilMs) return false;
 		this.onOutcome = undefined;
 		this.untilMs = 0;
+		if (outcome === NO_URL) this.needsUrl = true;
 		onOutcome(outcome || NO_STATUS, nowMs);
 		return true;
 	}

@@ -21,6 +21,28 @@ function setKeys(boards: readonly Board[], ...secrets: Secret[]): void {
 	for (const board of boards) board.inside(({ host }) => host.node?.status.sealed?.setKeys(secrets));
 }
 
+describe("the alerts without a URL", () => {
+	it("are a warning in each list, which is not posted, opens no contact, and ends with a URL", async () => {
+		const { boards, messages, put, site } = await start({ key: true });
+		// A real board cannot post without a URL. A simulated one records the post, and so has no warning.
+		await site.shows("");
+		for (const { chip } of boards.all) {
+			const { answer } = chip.server;
+			chip.server.answer = (post, url) => (url === "" ? NO_URL : answer(post, url));
+		}
+		for (const board of boards.all) board.powerOn();
+		await boards.advance(MINUTE_MS);
+		const text = "no URL is set; run `balsa alerts --url`";
+		const warnings = [1, 2, 3].map((board) => ({ code: "ALARM", board, name: "balsa/alerts", text, isWarning: true }));
+		for (const lists of site.lists.values()) assert.deepEqual(lists.at(-1), warnings);
+		assert.equal(boards.high(CONTACT).length, 3);
+		await put(KEY, sealUrl(NODE_CIPHER, OLD, () => 7, "https://phone.invalid/") as Uint8Array);
+		await site.shows("");
+		await boards.advance(MINUTE_MS);
+		assert.deepEqual(messages(), []);
+	});
+});
+
 describe("the alerts during a rotation of the cluster key", () => {
 	/** Starts a site whose server gets posts only by its URL. */
 	async function startWithUrl() {
