@@ -10,10 +10,8 @@
  */
 import { bytesOf } from "../../client/recipes/names";
 import { FIRMWARE_INCOMING, FIRMWARE_PHASE, PHASE_CONFIRMED } from "../../ports";
-import { textOf } from "../data";
 import type { Activity, Runtime } from "../runtime";
 import { TokenBucket } from "../token-bucket";
-import { NO_STATE } from "../view";
 import {
 	checksumOf,
 	NO_PIN,
@@ -25,6 +23,7 @@ import {
 	writeFaults,
 } from "./fault-setting";
 import type { Outputs } from "./output";
+import { ResetKey } from "./reset-key";
 import { isOnTrial } from "./trial";
 
 /** Each kind of change is saved at once this many times in a row, and then once in PAUSE_MS. */
@@ -33,8 +32,6 @@ const PAUSE_MS = 4 * 3_600_000;
 const LASTING_MS = 600_000;
 /** Further kinds of change share the limit of the last one. */
 const KINDS_MAX = 32;
-/** A person puts "1,2 pump" there, to end what boards 1 and 2 have kept for the job "pump" from before their boots. */
-const RESET_KEY = "balsa/reset";
 const NOT_IN_THIS_BOOT = -1;
 
 /** What this file needs of a `Campaign`. */
@@ -94,10 +91,7 @@ export class SavedFaults implements Activity {
 	retryMs = Infinity;
 	private readonly runtime: Runtime;
 	private limits: { readonly kind: string; readonly bucket: TokenBucket }[] = [];
-	private readonly resetKey = bytesOf(RESET_KEY);
-	/** The revision of RESET_KEY at the last look. What the board finds at its first look is no request to this boot. */
-	private resetRevision = NO_STATE;
-	private lookedAt = NO_STATE;
+	private readonly resetKey = new ResetKey();
 	/** True if what has begun under the running image ends when another image boots. */
 	private isTentative: boolean;
 	private isRefused = false;
@@ -235,17 +229,11 @@ export class SavedFaults implements Activity {
 		return Infinity;
 	}
 
+	/** A person can end the faults that a job has kept from before the boot. */
 	private lookForReset(): void {
-		const view = this.runtime.view(this.resetKey);
-		if (view.revision === NO_STATE || view.revision === this.lookedAt) return;
-		this.lookedAt = view.revision;
-		const before = this.resetRevision;
-		this.resetRevision = view.find(this.resetKey)?.modRevision ?? 0;
-		const entry = before !== NO_STATE && this.resetRevision > before && view.get(this.resetKey);
-		if (!entry) return;
-		const [boards, ...words] = textOf(entry.value).split(" ");
-		if (!boards.split(",").includes(`${this.runtime.host.id}`)) return;
-		const name = checksumOf(bytesOf(words.join(" ")));
+		const job = this.resetKey.poll(this.runtime);
+		if (job === undefined) return;
+		const name = checksumOf(bytesOf(job));
 		for (const fault of this.all)
 			if (isRestored(fault) && (fault.owner ? checksumOf(fault.owner.name) : fault.name) === name)
 				this.change(fault, undefined);
