@@ -58,6 +58,15 @@ const STORE_ONLY: Plugin = {
 	setup: ({ onLoad }) => onLoad({ filter: OWN_MACHINE }, () => ({ contents: "", loader: "empty" })),
 };
 
+/** Cuts `alarm` off from the site's list of problems, which the bundler then drops unless another call needs it. */
+const PLAIN_ALARMS: Plugin = {
+	name: "plain-alarms",
+	setup: ({ onLoad }) =>
+		onLoad({ filter: /\/core\/application\/problems\/site-list\.ts$/ }, () => ({
+			contents: "export function followList() {}",
+		})),
+};
+
 /** @returns what each module outside the bundle imports @throws SyntaxError */
 function outsideOf({ modules }: Contents): (Imports & { importer: string })[] {
 	return [...modules]
@@ -214,6 +223,8 @@ function mayHaveMachine(contents: Contents): boolean {
  */
 export async function writeTranslated(folder: string, manifest: string, contents: Contents): Promise<Natives> {
 	const plugins = mayHaveMachine(contents) ? [] : [STORE_ONLY];
+	if (!outsideOf(contents).some(({ hasComputed, words }) => hasComputed || words.has("site")))
+		plugins.push(PLAIN_ALARMS);
 	const { fields, natives } = await writeModules(folder, contents, { modules: entriesOf(contents), plugins });
 	const modules = {
 		...fields.modules,

@@ -111,6 +111,16 @@ describe("the modules of an image", () => {
 		assert.ok(await hasFilter('import Cluster from "balsa"; new Cluster({ machine: new Counter() });'));
 	});
 
+	it("lack the site's list of problems if the program has only plain alarms", async () => {
+		const hasList = async (options: string) => {
+			const main = `import { alarm } from "balsa/recipes"; alarm(cluster, "door", "open", ${options});`;
+			const path = project({ "main.js": main }, {}, "firmware/manifests/manifest-application.json");
+			await translate(path, TARGET, join(folder, "out"));
+			return readFileSync(join(folder, "out/balsa-bundle.js"), "utf8").includes("balsa/alerts/site/");
+		};
+		assert.deepEqual([await hasList("{}"), await hasList("{ site: true }")], [false, true]);
+	});
+
 	it("share the names of variables, but keep those that stack traces, properties and other modules need", () => {
 		const code = (
 			...[top, alias, unseen, first, size, second, third, error]: string[]
