@@ -232,7 +232,7 @@ export const FAULTS: Readonly<Record<FaultName, SiteFault>> = {
 		await stage.pass(dice.below(15_000));
 	},
 	"blackout in an alarm": (stage, dice, world) =>
-		dice.pick(blackoutInAlarm, lostRaiser, lostRaiser)(stage, dice, world),
+		(world.plan.hasAlerts ? blackoutInAlarm : lostRaiser)(stage, dice, world),
 	async internet(stage, dice) {
 		stage.boards.setInternet(false);
 		await strike(stage, null, "the site has no internet", dice.below(40_000));

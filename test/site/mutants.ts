@@ -114,6 +114,8 @@ export const NIGHT_MUTANTS: readonly {
 				...[0, 35].flatMap((from) => lasting("no power", [2, 3], from, 1)),
 			],
 		},
+		// So does a board that posts.
+		site: { hasAlerts: false },
 	},
 	{
 		name: "the pause between retries grows too fast",

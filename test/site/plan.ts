@@ -296,7 +296,12 @@ export function drawLife(seed: number): Plan {
 	const [plan, dice] = [drawPlan(seed), new Dice(seed, "life")];
 	plan.hasButton = plan.hasPage;
 	// Only a board that needs time to judge shows whether the site remembers an alarm.
-	if (plan.alarms?.site?.warmUpMs && plan.alarms.rooms > 0) plan.faults.unshift("blackout in an alarm");
+	if (plan.alarms?.site?.warmUpMs && plan.alarms.rooms > 0) {
+		plan.faults.unshift("blackout in an alarm");
+		// Boards that post also keep an alarm in their settings, which would hide that the store lacks it.
+		if (new Dice(seed, "phone").chance(500))
+			Object.assign(plan, { hasAlerts: false, hasButton: true, hasKey: true, hasPage: true });
+	}
 	// Seven members leave no room for a witness or a successor.
 	const hasOperator = dice.chance(400) && plan.boards < 7 && !plan.faults.includes("recurring");
 	const age = dice.maybe(333, drawAge(dice, hasOperator));
