@@ -4,21 +4,23 @@
  */
 import { bytesOf } from "../../client/recipes/names";
 import { textOf } from "../data";
+import { NONE } from "../findings";
 import type { Runtime } from "../runtime";
 import { NO_STATE } from "../view";
 
 export class ResetKey {
-	private readonly key = bytesOf("balsa/reset");
 	/** The key's revision at the last poll. What the first poll finds is an old request, and is ignored. */
 	private revision = NO_STATE;
 	private polledRevision = NO_STATE;
 
-	/** @returns the name in a new request to this board; undefined if there is no such request */
+	/** Only for a member. @returns the name in a new request to this board; undefined if there is no such request */
 	poll(runtime: Runtime): string | undefined {
-		const { key, revision } = this;
-		const view = runtime.view(key);
+		const { revision } = this;
+		// A member's view has all keys. Keeping the key's bytes for this call would cost RAM.
+		const view = runtime.view(NONE as never);
 		if (view.revision === NO_STATE || view.revision === this.polledRevision) return undefined;
 		this.polledRevision = view.revision;
+		const key = bytesOf("balsa/reset");
 		this.revision = view.find(key)?.modRevision ?? 0;
 		const entry = revision !== NO_STATE && this.revision > revision && view.get(key);
 		if (!entry) return undefined;

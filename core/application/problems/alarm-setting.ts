@@ -7,6 +7,7 @@
  */
 import { decodeReport, encodeReport } from "../../text/problem-report";
 import type { Finding } from "../../wire/problems";
+import { NONE } from "../findings";
 import type { Host } from "../host";
 import { ALARMS_SETTING } from "../problem-sources";
 import { TokenBucket } from "../token-bucket";
@@ -29,80 +30,94 @@ const TOKEN_BYTES = 200;
 /** Beyond so many names, those of ended alarms are forgotten early, to bound the RAM. */
 const NAMES_MAX = 16;
 
-interface Entry {
-	finding: Finding;
-	/** True if the alarm is in the setting, or will be after the next write. */
-	isSaved: boolean;
-	/** When the alarm last stood. */
-	stoodMs: number;
-	readonly ends: TokenBucket;
+/** The limit of an alarm that has ended lately. */
+interface Ends {
+	readonly name: string;
+	readonly bucket: TokenBucket;
+	/** When the alarm has ended, while that is not saved; otherwise Infinity. */
+	endedMs: number;
 }
 
-export class AlarmSetting {
-	private readonly host: Host;
-	private readonly entries: Entry[] = [];
-	private readonly writes = new TokenBucket(WRITE_PAUSE_MS);
-	private mustWrite = false;
+/** @returns the length of the list if nothing in it has this name */
+export function indexOfName(list: readonly { readonly name: string }[], name: string): number {
+	let at = 0;
+	while (at < list.length && list[at].name !== name) at++;
+	return at;
+}
 
-	constructor(host: Host) {
-		this.host = host;
+/** It is the bucket of its own writes, and keeps no host, because each object and field takes RAM. */
+export class AlarmSetting extends TokenBucket {
+	/** The alarms that are in the setting, or will be after the next write. */
+	private saved: readonly Finding[] = NONE;
+	declare private mustWrite?: true;
+	/** To save RAM, it is created at the first end. */
+	declare private ends?: Ends[];
+
+	constructor() {
+		super(WRITE_PAUSE_MS);
 	}
 
 	/** Call it once, before `follow`. @returns the alarms that stood before the boot */
-	read(): Finding[] {
-		const text = this.host.memos?.read(ALARMS_SETTING) ?? "";
+	read({ memos }: Host): readonly Finding[] {
+		const text = memos?.read(ALARMS_SETTING) ?? "";
 		const bytes = new Uint8Array(text.length);
 		for (let at = 0; at < text.length; at++) bytes[at] = text.charCodeAt(at) % ZERO;
-		const saved = decodeReport(bytes, 0, bytes.length);
-		for (const finding of saved) this.keep(finding, 0);
-		this.mustWrite = false;
-		return saved;
+		this.saved = decodeReport(bytes, 0, bytes.length);
+		return this.saved;
 	}
 
 	has(name: string): boolean {
-		return this.entries.some(({ finding, isSaved }) => isSaved && finding.name === name);
+		return indexOfName(this.saved, name) < this.saved.length;
 	}
 
-	/** Saves what has changed. Call it once a second. It allocates nothing while no alarm stands and nothing changes. */
-	follow(standing: readonly Finding[], nowMs: number): void {
-		const { entries, writes } = this;
-		for (let at = 0; at < standing.length; at++) this.keep(standing[at], nowMs);
-		for (let at = 0; at < entries.length; at++) {
-			const { ends, isSaved, stoodMs } = entries[at];
-			if (stoodMs === nowMs) continue;
-			const lastedMs = Math.max(stoodMs + LASTING_MS, writes.freeMs(WRITES_AT_ONCE / 2));
-			if (isSaved && nowMs >= Math.min(ends.freeMs(ENDS_AT_ONCE), lastedMs)) this.drop(entries[at], nowMs);
-			else if (!isSaved && (nowMs >= ends.paidMs || entries.length > NAMES_MAX)) entries.splice(at--, 1);
+	/**
+	 * Saves what has changed. Call it once a second. It allocates nothing while nothing changes.
+	 * @param standing must not be changed afterwards, because the setting keeps this array to save RAM
+	 */
+	follow(host: Host, standing: readonly Finding[], nowMs: number): void {
+		if (this.ends) this.reviewEnds(this.ends, standing, nowMs);
+		if (standing !== this.saved) this.take(standing, nowMs);
+		if (this.mustWrite && nowMs >= this.freeMs(WRITES_AT_ONCE)) this.write(host, nowMs);
+	}
+
+	private take(standing: readonly Finding[], nowMs: number): void {
+		const ended = this.saved.filter(({ name }) => indexOfName(standing, name) === standing.length);
+		const kept = ended.filter(({ name }) => !this.takeEnd(name, nowMs));
+		if (kept.length < ended.length || standing.some(({ name }) => !this.has(name))) this.mustWrite = true;
+		this.saved = kept.length === 0 ? standing : standing.concat(kept);
+	}
+
+	/** Notes which alarms have returned, and forgets the limits that are no longer needed. */
+	private reviewEnds(ends: Ends[], standing: readonly Finding[], nowMs: number): void {
+		for (let at = 0; at < ends.length; at++) {
+			const one = ends[at];
+			if (indexOfName(standing, one.name) < standing.length) one.endedMs = Infinity;
+			else if (one.endedMs === Infinity && (nowMs >= one.bucket.paidMs || ends.length > NAMES_MAX))
+				ends.splice(at--, 1);
 		}
-		if (this.mustWrite && nowMs >= writes.freeMs(WRITES_AT_ONCE)) this.write(nowMs);
 	}
 
-	private keep(finding: Finding, nowMs: number): void {
-		const { entries } = this;
-		const entry =
-			entries.find((one) => one.finding.name === finding.name) ??
-			entries[entries.push({ finding, isSaved: false, stoodMs: 0, ends: new TokenBucket(END_PAUSE_MS) }) - 1];
-		this.mustWrite ||= !entry.isSaved;
-		entry.finding = finding;
-		entry.isSaved = true;
-		entry.stoodMs = nowMs;
+	/** @returns true if the end of this alarm may be saved now, which then counts against its limit */
+	private takeEnd(name: string, nowMs: number): boolean {
+		this.ends ??= [];
+		const at = indexOfName(this.ends, name);
+		this.ends[at] ??= { name, bucket: new TokenBucket(END_PAUSE_MS), endedMs: nowMs };
+		const one = this.ends[at];
+		one.endedMs = Math.min(one.endedMs, nowMs);
+		const lastedMs = Math.max(one.endedMs + LASTING_MS, this.freeMs(WRITES_AT_ONCE / 2));
+		if (nowMs < Math.min(one.bucket.freeMs(ENDS_AT_ONCE), lastedMs)) return false;
+		one.bucket.spend(nowMs, 1, ENDS_AT_ONCE);
+		one.endedMs = Infinity;
+		return true;
 	}
 
-	private drop(entry: Entry, nowMs: number): void {
-		entry.isSaved = false;
-		entry.ends.spend(nowMs, 1, ENDS_AT_ONCE);
-		this.mustWrite = true;
-	}
-
-	private write(nowMs: number): void {
-		const { memos } = this.host;
-		const saved = this.entries.filter(({ isSaved }) => isSaved).map(({ finding }) => finding);
-		const bytes = encodeReport(saved, BYTES_MAX);
+	private write({ memos }: Host, nowMs: number): void {
+		const bytes = encodeReport(this.saved, BYTES_MAX);
 		let text = "";
 		for (let at = 0; at < bytes.length; at++) text += String.fromCharCode(bytes[at] || ZERO);
 		memos?.write(ALARMS_SETTING, text);
 		// Settings that are full refuse a write without an error.
-		this.mustWrite = (memos?.read(ALARMS_SETTING) ?? text) !== text;
-		this.writes.spend(nowMs, 1 + bytes.length / TOKEN_BYTES);
+		if (!memos || memos.read(ALARMS_SETTING) === text) delete this.mustWrite;
+		this.spend(nowMs, 1 + bytes.length / TOKEN_BYTES);
 	}
 }

@@ -8,11 +8,12 @@
 import { crc32c, textFrom } from "../../bytes";
 import { countedBytes, cutShort } from "../../text/problem-report";
 import { ALARM_BYTES_MAX, type Finding } from "../../wire/problems";
+import { NONE } from "../findings";
 import { ResetKey } from "../job/reset-key";
 import { hasStore } from "../member/roster";
-import { indexOfSource, type ProblemSource, SOURCES_MAX, sourcesOf, TimedProblem } from "../problem-sources";
+import { indexOfSource, type ProblemSource, SOURCES_MAX, sourcesOf } from "../problem-sources";
 import type { Runtime } from "../runtime";
-import { AlarmSetting } from "./alarm-setting";
+import { AlarmSetting, indexOfName } from "./alarm-setting";
 import { isDelayBehind } from "./delays-behind";
 import type { ProblemList } from "./list";
 import { Reporter } from "./reporter";
@@ -40,28 +41,56 @@ export function shortName(name: string): string {
 	return `${textFrom(start, 1, start.length - 1)}~${checksum}`;
 }
 
-class PlainAlarm extends TimedProblem {
-	/** True if the alarm is from before the boot, and the program has not raised it since. */
-	isRestored = false;
+/** @returns true if `shortName` would certainly leave the name as it is. Unlike that function, it allocates nothing */
+function isShortAscii(name: string): boolean {
+	if (name.length > NAME_BYTES_MAX) return false;
+	for (let at = 0; at < name.length; at++) if (name.charCodeAt(at) > 127 || name.charCodeAt(at) === 0) return false;
+	return name !== "";
+}
+
+/** Its constants are getters, because each field takes RAM. */
+abstract class AlarmSource {
+	get code(): "ALARM" {
+		return "ALARM";
+	}
+
+	get untilMs(): number {
+		return Infinity;
+	}
+}
+
+class PlainAlarm extends AlarmSource implements ProblemSource, Finding {
+	readonly name: string;
+	text: string;
+	/** Set if the alarm is from before the boot, and the program has not raised it since. */
+	declare isRestored?: true;
 	/** When the alarm ends, unless the program raises it again. */
-	endMs = Infinity;
+	declare endMs?: number;
+
+	constructor(name: string, text: string) {
+		super();
+		this.name = name;
+		this.text = text;
+	}
+
+	problem(): Finding {
+		return this;
+	}
 }
 
 /**
  * Manages a board's alarms. The first 16 are listed singly, and this object reports the rest as one problem, "more
  * alarms".
  */
-export class Alarms implements ProblemSource {
-	readonly code = "ALARM";
-	readonly name = "";
-	readonly untilMs = Infinity;
+export class Alarms extends AlarmSource implements ProblemSource {
 	private readonly runtime: Runtime;
-	/** The keys of a cache of shortened alarm names: the full names that the program has passed to `alarm`. */
-	private readonly names: string[] = [];
-	/** The cached result of shortening each alarm name in `names` to the length limit, at the same index. */
-	private readonly shortNames: string[] = [];
-	/** The plain alarms that stand, the oldest first. The first SOURCES_MAX are also among the board's problem sources. */
-	private readonly plain: PlainAlarm[] = [];
+	/** Caches `shortName` for the names that are long or not ASCII. It is created at the first such name. */
+	declare private shortNames?: { readonly name: string; readonly short: string }[];
+	/**
+	 * The plain alarms that stand, the oldest first. The first SOURCES_MAX are also among the board's problem sources. Each
+	 * change makes a new array.
+	 */
+	private plain: readonly PlainAlarm[] = NONE;
 	declare private list?: ProblemList | undefined;
 	/** To save RAM, it is created at the first alarm. */
 	declare private setting?: AlarmSetting;
@@ -69,6 +98,7 @@ export class Alarms implements ProblemSource {
 	declare private resetKey?: ResetKey;
 
 	private constructor(runtime: Runtime) {
+		super();
 		this.runtime = runtime;
 	}
 
@@ -82,6 +112,10 @@ export class Alarms implements ProblemSource {
 		return alarms;
 	}
 
+	get name(): string {
+		return "";
+	}
+
 	private get site(): SiteAlarms | undefined {
 		this.list ??= followList(this.runtime);
 		return this.list?.siteAlarms;
@@ -89,8 +123,8 @@ export class Alarms implements ProblemSource {
 
 	private restore(): void {
 		const { host } = this.runtime;
-		const setting = new AlarmSetting(host);
-		for (const { code, name, text } of setting.read()) {
+		const setting = new AlarmSetting();
+		for (const { code, name, text } of setting.read(host)) {
 			this.setting = setting;
 			if (code === "SITE_HELD" && this.site) this.site.hold(name, text);
 			else this.add(name, text).isRestored = true;
@@ -101,12 +135,12 @@ export class Alarms implements ProblemSource {
 
 	/** The board calls this before it asks the listed alarms, so each alarm is saved before anybody hears of it. */
 	problem(): Finding | undefined {
+		if (this.plain.length > 0) this.endDue(this.runtime.nowMs);
 		const { plain, runtime } = this;
-		if (plain.length > 0) this.endDue(runtime.nowMs);
 		const site = this.list?.site;
 		const standing = site?.count ? this.withUnstored(site, runtime.nowMs) : plain;
-		if (standing.length > 0) this.setting ??= new AlarmSetting(runtime.host);
-		this.setting?.follow(standing, runtime.nowMs);
+		if (standing.length > 0) this.setting ??= new AlarmSetting();
+		this.setting?.follow(runtime.host, standing, runtime.nowMs);
 		const further = plain.length - SOURCES_MAX;
 		if (further <= 0) return undefined;
 		const text = `${further < KEPT_MAX ? "" : "at least "}${further}, such as ${plain[plain.length - 1].name}`;
@@ -129,11 +163,11 @@ export class Alarms implements ProblemSource {
 		const reset = this.resetKey.poll(runtime);
 		// Until the store is loaded, the program reads undefined for every key.
 		const mayMisjudge = isDelayBehind(runtime) || (!runtime.isReady && hasStore(runtime.host));
-		for (const alarm of this.plain.slice()) {
+		for (const alarm of this.plain) {
 			const isReset = reset === "" || (reset !== undefined && shortName(reset) === alarm.name);
-			if (isReset) alarm.isRestored = false;
-			if (isReset || (mayMisjudge && alarm.isRestored && alarm.endMs < Infinity)) alarm.endMs = nowMs + END_MS;
-			if (nowMs >= alarm.endMs) this.remove(alarm);
+			if (isReset) delete alarm.isRestored;
+			if (isReset || (mayMisjudge && alarm.isRestored && alarm.endMs)) alarm.endMs = nowMs + END_MS;
+			if (alarm.endMs && nowMs >= alarm.endMs) this.remove(alarm);
 		}
 	}
 
@@ -147,44 +181,45 @@ export class Alarms implements ProblemSource {
 	}
 
 	private shorten(name: string): string {
-		const at = this.names.indexOf(name);
-		if (at >= 0) return this.shortNames[at];
+		if (isShortAscii(name)) return name;
+		this.shortNames ??= [];
+		const { shortNames } = this;
+		const at = indexOfName(shortNames, name);
+		if (at < shortNames.length) return shortNames[at].short;
 		const short = shortName(name);
-		if (this.names.length === KEPT_MAX) return short;
-		this.names.push(name);
-		this.shortNames.push(short);
+		if (at === KEPT_MAX) return short;
+		shortNames.push({ name, short });
 		if (short !== name) this.runtime.host.print(`note: ${nameNote(short)}`);
 		return short;
 	}
 
 	private find(name: string): PlainAlarm | undefined {
-		const { plain } = this;
-		for (let at = 0; at < plain.length; at++) if (plain[at].name === name) return plain[at];
-		return undefined;
+		return this.plain[indexOfName(this.plain, name)];
 	}
 
 	private raise(name: string, text: string): void {
 		const alarm = this.find(name);
 		if (alarm) {
 			alarm.text = text;
-			alarm.isRestored = false;
-			alarm.endMs = Infinity;
+			delete alarm.isRestored;
+			delete alarm.endMs;
 		} else if (this.plain.length < SOURCES_MAX + KEPT_MAX) this.add(name, text);
 	}
 
 	private clear(alarm: PlainAlarm | undefined): void {
-		if (alarm?.isRestored) alarm.endMs = Math.min(alarm.endMs, this.runtime.nowMs + END_MS);
+		if (alarm?.isRestored) alarm.endMs ??= this.runtime.nowMs + END_MS;
 		else if (alarm) this.remove(alarm);
 	}
 
 	/** Takes back the clearing of a restored alarm, because the program has found that it cannot judge. */
 	private holdBack(alarm: PlainAlarm | undefined): void {
-		if (alarm?.isRestored) alarm.endMs = Infinity;
+		if (alarm?.isRestored) delete alarm.endMs;
 	}
 
 	private add(name: string, text: string): PlainAlarm {
-		const alarm = new PlainAlarm("ALARM", name, text);
-		if (this.plain.push(alarm) <= SOURCES_MAX) sourcesOf(this.runtime).push(alarm);
+		const alarm = new PlainAlarm(name, text);
+		this.plain = this.plain.concat(alarm);
+		if (this.plain.length <= SOURCES_MAX) sourcesOf(this.runtime).push(alarm);
 		// Start the reporter, so that the board checks for problems each second even while the cluster is idle.
 		Reporter.of(this.runtime);
 		return alarm;
@@ -192,10 +227,10 @@ export class Alarms implements ProblemSource {
 
 	/** The oldest alarm that has waited for room in the list of problems takes the place. */
 	private remove(alarm: PlainAlarm): void {
-		const { plain } = this;
 		const sources = sourcesOf(this.runtime);
-		const at = plain.indexOf(alarm);
-		plain.splice(at, 1);
+		const at = this.plain.indexOf(alarm);
+		const plain = this.plain.filter((other) => other !== alarm);
+		this.plain = plain;
 		if (plain.length === 0) delete this.resetKey;
 		if (at >= SOURCES_MAX) return;
 		sources.splice(sources.indexOf(alarm), 1);

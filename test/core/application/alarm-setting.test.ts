@@ -24,7 +24,9 @@ function board() {
 		settings.set(key, text);
 	};
 	const host = { memos: { read: (key: string) => settings.get(key) ?? "", write } } as Host;
-	return { flash, pages, saved: () => new AlarmSetting(host).read(), setting: new AlarmSetting(host), settings, write };
+	const setting = new AlarmSetting();
+	const follow = (standing: Finding[], nowMs: number) => setting.follow(host, standing, nowMs);
+	return { flash, follow, pages, saved: () => new AlarmSetting().read(host), settings, write };
 }
 
 const CHATTER: Record<string, (step: number) => Finding[]> = {
@@ -40,9 +42,9 @@ const NEW_NAMES: typeof CHATTER = {
 describe("the setting with a board's alarms", () => {
 	for (const [kind, standingAt] of Object.entries({ ...CHATTER, ...NEW_NAMES }))
 		it(`lasts ten years with ${kind}`, () => {
-			const { pages, setting, write } = board();
+			const { pages, follow, write } = board();
 			for (let step = 1; step * STEP_MS < DAYS * 86_400_000; step++) {
-				setting.follow(standingAt(step), step * STEP_MS);
+				follow(standingAt(step), step * STEP_MS);
 				// `sendAlerts` saves its clock once a minute while there is a problem.
 				if (step % 2 === 0) write("alertsClock", `${step * STEP_MS}`);
 			}
@@ -52,38 +54,38 @@ describe("the setting with a board's alarms", () => {
 
 	for (const [kind, standingAt] of Object.entries(CHATTER))
 		it(`takes a new alarm at once after a day of ${kind}, and each end in time`, () => {
-			const { saved, setting } = board();
+			const { saved, follow } = board();
 			let step = 1;
-			for (; step < 2880; step++) setting.follow(standingAt(step), step * STEP_MS);
+			for (; step < 2880; step++) follow(standingAt(step), step * STEP_MS);
 			for (const last = step + 3; step < last; step++) {
-				setting.follow([...standingAt(step), alarmOf(`flood ${step}`)], step * STEP_MS);
+				follow([...standingAt(step), alarmOf(`flood ${step}`)], step * STEP_MS);
 				assert.deepEqual(
 					saved().flatMap(({ name }) => (name.startsWith("flood") ? name : [])),
 					[`flood ${step}`],
 				);
 			}
-			for (const last = step + 240; step < last; step++) setting.follow([], step * STEP_MS);
+			for (const last = step + 240; step < last; step++) follow([], step * STEP_MS);
 			assert.deepEqual(saved(), []);
 		});
 
 	it("keeps any name and text, in a string that NVS can hold", () => {
-		const { saved, setting, settings } = board();
+		const { saved, follow, settings } = board();
 		const odd = [alarmOf("a\tb\nc", ""), alarmOf("Kühlraum 🧊", "−18 °C\n")];
-		setting.follow(odd, 1);
+		follow(odd, 1);
 		assert.deepEqual(saved(), odd);
 		const many = Array.from({ length: 64 }, (_, at) => alarmOf(`${"ü".repeat(15)}${10 + at}`));
-		setting.follow(many, 2);
+		follow(many, 2);
 		assert.equal(saved().length, 22);
 		const text = settings.get("alarms") as string;
 		assert.ok(Buffer.byteLength(text) <= 1600 && !text.includes("\0"));
 	});
 
 	it("is written again after the settings were full", () => {
-		const { flash, saved, setting } = board();
+		const { flash, saved, follow } = board();
 		flash.isFull = true;
-		setting.follow(doors(1), 1000);
+		follow(doors(1), 1000);
 		flash.isFull = false;
-		setting.follow(doors(1), 2000);
+		follow(doors(1), 2000);
 		assert.deepEqual(saved(), doors(1));
 	});
 });
