@@ -202,6 +202,13 @@ export const NIGHT_MUTANTS: readonly {
 		site: WATCHED,
 	},
 	{
+		name: "the event log ends a fault that has become part of the job's stop",
+		promise: 8,
+		edit: { in: "EventWriter.lacksEvidence", find: 'this.list.statusOf(notice) === "unknown"', replace: "false" },
+		night: { seconds: 130, spells: [...defective("dead sensor", 1), ...lasting("dead sensor", [2, 3], 60, 999)] },
+		site: WATCHED,
+	},
+	{
 		name: "only a board's first failure is posted",
 		promise: 12,
 		edit: { in: "Ledger.count", find: "delete entry.isPast;", replace: 'if (entry.count > 1) entry.state = "=";' },
