@@ -6,13 +6,14 @@ import { keyOf } from "../../client/recipes/names";
 import type { Entropy } from "../../ports";
 import { CURRENT, type Keys, NO_KEY } from "../../secure/keys";
 import type { SavedKeys } from "../member/saved-keys";
+import type { Writer } from "../problems/writer";
 import { openUrl, type Purpose, sealUrl, URLS } from "./records";
 
 /** The text of the alarm of a board that cannot decrypt a URL. */
 export const UNREADABLE = "a URL is sealed with another cluster key; set it again with `balsa alerts`";
 
 export class Url {
-	readonly key: Uint8Array;
+	private readonly purpose: Purpose;
 	/** The decrypted URL; "" if none is set, or the board cannot decrypt it. */
 	text = "";
 	/** The store revision at which the URL was last written; 0 if no URL is stored. */
@@ -26,7 +27,12 @@ export class Url {
 	private settledKeyId = 0;
 
 	constructor(purpose: Purpose) {
-		this.key = keyOf(URLS, purpose);
+		this.purpose = purpose;
+	}
+
+	/** It is needed only after a change, and keeping it would take RAM. */
+	private get key(): Uint8Array {
+		return keyOf(URLS, this.purpose);
 	}
 
 	get isUnreadable(): boolean {
@@ -52,15 +58,14 @@ export class Url {
 	/**
 	 * Decrypts the URL. After this board has switched to a new cluster key, it also encrypts the URL with that key,
 	 * because a member that joins during a key rotation gets only the new key.
-	 * @returns the newly encrypted URL if it must be stored
 	 */
-	follow(keys: Keys | undefined, entropy: Entropy): Uint8Array | undefined {
-		if (!keys || !this.sealed) return undefined;
+	follow(keys: Keys | undefined, entropy: Entropy, writer: Writer): void {
+		if (!keys || !this.sealed) return;
 		const index = keys.find(this.sealed[0]);
 		if (index !== NO_KEY) this.text ||= openUrl(keys.cipher, keys.secrets[index], this.sealed);
 		if (index === CURRENT) this.settledKeyId = keys.ids[CURRENT];
 		const isDue = index === NO_KEY || this.settledKeyId !== keys.ids[CURRENT];
-		return isDue && this.text !== "" ? this.sealAgain(keys, entropy) : undefined;
+		if (isDue && this.text !== "") writer.offer(this.key, this.revision, this.sealAgain(keys, entropy));
 	}
 
 	private sealAgain({ cipher, ids, secrets }: Keys, entropy: Entropy): Uint8Array | undefined {
