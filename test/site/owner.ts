@@ -82,10 +82,10 @@ function fits({ furtherPosts, plan }: World, posts: number): boolean {
 }
 
 /** A message is owed. On a busy day it may wait behind the others, as long as those keep coming. */
-function owe({ phone }: World, judge: Judge, patienceMs: number, what: string): void {
+function owe({ phone, waitsForHours }: World, judge: Judge, patienceMs: number, what: string): void {
 	const { length } = phone.messages;
 	if (patienceMs < BUSY_PATIENCE_MS) judge.allow(patienceMs, what);
-	else judge.allow(patienceMs, `${what} after post ${length}`, length <= FLOOD_POSTS);
+	else judge.allow(patienceMs, `${what} after post ${length}`, waitsForHours && length <= FLOOD_POSTS);
 }
 
 const REMINDERS: SitePromise = {
@@ -112,7 +112,7 @@ const REMINDERS: SitePromise = {
 
 const SEEN: SitePromise = {
 	sentence:
-		'A minute after the page has confirmed "Seen", no board of the majority reminds of an alarm that it showed.',
+		'A minute after the page has confirmed "Seen", no board of the majority reminds of an alarm that it showed, unless that chatters and has not been told since it last began.',
 	check({ health, nowMs, plan, posted, sensors }, _, judge) {
 		for (const { board, reminder, sender, subject } of plan.freeKeys === undefined ? posted : []) {
 			const seenMs = sensors.find((sensor) => sensor.subject === subject)?.current?.seenMs.get(board) ?? Infinity;

@@ -183,7 +183,8 @@ export class Sensor {
 		const outlastsRestart = this.#isKept(plan) || (this.board && !plan.old);
 		if (state === "begun" && isAnswered && outlastsRestart) this.#post = { atMs: nowMs, id: post.board || post.sender };
 		if (!reminder) this.newsMs = nowMs;
-		if (!reminder) current?.seenMs.clear();
+		// The first word of a chattering alarm's present begin is news, which an earlier "Seen" cannot cover.
+		if (!reminder || (this.chatters && this.toldMs < this.begins[this.begins.length - 1].atMs)) current?.seenMs.clear();
 		if (current && state === "begun") {
 			current.isReminded ||= reminder || (!this.chatters && nowMs > current.heardMs + remindMs);
 			this.toldMs = nowMs;

@@ -62,6 +62,8 @@ function sensorsOf({ alarms }: Plan): Sensor[] {
 export class World {
 	readonly plan: Plan;
 	readonly dice: Dice;
+	/** True in one run of four, which goes on until the late messages of a busy day have come. That is slow to simulate. */
+	readonly waitsForHours: boolean;
 	/** The root of the last release's sources, in a mixed site. */
 	readonly oldSources: string | undefined;
 	readonly health = new Health();
@@ -125,6 +127,7 @@ export class World {
 	constructor(plan: Plan) {
 		this.plan = plan;
 		this.dice = new Dice(plan.seed, "world");
+		this.waitsForHours = new Dice(plan.seed, "patience").chance(250);
 		this.oldSources = plan.old && checkOut(LAST_RELEASE.commit);
 		this.#events = new Dice(plan.seed, "events");
 		this.phone = new Phone(plan, this.dice);
