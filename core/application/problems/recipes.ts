@@ -142,7 +142,7 @@ export function alarm(
 
 /**
  * Follows the problems of the whole cluster: alarms, silent members, failed programs, jobs that cannot start, and more
- * (docs/debugging.md). A board that cannot reach a leader lists its own problems and `NO_MAJORITY`.
+ * (docs/alerts.md). A board that cannot reach a leader lists its own problems and `NO_MAJORITY`.
  *
  * A change on another board arrives in about three seconds. Each board can report 320 bytes of problems, or fewer if
  * five or more boards have problems. So with many problems the texts are shortened, and then the last problems are
