@@ -34,8 +34,8 @@ export type { AlertOptions };
  * - On a busy day, an alarm of the site that keeps returning may stay one occurrence. No reminder comes while its cause is gone.
  * - An alarm that has chattered is told again once it has stood for ten minutes, also after "Seen". If the last message has
  *   called it active, the new one is a reminder. That holds for eleven such long occurrences a day.
- * - A job that no board can run gets one message, with `board: 0`. That message waits 10 s, and so does the warning about one
- *   board's fault, so that a cause on all boards is told once. After such a stop, a warning waits 70 s.
+ * - A job that no board can run gets one message, with `board: 0`. That message waits 10 s, and so does the one about a single
+ *   board's fault, so that a cause on all boards is told once. After such a stop, it waits 70 s.
  * - An alarm of the site gets one message, with `board: 0`. A plain alarm gets one for each board, and its end says if it
  *   still stands on another board. If it begins on several boards within six minutes, the first promise covers only the
  *   first message. A plain alarm that chatters on one board and later on another counts as two of the ten.

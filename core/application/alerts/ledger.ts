@@ -209,10 +209,10 @@ export class Ledger {
 		return true;
 	}
 
+	/** A board's fault is neither a warning nor a stop during an election, so each kind of fault must wait. */
 	private holdFault(entry: Entry, nowMs: number): void {
-		const { board, isWarning } = entry.problem;
 		const followsStop = this.namesakesOf(entry).some(({ problem }) => problem.board === THE_SITE);
-		entry.heldMs = nowMs + (isWarning && followsStop ? RESUMING_MS : isWarning || board === THE_SITE ? FAULT_MS : 0);
+		entry.heldMs = nowMs + (followsStop ? RESUMING_MS : FAULT_MS);
 	}
 
 	/**

@@ -82,6 +82,19 @@ describe("a job that no board can run", () => {
 		assert.deepEqual(await during(MINUTE_MS), ["Farm: pump cannot run on a board: dry (board 2)"]);
 	});
 
+	it("stays one message through elections, in which a board cannot tell whether it has a standby", async () => {
+		const { boards, during, messages, setFault, site } = await startPump();
+		for (const board of boards.all) await setFault(board, "dry");
+		await during(15_000);
+		for (let election = 0; election < 8; election++) {
+			boards.split(site.leader);
+			await during(3000 + 100 * election);
+			boards.heal();
+			await during(8000);
+		}
+		assert.deepEqual(messages(), [`${STOP}: dry`]);
+	});
+
 	it("does not end when its only unfit board dies, or all restart, but when all have closed it", async () => {
 		const { boards, during, onJob, setFault } = await startPump();
 		const [one, two, three] = boards.all;
