@@ -71,10 +71,10 @@ for (const golden of Golden.all())
 				const words = ["restore", golden.path(name), "--peers", PEERS, "--data", scratch.folder];
 				// On a later day, the values with a lease would have expired.
 				const clock = mock.method(Date, "now", () => Date.parse(readBackup(golden.bytes(name), name).taken));
-				const { code } = await runCommand([...words, "--secret-file", key("second")]).finally(() =>
+				const { code, error } = await runCommand([...words, "--secret-file", key("second")]).finally(() =>
 					clock.mock.restore(),
 				);
-				assert.equal(code, 0);
+				assert.equal(code, 0, error);
 				const { latest } = golden.json<Recorded>("rotated.json.gz");
 				const [, level = 1] = /"level":(\d+)/.exec(`${golden.bytes(name)}`) ?? [];
 				assert.equal(readBackup(golden.bytes(name), name).configuration.level, Number(level));

@@ -41,13 +41,6 @@ export function shortName(name: string): string {
 	return `${textFrom(start, 1, start.length - 1)}~${checksum}`;
 }
 
-/** @returns true if `shortName` would certainly leave the name as it is. Unlike that function, it allocates nothing */
-function isShortAscii(name: string): boolean {
-	if (name.length > NAME_BYTES_MAX) return false;
-	for (let at = 0; at < name.length; at++) if (name.charCodeAt(at) > 127 || name.charCodeAt(at) === 0) return false;
-	return name !== "";
-}
-
 /** Its constants are getters, because each field takes RAM. */
 abstract class AlarmSource {
 	get code(): "ALARM" {
@@ -84,7 +77,9 @@ class PlainAlarm extends AlarmSource implements ProblemSource, Finding {
  */
 export class Alarms extends AlarmSource implements ProblemSource {
 	private readonly runtime: Runtime;
-	/** Caches `shortName` for the names that are long or not ASCII. It is created at the first such name. */
+	/** The names that `shortName` leaves as they are. It allocates, and a healthy program clears its alarms all the time. */
+	declare private goodNames?: string[];
+	/** The names that `shortName` changes. */
 	declare private shortNames?: { readonly name: string; readonly short: string }[];
 	/**
 	 * The plain alarms that stand, the oldest first. The first SOURCES_MAX are also among the board's problem sources. Each
@@ -172,7 +167,7 @@ export class Alarms extends AlarmSource implements ProblemSource {
 	}
 
 	set(given: string, whole: string | null | undefined, isSiteWide: boolean): void {
-		const name = this.shorten(given);
+		const name = this.shorten(given, !whole);
 		const text = whole && whole.length > TEXT_LENGTH_MAX ? cutShort(whole.slice(0, TEXT_LENGTH_MAX - 1)) : whole;
 		// If there is no room for another alarm of the site, it becomes an alarm of this board.
 		if ((isSiteWide && this.site?.say(name, text)) || text === undefined) this.clear(this.find(name));
@@ -180,16 +175,16 @@ export class Alarms extends AlarmSource implements ProblemSource {
 		else this.holdBack(this.find(name));
 	}
 
-	private shorten(name: string): string {
-		if (isShortAscii(name)) return name;
-		this.shortNames ??= [];
-		const { shortNames } = this;
+	private shorten(name: string, isCleared: boolean): string {
+		const { goodNames = NONE as readonly string[], shortNames = NONE } = this;
+		if (goodNames.includes(name) || this.find(name) || this.list?.site?.find(name)) return name;
 		const at = indexOfName(shortNames, name);
 		if (at < shortNames.length) return shortNames[at].short;
 		const short = shortName(name);
-		if (at === KEPT_MAX) return short;
-		shortNames.push({ name, short });
-		if (short !== name) this.runtime.host.print(`note: ${nameNote(short)}`);
+		if (short === name && isCleared && goodNames.length < KEPT_MAX) this.goodNames = goodNames.concat(name);
+		if (short === name || at === KEPT_MAX) return short;
+		this.shortNames = [...shortNames, { name, short }];
+		this.runtime.host.print(`note: ${nameNote(short)}`);
 		return short;
 	}
 

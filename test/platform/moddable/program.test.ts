@@ -24,7 +24,7 @@ const MEASURED = {
 	add: [2055, 6856],
 	"push, short text": [3114, 6856],
 	"take and finish, short text": [3828, 6376],
-	"page, 12 entities, short text": [6333, 7520],
+	"page, 12 entities, short text": [4600, 7520],
 	"idle second, pump": [1688, 3864],
 	"idle second, well": [2557, 3864],
 	"idle second, well, after 25 days": [2710, 3864],

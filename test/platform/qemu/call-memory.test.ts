@@ -54,7 +54,7 @@ describeXs("calls on XS", () => {
 			name: "call-memory",
 			memory: { ...KEYED_MEMORY, ...pools, stackSlots: creation.stack, isLarge: true },
 			// The releases have the pump that drives a plain pin.
-			plugins: [standIns(), namesOf(modules.balsa[0], PUMPS[1])],
+			plugins: [standIns(), namesOf(join("firmware/manifests", modules.balsa[0]), PUMPS[1])],
 		});
 		elf = path;
 	});
