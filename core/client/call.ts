@@ -41,6 +41,12 @@ export const ANSWERED = 5;
 /** The call is a write whose attempt failed. It is sent again when the oldest write makes progress. */
 export const HELD = 6;
 
+/**
+ * In the flags of a write that the leader has refused before the log for lack of room. A late copy would still be applied
+ * once there is room. So the call now sends a fence: a command without effect, which uses up the write's sequence number.
+ */
+export const FENCED = 1 << 24;
+
 export class Call {
 	phase = FREE;
 	/** The caller's own number for the call. The answer carries it. */
@@ -70,7 +76,8 @@ export class Call {
 	atRevision = 0;
 	/**
 	 * The flags of a read (core/range-flags.ts) or of a watch (core/watch-flags.ts). For a write or a change of the
-	 * members, one bit for each member index: the members that may have accepted an earlier attempt.
+	 * members, one bit for each member index: the members that may have accepted an earlier attempt. A write may also have
+	 * FENCED.
 	 */
 	flags = 0;
 

@@ -1,7 +1,7 @@
 /** Writes a client's calls into datagrams and reads responses from them, in buffers that are created once. */
 import { assert } from "../assert";
 import { writeIntegers } from "../bytes";
-import { Command, REGISTER } from "../command";
+import { Command, REGISTER, REVOKE } from "../command";
 import { APPEND_OVERHEAD_BYTES, DATAGRAM_BYTES } from "../limits";
 import { OPENING_BYTES, writeOpening } from "../opening";
 import { isUsersEnd, mayReachUsers, WITHOUT_USERS } from "../user-keys";
@@ -24,9 +24,12 @@ import {
 import { Codec } from "../wire/codec";
 import { ACCEPTED, DROP_RECEIVER } from "../wire/drops";
 import { CLIENT_ID, Frame } from "../wire/frame";
-import type { Call } from "./call";
+import { type Call, FENCED } from "./call";
 import { COMMAND_OVERHEAD_BYTES } from "./limits";
 import type { Session } from "./session";
+
+/** A fence revokes this lease, which no cluster has. So its reply, LEASE_NOT_FOUND, shows that the write had no effect. */
+const UNUSED_LEASE = 0xffff_ffff_ffff;
 
 /**
  * Adds WITHOUT_USERS to a read's flags, so that it sees the records of users only if it asks for exactly their range.
@@ -142,6 +145,11 @@ export class Datagrams {
 		command.keyLength = call.firstLength;
 		command.valueOffset = call.firstLength;
 		command.valueLength = call.secondLength;
+		if ((call.flags & FENCED) !== 0) {
+			command.operation = REVOKE;
+			command.number = UNUSED_LEASE;
+			command.keyLength = command.valueLength = 0;
+		}
 		this.commandBytes[0] = position;
 		let start = position === 0 ? 0 : 1;
 		if (session.offer !== 0) {

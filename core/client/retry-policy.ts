@@ -1,7 +1,7 @@
 /**
  * Decides what a call does after an answer or a timeout: end, retry at once, or retry after a pause. Each attempt
  * carries the same request number, session, sequence number and
- * bytes. So the store applies a write once, however many copies arrive (Raft thesis §6.3).
+ * bytes, unless it is a fence (FENCED). So the store applies a write once, however many copies arrive (Raft thesis §6.3).
  */
 import { CLOSE, isChangeable, REGISTER } from "../command";
 import {
@@ -11,6 +11,7 @@ import {
 	FLASH_WORN,
 	FORBIDDEN,
 	isRefusal,
+	LEASE_NOT_FOUND,
 	LEVEL_NOT_SPOKEN,
 	LOG_FULL,
 	NO_LEADER,
@@ -52,7 +53,7 @@ import {
 } from "../wire/client-messages";
 import { CLIENT_ID } from "../wire/frame";
 import type { Attempts } from "./attempts";
-import { type Call, DUE, RESTING, WAITING } from "./call";
+import { type Call, DUE, FENCED, RESTING, WAITING } from "./call";
 import type { Datagrams } from "./datagrams";
 import { type Endpoints, NO_ENDPOINT } from "./endpoints";
 import { endReason } from "./paths";
@@ -296,6 +297,14 @@ function onFinal(attempts: Attempts, call: Call, response: ClientMessage, member
 	const reason = response.fields[RESPONSE_REASON];
 	if (reason === DONE && !isNodeLocal(call.operation))
 		attempts.leader.seen(memberIndex, response.fields[RESPONSE_TERM]);
+	// A leader that keeps room for jobs refuses before the log. Its answer has `more` without a session.
+	const isScreened =
+		reason === NO_SPACE && response.fields[RESPONSE_MORE] === 1 && response.fields[RESPONSE_SESSION] === 0;
+	if (isScreened && call.operation === OPERATION_WRITE && call.command !== 0) {
+		call.flags |= FENCED;
+		attempts.ask(call, memberIndex);
+		return;
+	}
 	const { session } = attempts;
 	const isRegistered = call.operation === OPERATION_REGISTER && reason === DONE;
 	if (isRegistered || (call.command !== 0 && session.offer !== 0)) {
@@ -319,8 +328,9 @@ function onFinal(attempts: Attempts, call: Call, response: ClientMessage, member
 function outcome(attempts: Attempts, call: Call, reason: number, memberIndex: number): number {
 	if (call.operation === OPERATION_CHANGE && reason === FORBIDDEN && call.flags !== 0) return OUTCOME_UNKNOWN;
 	if (call.operation !== OPERATION_WRITE) return reason;
-	// A leader that keeps room for jobs refuses before the log too. Its answer has `more` without a session.
-	if (isChangeable(reason) || (reason === NO_SPACE && call.more && call.session === 0)) {
+	// Any other reply to a fence is that of a late copy of the write, which has come first.
+	if (reason === LEASE_NOT_FOUND && (call.flags & FENCED) !== 0) return NO_SPACE;
+	if (isChangeable(reason)) {
 		// A leader vouches only for the attempts that it got, because it may have been deposed. Earlier releases never do.
 		if (call.more) call.flags &= ~(1 << memberIndex);
 		call.more = false;
