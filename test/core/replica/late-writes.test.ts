@@ -1,9 +1,10 @@
-/** A write that has timed out, and whose datagram arrives after its client has closed the session. */
+/** A write whose datagram arrives after it has timed out or was refused. */
 import assert from "node:assert/strict";
+import { FENCED } from "../../../core/client/call";
 import { HIGHEST_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/level";
 import { PROFILE_S } from "../../../core/limits";
 import { FIRST_LEVEL } from "../../../core/raft/data/levels";
-import { DONE, OUTCOME_UNKNOWN } from "../../../core/reasons";
+import { DONE, NO_SPACE, OUTCOME_UNKNOWN } from "../../../core/reasons";
 import { Guest, OWNER, type Verb } from "../../../sim/rights/guest";
 import { put } from "../../../sim/rights/verbs";
 import { World } from "../../../sim/world/world";
@@ -61,5 +62,43 @@ describe("a late copy of a write", () => {
 		const { lastIndex } = store.sessions.table[0];
 		ask(close);
 		assert.equal(store.sessions.forgottenIndex, lastIndex);
+	});
+});
+
+describe("a write that the leader refuses to keep room for jobs", () => {
+	function refused() {
+		const world = started(new World({ ...OPTIONS, nodes: 3, limits: PROFILE_S }));
+		const guest = new Guest(world, 0, OWNER);
+		const leader = leaderOf(world);
+		const { store } = memberOf(leader);
+		const reasons: number[] = [];
+		const begin = (verb: Verb) => guest.call(verb, ({ reason }) => void reasons.push(reason));
+		begin(put("valve", "first"));
+		world.run(world.nowMs + 100);
+		store.keys.vacated = store.keys.countMax - store.keys.count;
+		const copies: Uint8Array[] = [];
+		const isWrite = (bytes: Uint8Array) => Buffer.from(bytes).includes("a late value");
+		const arriveWithRoom = () => {
+			store.keys.vacated = 0;
+			for (const bytes of copies.slice()) leader.network.arrive({ fromAddress: 1, fromPort: 1, bytes });
+			world.run(world.nowMs + 1000);
+		};
+		world.links.loses = (bytes) => isWrite(bytes) && copies.push(bytes) < 0;
+		begin(put("door", "a late value"));
+		return { arriveWithRoom, guest, reasons, store, world };
+	}
+
+	it("is not applied by a late copy once there is room", () => {
+		const { arriveWithRoom, reasons, store, world } = refused();
+		world.run(world.nowMs + 1000);
+		arriveWithRoom();
+		assert.deepEqual([reasons, store.keys.count], [[DONE, NO_SPACE], 1]);
+	});
+
+	it("succeeds if such a copy comes before the client's fence", () => {
+		const { arriveWithRoom, guest, reasons, store, world } = refused();
+		world.runUntil(() => guest.client.attempts.calls.some(({ flags }) => flags >= FENCED), world.nowMs + 1000);
+		arriveWithRoom();
+		assert.deepEqual([reasons, store.keys.count], [[DONE, DONE], 2]);
 	});
 });
