@@ -74,7 +74,9 @@ export class LocalReads {
 		this.heardMs[node.id - 1] = -Infinity;
 		network.receive = (buffer) => {
 			const length = receive(buffer);
-			if (length > TAG_BYTES && this.isFromLeader(buffer, length)) this.heardMs[node.id - 1] = this.world.nowMs;
+			// The world stands still during a turn, but the node gets to this datagram only after its flash has worked.
+			const nowMs = this.world.nowMs + node.flash.busyMs;
+			if (length > TAG_BYTES && this.isFromLeader(buffer, length)) this.heardMs[node.id - 1] = nowMs;
 			return length;
 		};
 	}

@@ -99,7 +99,7 @@ describe("the check of local reads", () => {
 	const write = { operation: "put", outcome: "done", reason: "DONE", key: "6b00" };
 	const put = (revision: number, value: string) => ({ ...write, value, answer: { revision } }) as Operation;
 
-	function reads(): { local: LocalReads; tell: (changes: Partial<Call>, notBefore?: number) => void } {
+	function reads() {
 		const { limits, flashBytes } = drawOptions(1);
 		const world = new World({ seed: 1, nodes: 2, limits, flashBytes, network: CALM });
 		world.nowMs = 1000;
@@ -107,7 +107,8 @@ describe("the check of local reads", () => {
 		local.traced(EVENT_LEADER, 1);
 		return {
 			local,
-			tell: (changes, notBefore = 0) => {
+			world,
+			tell: (changes: Partial<Call>, notBefore = 0) => {
 				const told = { ...call, answerLength: 1, ageMs: 2 ** 48 - 1, ...changes } as Call;
 				local.answered({ question: { ...QUESTION, notBefore }, askedMs: 1000, call: told });
 			},
@@ -131,6 +132,18 @@ describe("the check of local reads", () => {
 		assert.doesNotThrow(() => tell({ ageMs: 10, leader: 1 }));
 		local.traced(EVENT_LEADER, 2);
 		assert.doesNotThrow(() => tell({ ageMs: 10, leader: 1 }));
+	});
+
+	it("lets a node hear its leader only after the work of its flash", () => {
+		const { tell, world } = reads();
+		const [{ flash, network }] = world.nodes;
+		const sealed = new Uint8Array(40).fill(1);
+		world.nowMs = 800;
+		flash.busyMs = 195;
+		network.arrive({ fromAddress: 1, fromPort: 1, bytes: sealed });
+		network.receive(new Uint8Array(40));
+		tell({ ageMs: 5 });
+		assert.throws(() => tell({ ageMs: 0 }), /heard no leader since/);
 	});
 
 	it("finds a value that nobody wrote, or that was already overwritten", () => {
