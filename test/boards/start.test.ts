@@ -148,6 +148,7 @@ describe("npm start", () => {
 		await npm.until(READY);
 		npm.child.kill("SIGKILL");
 		await npm.until(() => membersIn(folder).length === 0 && !existsSync(statePath(folder)));
+		await npm.until(/^The shell that started the boards is gone/m);
 	});
 });
 
