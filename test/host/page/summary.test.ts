@@ -194,7 +194,7 @@ describe("what the boards' page makes of a state", () => {
 		assert.deepEqual(shown("board 2", { waitedMs: 0, unheard: [] }, 3000), unknown);
 		assert.deepEqual(shown("board 2", { waitedMs: 1000, unheard: [] }, 3000), well);
 		assert.deepEqual(shown("board 2", { unheard: [] }), unknown);
-		assert.deepEqual(shown("board 2", {}), well, "the state of a board of 0.8.0");
+		assert.deepEqual(shown("board 2", {}), unknown, "the state of a board of 0.8.0");
 	});
 
 	it("does not show the output of an unheard board, nor one that may be that board's", () => {

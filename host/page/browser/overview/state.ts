@@ -15,10 +15,7 @@ export function keysOf({ entities, events, mayWrite }: State): KeysReply {
 
 export const problemOf = (code: string, board: number): Problem => ({ code, board, name: "", text: "" });
 
-/** A board of 0.8.0 tells only by its list of problems which boards are silent. */
-export function boardsOf(state: State): BoardsReply {
-	const { members, problems, reminds, unheard = [] } = state;
-	const waitedMs = state.unheard ? state.waitedMs : 0;
+export function boardsOf({ members, problems, reminds, unheard = [], waitedMs }: State): BoardsReply {
 	const lost = unheard.filter((id) => !problems.some(({ board, code }) => board === id && code === "NO_ANSWER"));
 	return {
 		boards: members.map(({ id, name }) => ({ id, name, isJustLost: lost.includes(id) })).sort((a, b) => a.id - b.id),
