@@ -196,7 +196,8 @@ const TRUE_HOURS: SitePromise = {
 				const [shownMs, subject] = [60 * MINUTE * hours, `the record of the ${name} at board ${id}`];
 				if (shownMs > meter.mostMs || starts > meter.starts)
 					judge.fail(`${subject} has ${shownMs} of ${meter.mostMs} ms, and ${starts} of ${meter.starts} starts`);
-				if (!health.isCalm || !health.works(id) || plan.freeKeys !== undefined) continue;
+				// A program that is left out after a hang has read the record only before its board's boot.
+				if (!health.isCalm || !health.works(id) || health.unstarted.has(id) || plan.freeKeys !== undefined) continue;
 				if (shownMs < meter.leastMs) judge.allow(45 * SECOND, `${subject} lacks time`);
 				if (name === "pump" && (state === "on") !== meter.running.length > 0)
 					judge.allow(45 * SECOND, `${subject} says ${state}`);
