@@ -5,6 +5,7 @@
  */
 import { CLOSE, isChangeable, REGISTER } from "../command";
 import {
+	BAD_REQUEST,
 	BUSY,
 	CHANGE_UNDER_WAY,
 	DONE,
@@ -328,8 +329,11 @@ function onFinal(attempts: Attempts, call: Call, response: ClientMessage, member
 function outcome(attempts: Attempts, call: Call, reason: number, memberIndex: number): number {
 	if (call.operation === OPERATION_CHANGE && reason === FORBIDDEN && call.flags !== 0) return OUTCOME_UNKNOWN;
 	if (call.operation !== OPERATION_WRITE) return reason;
-	// Any other reply to a fence is that of a late copy of the write, which has come first.
-	if (reason === LEASE_NOT_FOUND && (call.flags & FENCED) !== 0) return NO_SPACE;
+	if ((call.flags & FENCED) !== 0) {
+		if (reason === LEASE_NOT_FOUND) return NO_SPACE;
+		// The fence and a late copy of the write have met. The store refuses the second, without saying which that was.
+		if (reason === BAD_REQUEST) return OUTCOME_UNKNOWN;
+	}
 	if (isChangeable(reason)) {
 		// A leader vouches only for the attempts that it got, because it may have been deposed. Earlier releases never do.
 		if (call.more) call.flags &= ~(1 << memberIndex);

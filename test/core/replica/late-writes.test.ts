@@ -5,6 +5,7 @@ import { HIGHEST_LEVEL, OPENINGS_LEVEL, OPERATIONS_LEVEL } from "../../../core/l
 import { PROFILE_S } from "../../../core/limits";
 import { FIRST_LEVEL } from "../../../core/raft/data/levels";
 import { DONE, NO_SPACE, OUTCOME_UNKNOWN } from "../../../core/reasons";
+import { CLIENT_ID, RECEIVER_AT } from "../../../core/wire/frame";
 import { Guest, OWNER, type Verb } from "../../../sim/rights/guest";
 import { put } from "../../../sim/rights/verbs";
 import { World } from "../../../sim/world/world";
@@ -100,5 +101,16 @@ describe("a write that the leader refuses to keep room for jobs", () => {
 		world.runUntil(() => guest.client.attempts.calls.some(({ flags }) => flags >= FENCED), world.nowMs + 1000);
 		arriveWithRoom();
 		assert.deepEqual([reasons, store.keys.count], [[DONE, DONE], 2]);
+	});
+
+	it("does not pass for refused if the answer to that copy is lost", () => {
+		const { arriveWithRoom, guest, reasons, store, world } = refused();
+		const isFenced = () => guest.client.attempts.calls.some(({ flags }) => flags >= FENCED);
+		world.runUntil(isFenced, world.nowMs + 1000);
+		world.links.loses = (bytes) => bytes[RECEIVER_AT] === CLIENT_ID;
+		arriveWithRoom();
+		world.links.loses = () => false;
+		world.run(world.nowMs + 3000);
+		assert.deepEqual([reasons, store.keys.count], [[DONE, OUTCOME_UNKNOWN], 2]);
 	});
 });
