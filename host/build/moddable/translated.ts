@@ -19,8 +19,9 @@ import { type Contents, isBalsas } from "./manifest";
 const RUNTIME = join(ROOT, "platform/moddable/translated");
 /** The files whose classes no user of the module "balsa" sees, and which get no object of the SDK. */
 const INNER = [
-	/^core\/(client|journal|lsm|raft|replica|secure|store|wire)\/(?!recipes)/,
-	/^core\/application\/(alerts|events|member|page|problems|time)\//,
+	/^core\/(client|journal|lsm|raft|replica|secure|store|text|wire)\/(?!recipes)/,
+	/^core\/[\w-]+\.ts$/,
+	/^core\/application\/(alerts|events|member|page|problems|remote|time)\//,
 	/^core\/application\/(background-request|calls|expiry|key-set|presence|promised|token-bucket|waiting)\.ts/,
 	/^core\/application\/job\/(drain|fitness|guesses|lease|rests|saved-faults)\.ts/,
 ];

@@ -176,10 +176,11 @@ const nativeFor = ({ name }: Declaration, row: number): string =>
 	`function ${isValidIdentifier(name) ? name : `$${name}`}() @ "xs_compact${row}"`;
 
 /** XS makes a native a primitive, which takes no slots. @returns the statement that puts it in a function's place */
-function replacement({ name, node, owner }: Declaration, row: number, isReached: boolean): string {
-	const [primitive, object] = [`$natives[${row}]`, `Object($natives[${row}])`];
-	if (node.type !== "ClassMethod") return `${name} = ${object};`;
-	const property = node.kind === "get" ? `get: ${object}` : `value: ${isReached ? object : primitive}`;
+function replacement({ name, node, owner }: Declaration, row: number, needsObject: boolean): string {
+	const object = `Object($natives[${row}])`;
+	const value = needsObject ? object : `$natives[${row}]`;
+	if (node.type !== "ClassMethod") return `${name} = ${value};`;
+	const property = node.kind === "get" ? `get: ${object}` : `value: ${value}`;
 	return `Object.defineProperty(${owner}.prototype, "${name}", { ${property} });`;
 }
 
@@ -191,6 +192,15 @@ function installLines(replacements: readonly string[], constants: readonly strin
 		'Object.defineProperty(globalThis, "balsaConstants", { configurable: false, enumerable: false, writable: false });',
 		"$natives.length = 0; Object.freeze($natives);",
 	];
+}
+
+/**
+ * Each declared function comes with a prototype, which takes 32 bytes of flash. A function that is only called needs none.
+ * @returns statements for the start of the bundle, where no program has frozen the functions yet
+ */
+function withoutPrototypes(interpreted: readonly Declaration[]): string {
+	const called = interpreted.filter(({ isSelfTest, objection, owner }) => !isSelfTest && !owner && !objection);
+	return called.map(({ name }) => `${name}.prototype = undefined; `).join("");
 }
 
 /**
@@ -247,7 +257,9 @@ export function translateToNatives(
 	// Compact code calls a function by its place. It looks a method up if it has guessed the class wrong.
 	const natives = chosen.filter((each) => (each.owner === undefined ? reached.has(each) : !direct.has(each)));
 	const c = `${linesOfC(blocks, offsets, natives).join("\n")}\n`;
-	const replacements = natives.map((each, row) => replacement(each, row, reached.has(each)));
+	// A translated function of the top level is only called, so its object serves nothing but stack traces.
+	const needsObject = (each: Declaration) => (each.owner ? reached.has(each) : !isInner(each.title.split(" ")[0]));
+	const replacements = natives.map((each, row) => replacement(each, row, needsObject(each)));
 	const install = installLines(replacements, [...linker.constants.keys()]).join("\n");
 	const own = chosen.filter(({ isSelfTest }) => !isSelfTest);
 	const unused = own.filter(({ name, owner }) => !declarations.meaning.early.has(owner ?? name));
@@ -257,7 +269,8 @@ export function translateToNatives(
 			const { edits, names } = numberFields(bundle, declarations, foreign);
 			const hidden = borrowNames(bundle, declarations, [...foreign, ...names.keys()], isInner, unseen);
 			const renamed = c.replace(/(?<=xsID_)\w+/g, (name) => names.get(name) ?? hidden.names.get(name) ?? name);
-			return { code: withoutNames(bundle.code, direct, [...edits, ...hidden.edits]), c: renamed };
+			const head = withoutPrototypes(declarations.functions.filter((each) => !chosen.includes(each)));
+			return { code: head + withoutNames(bundle.code, direct, [...edits, ...hidden.edits]), c: renamed };
 		},
 		remainder: withoutBodies(bundle.code, unused, blocks),
 		declarations: `${SELF_TEST_CODE}\n${PROBE_DECLARATION}\nconst $natives = [${natives.map(nativeFor).join(",\n")}];`,

@@ -116,6 +116,28 @@ describe("a field that only inner files name", () => {
 	it("works as before", () => assert.equal(new Function(`${translate().code}; return outer();`)(), 35));
 });
 
+describe("a function of the top level", () => {
+	const code = `
+		function inner(n) { return n + 1; }
+		function outer(n) { return n * 2; }
+		function interpreted(n) { return [inner(n), outer(n), new Made().n, [...counted()], new Empty()].length; }
+		function Made() { this.n = 1; }
+		function Empty() {}
+		function* counted() { yield 1; }`;
+	const origin = (line: number) => ({ file: line < 3 ? "inner.ts" : "outer.ts", line });
+	const isInner = (file: string) => file === "inner.ts";
+	const translate = () => translateToNatives({ code, natives: [], origin }, () => true, true, [], isInner);
+
+	it("gets an object for its native only if it is not of an inner file", () =>
+		assert.deepEqual(translate().install.match(/^(inner|outer) = [$\w]+/gm), ["inner = $natives", "outer = Object"]));
+
+	it("loses its prototype only if the interpreter runs it, and nothing can use that prototype", () => {
+		const prototypes = "[interpreted, Made, Empty, counted].map(({ prototype }) => prototype !== undefined)";
+		const found = new Function(`${translate().withFewerNames().code}; return [interpreted(1), ${prototypes}];`)();
+		assert.deepEqual(found, [5, [false, true, true, true]]);
+	});
+});
+
 describeXs("a private method in compact code", () => {
 	it("gets its object and its arguments", async () => {
 		writeSource();
