@@ -44,7 +44,12 @@ const LEFT_OUT_OF_SMALL_SLOTS = [
 	...["RSA_C", "KEY_EXCHANGE_RSA", "KEY_EXCHANGE_ECDHE_RSA", "X509_RSASSA_PSS_SUPPORT"].map(
 		(name) => `MBEDTLS_${name}`,
 	),
+	// Balsa's datagrams use AES with CCM, and the login to a network uses it with ECB, CBC, CTR and CMAC.
+	...["GCM_C", "CIPHER_MODE_CFB", "CIPHER_MODE_OFB", "CIPHER_MODE_XTS"].map((name) => `MBEDTLS_${name}`),
 ].map((name) => `CONFIG_${name}=n`);
+
+/** AES then rotates the words of one table, in place of reading three more for each direction. That saves 6,144 bytes. */
+const FEWER_TABLES = "CONFIG_MBEDTLS_AES_FEWER_TABLES=y";
 
 export interface Target {
 	readonly chip: string;
@@ -78,7 +83,7 @@ export function mergeSdkconfig(
 	const { brownOutLevel, settings = [] } = chipOf(chip);
 	const ofChip = [`CONFIG_ESP_BROWNOUT_DET_LVL_SEL_${brownOutLevel}=y`, ...settings, ...settingsOf(extras)];
 	if (isClient) ofChip.push(...OF_CLIENT);
-	if (flashMegabytes === 4) ofChip.push(...LEFT_OUT_OF_SMALL_SLOTS);
+	if (flashMegabytes === 4) ofChip.push(...LEFT_OUT_OF_SMALL_SLOTS, FEWER_TABLES);
 	if (hasUsb) ofChip.push("CONFIG_ESP_CONSOLE_USB_SERIAL_JTAG=y");
 	if (flashMegabytes !== undefined)
 		// The first line turns off the default of the SDK.

@@ -47,7 +47,7 @@ describe("the settings of ESP-IDF for a target", () => {
 		const merged = (flash?: number) => mergeSdkconfig({ chip: "esp32c6", hasUsb: false, sdkconfig: "" }, flash);
 		const lacksAccessPoint = (flash?: number) => merged(flash).includes("SOFTAP_SUPPORT=n");
 		assert.deepEqual([undefined, 4, 8, 16].map(lacksAccessPoint), [false, true, false, false]);
-		assert.doesNotMatch(merged(4), /(WPA3_SAE|SECP256R1_ENABLED|CCM_C|FLASHSIZE_4MB)=n/);
+		assert.doesNotMatch(merged(4), /(WPA3_SAE|SECP256R1_ENABLED|CCM_C|CMAC_C|MODE_CBC|MODE_CTR|FLASHSIZE_4MB)=n/);
 	});
 
 	it("are refused for a chip whose levels are not known", () =>
