@@ -153,8 +153,10 @@ function projectCases(sdk: string, scratch: string, name: string): Case[] {
 			const folder = join(project, "build/check");
 			const problems = judge(sdk, folder, join(project, "manifest.json"), target, isPlain);
 			if (problems.length > 0 || !(isPlain || target === LARGEST)) return problems;
-			const bytes = linkedBytes(buildIn(folder, target)) + (isPlain ? 0 : compactBytes(sdk, folder, target));
-			const { fits, line } = judgeSize({ bytes, isPlain, project: name });
+			const build = buildIn(folder, target);
+			const bytes = linkedBytes(build) + (isPlain ? 0 : compactBytes(sdk, folder, target));
+			const hasIo = contentsOf(read(build.makefile), sdk).modules.has("platform/moddable/io/classes");
+			const { fits, line } = judgeSize({ bytes, hasIo, isPlain, project: name });
 			console.log(`  ${line}`);
 			return fits ? [] : [line];
 		},

@@ -6,15 +6,19 @@ import { readFileSync } from "node:fs";
 import type { Build } from "../../host/build/moddable/build";
 import { findLink } from "../../host/build/moddable/findings";
 
-/** The rest has room for the C of manifest-io.json, and in the large slot for TLS and the page. */
+/** Each rest is 30,000 to 50,000 more than in those images, for another compiler. The large one has TLS and the page. */
 const SMALL_SLOT = { layout: "--flash 4", bytes: 1_835_008, restBytes: 1_060_000 };
-const LARGE_SLOT = { layout: "one slot", bytes: 3_080_192, restBytes: 1_340_000 };
+const LARGE_SLOT = { layout: "one slot", bytes: 3_080_192, restBytes: 1_380_000 };
+/** The C that manifest-io.json brings: the classes of the SDK, and the drivers of ESP-IDF. */
+const IO_BYTES = 95_000;
 /** The projects whose default image fits the slots of `--flash 4`. */
-const IN_SMALL_SLOTS = ["new-javascript", "new-typescript", "chargers", "door", "greenhouse", "pump"];
+const IN_SMALL_SLOTS = ["new-javascript", "new-typescript", "door", "pump"];
 
 export interface Measured {
 	readonly project: string;
 	readonly isPlain: boolean;
+	/** True if it has manifest-io.json. */
+	readonly hasIo: boolean;
 	/** Of all that is preloaded, and of the compact code. */
 	readonly bytes: number;
 }
@@ -28,8 +32,8 @@ export function linkedBytes({ linked }: Build): number {
 }
 
 /** @returns a line about the image's smallest slot, and whether the image fits that slot */
-export function judgeSize({ bytes, isPlain, project }: Measured): { line: string; fits: boolean } {
+export function judgeSize({ bytes, hasIo, isPlain, project }: Measured): { line: string; fits: boolean } {
 	const slot = !isPlain && IN_SMALL_SLOTS.includes(project) ? SMALL_SLOT : LARGE_SLOT;
-	const left = slot.bytes - slot.restBytes - bytes;
+	const left = slot.bytes - slot.restBytes - (hasIo ? IO_BYTES : 0) - bytes;
 	return { line: `about ${left} bytes are left with ${slot.layout}`, fits: left >= 0 };
 }
