@@ -56,7 +56,9 @@ export function screenRoom(backlog: Backlog, raft: Raft, store: Store, bytes: Ui
 	const bytesLeft = freeBytes(keys, usesSpare) - backlogBytes(raft);
 	if (puts <= keysLeft && length <= bytesLeft) return DONE;
 
-	if (isInherited || store.work.isMidway || appliedIndex < backlog.exchangeIndex) return BUSY;
+	// That transaction may have been refused after this screen, and then its entry never comes.
+	const isExchanging = appliedIndex < Math.min(backlog.exchangeIndex, log.lastIndex);
+	if (isInherited || store.work.isMidway || isExchanging) return BUSY;
 	if (putsFit(store, bytes, Math.max(keysLeft, 0), Math.max(bytesLeft, 0))) return DONE;
 	if (entries > 0) return BUSY;
 	if (operation !== TRANSACTION) return failsAnyway(store, bytes) ? DONE : NO_SPACE;
