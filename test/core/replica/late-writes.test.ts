@@ -96,6 +96,14 @@ describe("a write that the leader refuses to keep room for jobs", () => {
 		assert.deepEqual([reasons, store.keys.count], [[DONE, NO_SPACE], 1]);
 	});
 
+	it("does not wait for an exchange that has passed the screen, and was then refused", () => {
+		const { reasons, world } = refused();
+		const { raft, requests } = memberOf(leaderOf(world));
+		requests.exchangeIndex = raft.log.lastIndex + 1;
+		world.run(world.nowMs + 1000);
+		assert.deepEqual(reasons, [DONE, NO_SPACE]);
+	});
+
 	it("succeeds if such a copy comes before the client's fence", () => {
 		const { arriveWithRoom, guest, reasons, store, world } = refused();
 		world.runUntil(() => guest.client.attempts.calls.some(({ flags }) => flags >= FENCED), world.nowMs + 1000);
