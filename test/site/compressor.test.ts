@@ -1,6 +1,7 @@
 /** The manual's compressor on a Wi-Fi that keeps falling silent, as in home-assistant/core#61050. */
 import assert from "node:assert/strict";
 import { outputReading } from "../../core/application/record/value";
+import { keysOf } from "../../host/page/browser/overview/state";
 import { Boards } from "../../host/testing/boards";
 import { askPage, tokensFor } from "../../host/testing/page";
 import type { Kit } from "./program";
@@ -84,7 +85,7 @@ describe("a compressor whose Wi-Fi falls silent more often than it rests", funct
 });
 
 describe("a compressor on the boards' own page", () => {
-	it("runs only while its holder lives", async () => {
+	async function served() {
 		const main = ({ cluster, outputRecord, servePage }: Kit) => {
 			servePage(cluster, "cold", { "cooling/record": { type: "output" } });
 			if (cluster.id === 1)
@@ -96,11 +97,38 @@ describe("a compressor on the boards' own page", () => {
 		const boards = await Boards.start({ program, modules: { site: () => main }, strict: true });
 		const [holder, other] = boards.all;
 		const [token] = await tokensFor(boards, other);
+		async function reading() {
+			const { status, text } = await askPage(boards, other, "GET /state", { token });
+			const row = status === 200 ? keysOf(JSON.parse(text)).entities[0] : undefined;
+			return row && outputReading(row.value, row.front);
+		}
+		return { boards, holder, reading };
+	}
+
+	it("runs only while its holder lives", async () => {
+		const { boards, holder, reading } = await served();
 		for (const state of ["on", "unknown"]) {
 			await boards.advance(15_000);
-			const [{ front, value }] = JSON.parse((await askPage(boards, other, "GET /state", { token })).text).entities;
-			assert.deepEqual(outputReading(value, front), { state, hours: 0, starts: 1 });
+			assert.deepEqual(await reading(), { state, hours: 0, starts: 1 });
 			holder.cutPower();
 		}
 	});
+
+	for (const outage of ["the network", "the power"])
+		it(`does not run by a record from before an outage of ${outage}`, async () => {
+			const { boards, holder, reading } = await served();
+			await boards.advance(15_000);
+			boards.network.lossPerMille = 1000;
+			await boards.advance(30_000);
+			holder.cutPower();
+			if (outage === "the power") for (const board of boards.all.slice(1)) board.powerOn();
+			boards.network.lossPerMille = 0;
+			const states = new Set();
+			for (const endMs = boards.nowMs + 15_000; boards.nowMs < endMs; await boards.advance(200))
+				states.add((await reading())?.state ?? "unknown");
+			assert.deepEqual([...states], ["unknown"]);
+			holder.powerOn();
+			await boards.advance(15_000);
+			assert.equal((await reading())?.state, "on");
+		});
 });

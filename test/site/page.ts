@@ -5,7 +5,7 @@ const SECOND = 1000;
 
 export const TRUE_PAGE: SitePromise = {
 	sentence:
-		'The page never shows "All is well" while a board has been dead for 6 s, nor "Running" for such a board, or for a pin that has been off for 30 s, except for 10 s after a brown-out. Beside a board of the last release, it may take 45 s to miss a dead one.',
+		'The page never shows "All is well" while a board has been dead for 6 s, nor "Running" for such a board, or for a pin that has been off for 30 s. Beside a board of the last release, it may take 45 s to miss a dead one.',
 	everyMs: SECOND / 2,
 	check({ browser, health, hours, nowMs, oldBoards }, _, judge) {
 		// The page may still show the last answer of a board that has just been updated.
@@ -16,12 +16,8 @@ export const TRUE_PAGE: SitePromise = {
 			judge.fail(`the page shows "All is well", although board ${dead[0].id} is dead`);
 		const { lastBoard, lastMs, running } = hours.pump;
 		const hasDied = lastBoard !== undefined && dead.includes(lastBoard);
-		// A board announces a start in the record a moment before its pin rises, and a brown-out may come in between.
-		const mayBeInVain = [...health.brownedOut].some(
-			(id) => nowMs < (health.restarts.get(id)?.lastMs ?? 0) + 10 * SECOND,
-		);
-		const isLongOff = nowMs >= lastMs + 30 * SECOND && !mayBeInVain;
-		if (running.length === 0 && (hasDied || isLongOff) && browser.saysRunning)
+		// A board announces a start in the record, a moment before its pin rises.
+		if (running.length === 0 && (hasDied || nowMs >= lastMs + 30 * SECOND) && browser.saysRunning)
 			judge.allow(SECOND, `the page shows "Running" ${hasDied ? "for a dead board" : "without a pin that is on"}`);
 	},
 };

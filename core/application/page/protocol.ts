@@ -36,6 +36,8 @@ export interface State {
 	 * missing if the board has waited for that in vain. A board of 0.8.0 sends neither this field nor `unheard`.
 	 */
 	readonly waitedMs?: number;
+	/** True just after a boot or an outage. The record of an output may then say "on", although its pin has long been off. */
+	readonly isSettling?: boolean;
 	/** True if the site's owner will get a reminder alert for at least one of the active problems. */
 	readonly reminds?: boolean;
 	readonly problems: readonly Problem[];

@@ -7,7 +7,7 @@
 import type { OutputDriver } from "../host";
 import { type OutputRecord, type Outputs, RestingOutput } from "../job/output";
 import type { Place } from "../job/place";
-import type { OutputState } from "./value";
+import type { StoredState } from "./value";
 import type { RecordWriter } from "./writer";
 
 export class RecordedOutput extends RestingOutput {
@@ -17,7 +17,7 @@ export class RecordedOutput extends RestingOutput {
 	private readonly writer: RecordWriter;
 	private countedMs = 0;
 	private isRetired = false;
-	private lastAim: OutputState = "unknown";
+	private lastAim: StoredState = "unknown";
 
 	constructor(
 		outputs: Outputs,
@@ -48,9 +48,10 @@ export class RecordedOutput extends RestingOutput {
 		return front > 0 && front === this.place?.position;
 	}
 
-	/** The output state to write to the store. It becomes "on" first, and the pin switches on once that is stored. */
-	get aim(): OutputState {
-		if (this.isDriven || (this.isWanted && this.endMs === 0 && this.outputs.untilMs !== 0)) return "on";
+	/** The output state to write to the store. The pin switches on once "starting" is stored. */
+	get aim(): StoredState {
+		if (this.isDriven) return "on";
+		if (this.isWanted && this.endMs === 0 && this.outputs.untilMs !== 0) return "starting";
 		return this.restMs > 0 && this.outputs.runtime.nowMs < this.restedMs ? "resting" : "off";
 	}
 

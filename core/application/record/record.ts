@@ -42,7 +42,7 @@ import { Place } from "../job/place";
 import type { Activity, Runtime } from "../runtime";
 import { TokenBucket } from "../token-bucket";
 import { RecordedOutput } from "./output";
-import { isOff, type OutputState, presentState } from "./value";
+import { isOff, type OutputState, outputState, presentState, type StoredState } from "./value";
 import { RecordWatch } from "./watch";
 import { RecordWriter } from "./writer";
 
@@ -50,7 +50,7 @@ import { RecordWriter } from "./writer";
 const SAVE_MS = 60_000;
 /**
  * The burst size of the token bucket that limits routine writes of an output pin's state and counters to the store. It
- * gains a token per PAUSE_MS. Urgent writes, such as the "on" that must be stored before the pin rises, bypass the
+ * gains a token per PAUSE_MS. Urgent writes, such as the "starting" that must be stored before the pin rises, bypass the
  * limit. They stay rare, because each needs a change of the job's queue or a routine write of "off" before it.
  */
 const BURST = 6;
@@ -88,7 +88,7 @@ class Recorder implements Activity, OutputMaker {
 	private get storedState(): OutputState {
 		const { front, lease, prefix, value } = this.watch;
 		if (lease === 0) return presentState(value, front);
-		if (value && this.runtime.view(prefix).hasLease(lease)) return value.state;
+		if (value && this.runtime.view(prefix).hasLease(lease)) return outputState(value);
 		return isOff(value?.state) ? "off" : "unknown";
 	}
 
@@ -172,20 +172,21 @@ class Recorder implements Activity, OutputMaker {
 		const state = this.stateToSave(output);
 		const enrols = this.mayEnrol(output, place);
 		const isNews = state !== undefined && state !== value?.state;
-		const isUrgent =
-			enrols || (output.isFirst && value?.holder !== front) || (state === "on" && (isNews || !writer.allowsOn));
+		const needsOn = (state === "starting" || state === "on") && !writer.allowsOn;
+		const isUrgent = enrols || (output.isFirst && value?.holder !== front) || needsOn;
 		const isDue = isNews || this.hasCountsToSave(output);
 		if (!isUrgent && !(isDue && nowMs >= writes.freeMs(BURST))) return;
 		if (writer.offer(place, state, enrols) && !isUrgent) writes.spend(nowMs);
 	}
 
 	/** @returns the output's state to store in its record; undefined if this board may not change the stored state */
-	private stateToSave(output: RecordedOutput): OutputState | undefined {
+	private stateToSave(output: RecordedOutput): StoredState | undefined {
 		const { front, value } = this.watch;
 		if (output.isFirst) return value ? output.aim : "unknown";
 		// The job's last holder records its output as "off" after leaving the job's queue, because there may be no next
 		// holder to do that.
-		return front === 0 && value?.state === "on" && value.holder === this.heldAt && !output.isOn ? "off" : undefined;
+		const wasOn = front === 0 && presentState(value, this.heldAt) === "on";
+		return wasOn && !output.isOn ? "off" : undefined;
 	}
 
 	private mayEnrol(output: RecordedOutput, { position }: Place): boolean {

@@ -4,13 +4,17 @@
  *   resting 0000000012 starts 0000003600 s 00000000002a 00000000002f
  *   state                     time on      holder       enrolled
  *
+ * A holder announces a start before its pin rises. That state, "starting", is written as "on" with one more digit of
+ * starts, so a board of 0.8.0 reads it as "on".
+ *
  * An output of `Cluster.output` has no job. Its `enrolled` is NO_JOB, and its `holder` is the id of its board's lease.
  */
 
 export type OutputState = "on" | "off" | "resting" | "unknown";
+export type StoredState = OutputState | "starting";
 
 export interface RecordValue {
-	readonly state: OutputState;
+	readonly state: StoredState;
 	readonly starts: number;
 	readonly seconds: number;
 	/** Identifies the board that has written the output's state, by its position in the queue to run the job. */
@@ -30,6 +34,7 @@ export interface OutputReading {
 }
 
 const COUNT_MAX = 9_999_999_999;
+const STARTING = "on     0";
 export const NO_JOB = 0xffff_ffff_ffff;
 
 /** Parses an output pin's stored on/off state, start count and running time. Returns undefined for other text. */
@@ -37,7 +42,7 @@ export function recordOf(text = ""): RecordValue | undefined {
 	const found = /^(on|off|resting|unknown) +(\d+) starts (\d+) s ([\da-f]+) ([\da-f]+)$/.exec(text);
 	if (!found) return undefined;
 	return {
-		state: found[1] as OutputState,
+		state: text.startsWith(STARTING) ? "starting" : (found[1] as OutputState),
 		starts: Number(found[2]),
 		seconds: Number(found[3]),
 		holder: Number.parseInt(found[4], 16),
@@ -48,7 +53,8 @@ export function recordOf(text = ""): RecordValue | undefined {
 export function recordText({ enrolled, holder, seconds, starts, state }: RecordValue): string {
 	const count = (number: number) => String(Math.min(number, COUNT_MAX)).padStart(10, "0");
 	const position = (number: number) => number.toString(16).padStart(12, "0");
-	return `${state.padEnd(7)} ${count(starts)} starts ${count(seconds)} s ${position(holder)} ${position(enrolled)}`;
+	const word = state === "starting" ? STARTING : state.padEnd(8);
+	return `${word}${count(starts)} starts ${count(seconds)} s ${position(holder)} ${position(enrolled)}`;
 }
 
 /** @returns the lease of the board that has written the state, if the output has no job; otherwise 0 */
@@ -65,8 +71,13 @@ export function frontFor(lease: number, leases: { hasLease(id: number): boolean 
 	return leases.hasLease(lease) ? lease : 0;
 }
 
-export function isOff(state: OutputState | undefined): boolean {
+export function isOff(state: StoredState | undefined): boolean {
 	return state === "off" || state === "resting";
+}
+
+/** An announced start counts as "on", because the pin may have risen. */
+export function outputState({ state }: RecordValue): OutputState {
+	return state === "starting" ? "on" : state;
 }
 
 /**
@@ -76,7 +87,7 @@ export function isOff(state: OutputState | undefined): boolean {
  */
 export function presentState(value: RecordValue | undefined, front: number): OutputState {
 	if (front === 0) return isOff(value?.state) ? "off" : "unknown";
-	return value?.holder === front ? value.state : "unknown";
+	return value?.holder === front ? outputState(value) : "unknown";
 }
 
 /**

@@ -15,7 +15,7 @@ import { isPassing } from "../errors";
 import type { Place } from "../job/place";
 import type { Runtime } from "../runtime";
 import { Draft } from "../transaction";
-import { isOff, NO_JOB, type OutputState, type RecordValue, recordText } from "./value";
+import { isOff, NO_JOB, type RecordValue, recordText, type StoredState } from "./value";
 import type { RecordWatch } from "./watch";
 
 /** The pause after a refused write. It is long, because each refusal is a log entry that wears the flash. */
@@ -107,7 +107,7 @@ export class RecordWriter extends BackgroundRequest {
 	 * @param enrols true declares that this board will record the output's state while it holds the job
 	 * @returns false if no write was started, so the caller must try again later
 	 */
-	offer(place: Place, state: OutputState | undefined, enrols: boolean): boolean {
+	offer(place: Place, state: StoredState | undefined, enrols: boolean): boolean {
 		this.attempt(this.runtime.nowMs);
 		if (!this.isUnderWay) return false;
 		const { front, modRevision, value: base = BLANK } = this.watch;
@@ -121,7 +121,7 @@ export class RecordWriter extends BackgroundRequest {
 	 * Like `offer`, for an output without a job.
 	 * @param state undefined keeps the stored state
 	 */
-	offerOwn(state: OutputState | undefined, ownLease: number): boolean {
+	offerOwn(state: StoredState | undefined, ownLease: number): boolean {
 		this.attempt(this.runtime.nowMs);
 		if (!this.isUnderWay) return false;
 		const { lease, value: base = BLANK } = this.watch;
@@ -131,7 +131,7 @@ export class RecordWriter extends BackgroundRequest {
 	}
 
 	/** @param place fences the write */
-	private prepare(state: OutputState, holder: number, enrolled: number, place?: Place): void {
+	private prepare(state: StoredState, holder: number, enrolled: number, place?: Place): void {
 		const { key, modRevision, value: base = BLANK } = this.watch;
 		const unsaved = Math.floor(this.unsavedMs / 1000);
 		this.addition ??= { base, modRevision, seconds: unsaved, starts: this.unsavedStarts, mayBeApplied: false };

@@ -59,6 +59,27 @@ describe("the record of an output", () => {
 		const value = { state: "resting", starts: 12, seconds: 3600, holder: 42, enrolled: 47 } as const;
 		assert.deepEqual([recordOf(text), recordText(value)], [value, text]);
 		assert.equal(recordText({ ...value, state: "on", starts: 1e15 }).length, 64);
+		for (const [state, start] of [
+			["on", "on      "],
+			["starting", "on     0"],
+		] as const) {
+			const other = start + text.slice(8);
+			assert.deepEqual([recordOf(other), recordText({ ...value, state })], [{ ...value, state }, other]);
+		}
+	});
+
+	it("says starting until the pin has risen, which programs read as on", async () => {
+		const { a, join, leader, plant, shown } = await site(0);
+		const { isOn, output } = await join(a, 0);
+		const stored = () => recordOf(leader.cluster.get(KEY))?.state;
+		output.write(1);
+		await plant.until(() => stored() !== "off", 500);
+		a.isRunning = false;
+		await plant.advance(500);
+		assert.deepEqual([stored(), isOn(), shown.state], ["starting", false, "on"]);
+		a.isRunning = true;
+		await plant.until(() => stored() === "on", 500);
+		assert.ok(isOn());
 	});
 
 	it("shows each state, and no dead holder's as on", async () => {

@@ -1,7 +1,7 @@
 /** The words of the overview, without a browser. */
 import assert from "node:assert/strict";
 import type { State } from "../../../core/application/page/protocol";
-import { recordText } from "../../../core/application/record/value";
+import { recordText, type StoredState } from "../../../core/application/record/value";
 import { type Finding, PROBLEM_CODES, type Problem } from "../../../core/wire/problems";
 import { workProblems } from "../../../host/admin/work-problems";
 import { BINARY_CLASSES } from "../../../host/entities/device-classes";
@@ -172,17 +172,16 @@ describe("what `balsa view` makes of the boards' reports", () => {
 });
 
 describe("what the boards' page makes of a state", () => {
-	const value = recordText({ state: "on", starts: 1, seconds: 0, holder: 7, enrolled: 7 });
-
 	/** @returns the headline, the state of board 2, and the reading of a motor whose record says that it runs */
-	function shown(holder: string | undefined, more: Partial<State>, sinceMs = 0) {
+	function shown(holder: string | undefined, more: Partial<State>, sinceMs = 0, stored: StoredState = "on") {
+		const value = recordText({ state: stored, starts: 1, seconds: 0, holder: 7, enrolled: 7 });
 		const entities = [
 			{ ...entityOf("pump/record", { type: "output" }, ""), value, front: 7, ...(holder && { holder }) },
 		];
 		const members = IDS.map((id) => ({ id, address: "" }));
 		const state: State = { name: "", uptimeMs: 0, mayWrite: false, members, problems: [], entities, ...more };
 		const [keys, site] = [keysOf(state), siteOf(boardsOf(state), sinceMs)];
-		return [summaryOf(keys, site).title, stateOf(2, site), readingOf(entities[0], keys, site)];
+		return [summaryOf(keys, site).title, stateOf(2, site), readingOf(keys.entities[0], keys, site)];
 	}
 
 	it("has no good news without recent word, nor once that word is six seconds old", () => {
@@ -195,6 +194,10 @@ describe("what the boards' page makes of a state", () => {
 		assert.deepEqual(shown("board 2", { waitedMs: 1000, unheard: [] }, 3000), well);
 		assert.deepEqual(shown("board 2", { unheard: [] }), unknown);
 		assert.deepEqual(shown("board 2", {}), unknown, "the state of a board of 0.8.0");
+	});
+
+	it("does not call an output running whose start is only announced", () => {
+		assert.equal(shown("board 2", { waitedMs: 0, unheard: [] }, 0, "starting")[2], "Starting");
 	});
 
 	it("does not show the output of an unheard board, nor one that may be that board's", () => {

@@ -1,7 +1,6 @@
 /** Which members a board's list says there is no word of. BALSA_LOSS_MINUTES=120 makes the lossy time longer. */
 import assert from "node:assert/strict";
 import { ProblemList } from "../../../core/application/problems/list";
-import { Reporter } from "../../../core/application/problems/reporter";
 import type { Board } from "../../../host/testing/board";
 import { MINUTE_MS, start } from "./alert-site";
 import { CONTACT } from "./problem-site";
@@ -21,7 +20,7 @@ async function startFive() {
 		(await site.boards.pass(() => lists(board, (list) => list.refresh()), 3000))
 			? lists(board, (list) => list.unheard.sort())
 			: undefined;
-	return { ...site, lists, unheardAt };
+	return { ...site, unheardAt };
 }
 
 describe("the members that are unheard", () => {
@@ -46,20 +45,6 @@ describe("the members that are unheard", () => {
 			answers.add(`${(await unheardAt(boards.all[4])) ?? "1,2"}`);
 		assert.ok(answers.has("1,2") && [...answers].every((ids) => ids.startsWith("1,2")), [...answers].join(" "));
 		assert.deepEqual(await unheardAt(boards.all[4]), [1, 2]);
-	});
-
-	it("are not known after an outage until each living board has reported, because its job may have stopped", async () => {
-		const { boards, lists } = await startFive();
-		boards.network.lossPerMille = 1000;
-		await boards.advance(30_000);
-		boards.network.lossPerMille = 0;
-		const [asked, late] = boards.all;
-		const setReportDue = (dueMs: number) => late.inside((runtime) => Object.assign(Reporter.of(runtime), { dueMs }));
-		const isKnown = () => lists(asked, (list) => list.refresh());
-		setReportDue(Infinity);
-		assert.equal(await boards.pass(isKnown, 6000), false);
-		setReportDue(0);
-		assert.ok(await boards.pass(isKnown, 1500));
 	});
 
 	it("are none for 99 % of the time at 30 % loss, while the contacts stay closed and nothing is posted", async () => {

@@ -1,7 +1,7 @@
 /** Words the value of an entity, and tells whether it means trouble. */
 
 import { expectedInstead, isSensor, recordedJob } from "../../../../core/application/page/entity";
-import { outputReading } from "../../../../core/application/record/value";
+import { outputReading, recordOf } from "../../../../core/application/record/value";
 import { type EntityRow, type KeysReply, visible } from "../../../entities/model";
 import { isHeard, type Site } from "./site";
 
@@ -60,9 +60,14 @@ export function totalsOf({ value }: EntityRow): string {
 		: `${hours.toFixed(2)} hours, ${starts} ${starts === 1 ? "start" : "starts"}`;
 }
 
+function stateWord({ front, value }: EntityRow): string {
+	const { state } = outputReading(value, front);
+	return state === "on" && recordOf(value)?.state === "starting" ? "Starting" : OUTPUT_STATES[state];
+}
+
 /** @returns what the store says, however old that is */
 export function storedReading(row: EntityRow): string {
-	if (row.type === "output") return OUTPUT_STATES[outputReading(row.value, row.front).state];
+	if (row.type === "output") return stateWord(row);
 	if (row.type === "button") return "";
 	if (row.value === undefined) return isSensor(row) ? "No reading" : "Not set";
 	const value = visible(row.value);

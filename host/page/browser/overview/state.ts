@@ -7,7 +7,9 @@ import type { BoardsReply, KeysReply } from "../../../entities/model";
 /** What `State.waitedMs` promises. */
 const RECENT_MS = 3000;
 
-export function keysOf({ entities, events, mayWrite }: State): KeysReply {
+export function keysOf({ entities: rows, events, isSettling, mayWrite }: State): KeysReply {
+	// Without a holder, only a record that says "off" is believed.
+	const entities = isSettling ? rows.map((row) => (row.front ? { ...row, front: 0 } : row)) : rows;
 	const held = entities.flatMap((row) => (row.holder === undefined ? [] : [[row.job ?? recordedJob(row), row.holder]]));
 	const jobs = Array.from(new Map(held as [string, string][]), ([name, holder]) => ({ name, holder, waiting: 0 }));
 	return { keys: [], jobs, entities, events, isCurrent: true, readMs: Date.now(), note: "", prefix: "", mayWrite };
