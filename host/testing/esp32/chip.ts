@@ -77,6 +77,8 @@ export class Chip {
 	onOutput: (bytes: Buffer) => void = () => {};
 	/** Is called before each boot, while the chip is off. */
 	beforeBoot = () => {};
+	/** Is called when the script has blocked for more than a second, and so has made an `onStop` overdue. */
+	onOverdue = () => {};
 	/** Counts the timers and inputs that may call JavaScript. */
 	callbackCount = () => this.timers.count;
 	radio: Radio;
@@ -258,7 +260,13 @@ export class Chip {
 	}
 
 	private newTimers(): Timers {
-		return new Timers({ milliseconds: () => this.uptimeMs, delay: (milliseconds) => this.holdUp(milliseconds) });
+		return new Timers({ milliseconds: () => this.uptimeMs, delay: (milliseconds) => this.delay(milliseconds) });
+	}
+
+	private delay(milliseconds: number): void {
+		this.holdUp(milliseconds);
+		// A shorter delay is allowed, so an overdue `onStop` then has another cause.
+		if (milliseconds > 1000 && this.uptimeMs >= this.overdueMs) this.onOverdue();
 	}
 
 	/**

@@ -26,10 +26,11 @@ function control({ loop, onStart = nothing, onStop }) {
 }
 
 const PROGRAMS = {
-	// The output keeps its level, so it is on at once if the same board gets the job again.
+	// The flag stays set, so the output is on at once if the same board gets the job again.
 	"restarts a compressor without its rest after an outage"() {
-		const loop = (isDue) => compressor.write(isDue);
-		const compressor = control({ loop, onStop: () => hasBug || compressor.write(0) }).output(4);
+		let hasRested = false;
+		const loop = (isDue) => compressor.write((hasRested ||= isDue));
+		const compressor = control({ loop, onStop: () => (hasRested &&= hasBug) }).output(4);
 	},
 
 	// That is right for a takeover, but not after an outage, in which the burner has gone out.

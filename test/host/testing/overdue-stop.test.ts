@@ -20,9 +20,9 @@ const programWith = (job: string) => `
 
 let project: ReturnType<typeof projects>;
 
-async function site(job: string, pin = 4) {
+async function site(job: string, pin = 4, strict = false) {
 	const rule = (all: Boards) => all.high(pin).length <= 1;
-	const boards = await Boards.start({ program: project(programWith(job)), key: false, rule });
+	const boards = await Boards.start({ program: project(programWith(job)), key: false, rule, strict });
 	await boards.until(() => boards.high(pin).length === 1);
 	await boards.advance(3000);
 	const [holder] = boards.high(pin);
@@ -53,6 +53,11 @@ describe("a holder that hangs with a plain pin on", () => {
 			assert.equal(holder.boots, 2);
 		});
 
+	it("fails a strict test, although no rule breaks", async () => {
+		const { hang, moved } = await site(`cluster.lead("pump", plain)`, 4, true);
+		await assert.rejects(hang().then(moved), /Timer.delay has made an onStop overdue/);
+	});
+
 	it("restarts if it hangs in the middle of a slow handover", async () => {
 		const slow = "onStop: () => new Promise((resolve) => Timer.set(() => resolve(pump.write(0)), 3000))";
 		const { boards, hang, holder, moved } = await site(`cluster.lead("pump", { ...plain, ${slow} })`);
@@ -72,10 +77,10 @@ describe("a holder that hangs with a plain pin on", () => {
 	});
 
 	it("does not restart once it has given the job up, or if the job has only outputs", async () => {
-		const closed = await site(`cluster.lead("pump", plain)`);
+		const closed = await site(`cluster.lead("pump", plain)`, 4, true);
 		closed.holder.setPin(2, 1);
 		await closed.moved();
-		const bare = await site(`cluster.lead("pump").output(5).write(1)`, 5);
+		const bare = await site(`cluster.lead("pump").output(5).write(1)`, 5, true);
 		for (const { boards, hang, holder } of [closed, bare]) {
 			await hang();
 			await boards.advance(10_000);
