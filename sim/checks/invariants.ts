@@ -63,6 +63,8 @@ class Seen {
 	votedFor = 0;
 	/** Size of everything that the member's constructors allocated. */
 	footprint = 0;
+	/** What last sent to a member from an old image. The other fields do not follow such a node. */
+	oldMember: Member | undefined = undefined;
 
 	constructor(origin: number) {
 		this.lastIndex = origin;
@@ -308,10 +310,10 @@ export class Invariants {
 			const member = node.replica?.member;
 			if (isNow && member?.raft === leader)
 				return Math.min(leader.persistence.durableIndex, member.journal.lastIndex) >= index;
-			// A node with an old image is not followed in `seen`, but stores entries until it learns what it is.
-			const isStored = member && member.journal.lastIndex >= index && member.raft.log.agreesAt(index, term);
-			if (isNow && node.isOldImage && isStored) return true;
 			if (seen === undefined) return false;
+			// A node with an old image stores entries until it learns what it is. Its acknowledgement may arrive later.
+			const old = seen.oldMember;
+			if (old && old.journal.lastIndex >= index && old.raft.log.agreesAt(index, term)) return true;
 			return seen.snapshotIndex >= index || (seen.durableIndex >= index && seen.terms[at] === term);
 		};
 		const keeps = (configuration: Configuration) => isKept(configuration, holds);
@@ -372,6 +374,7 @@ export class Invariants {
 		const receiver = bytes[RECEIVER_AT];
 		// The datagram goes to a client, or comes from a node that is still booting or was never formatted.
 		if (receiver === 0 || node.replica === null || node.replica.member === null) return;
+		if (node.isOldImage) this.seen[node.id - 1].oldMember = node.replica.member;
 		if (bytes[1] !== 0) {
 			// A sealed frame. Runs without a key check what is in it.
 			if (!node.isOldImage) this.rememberVote(this.seen[node.id - 1], node.replica.member.journal);

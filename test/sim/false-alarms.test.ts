@@ -38,18 +38,26 @@ describe("the checks of the simulator", () => {
 		}
 	});
 
-	it("count the entries of a node with an old image towards a majority", () => {
-		const world = threeNodes(1);
-		const invariants = new Invariants(world, 0);
-		world.watcher = Object.assign(invariants, { struck() {} });
-		const [first, second] = world.nodes;
-		world.boot(first);
-		world.boot(second);
-		const leader = awaitLeader(world);
-		// The third node is off, so the first entry is committed only with the acknowledgement of this one.
-		(leader === first ? second : first).isOldImage = true;
-		assert.equal(invariants.ledger.committed, 0);
-		world.run(world.nowMs + 1000);
-		assert.ok(invariants.ledger.committed > 0);
-	});
+	for (const hasStopped of [false, true])
+		it(`count the entries of a node with an old image towards a majority${hasStopped ? ", although it has stopped since" : ""}`, () => {
+			const world = threeNodes(1);
+			const invariants = new Invariants(world, 0);
+			world.watcher = Object.assign(invariants, { struck() {} });
+			const [first, second] = world.nodes;
+			world.boot(first);
+			world.boot(second);
+			const leader = awaitLeader(world);
+			// The third node is off, so the first entry is committed only with the acknowledgement of this one.
+			const follower = leader === first ? second : first;
+			follower.isOldImage = true;
+			if (hasStopped) {
+				assert.ok(
+					world.runUntil(() => Number(follower.replica?.member?.raft.persistence.durableIndex) > 0, world.nowMs + 1000),
+				);
+				world.crash(follower);
+			}
+			assert.equal(invariants.ledger.committed, 0);
+			world.run(world.nowMs + 1000);
+			assert.ok(invariants.ledger.committed > 0);
+		});
 });
