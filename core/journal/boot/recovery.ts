@@ -191,6 +191,7 @@ export class Recovery {
 				if (this.isSequence(sequence + 1)) link = sector.link;
 				else if (this.unreadable !== 0) return SECTOR_DAMAGED;
 			}
+			const nextIndex = sector.firstIndex;
 			if (!this.isSequence(sequence) && !restoreHeader(medium, log, sequence, sequence === tail, sector)) {
 				if (sequence === tail) this.unreadable = tail;
 				return SECTOR_DAMAGED;
@@ -201,7 +202,7 @@ export class Recovery {
 				log.leave();
 				log.enter(sequence, sector.firstIndex, sector.crc);
 			}
-			const status = this.replaySector(link);
+			const status = this.replaySector(link, nextIndex);
 			if (status !== READY) return status;
 		}
 		return READY;
@@ -217,10 +218,12 @@ export class Recovery {
 	/**
 	 * Replays the records of the current sector.
 	 * @param link the name of the sector's last record; NOTHING for the head, whose end must be found
+	 * @param nextIndex with a link, the first index of the next sector. The name alone does not identify a record: a
+	 * repair has that of its original if their offsets differ in just the bit in which their types do
 	 */
-	private replaySector(link: number): number {
+	private replaySector(link: number, nextIndex: number): number {
 		const { medium, log } = this;
-		while (log.chain !== link) {
+		while (log.chain !== link || log.lastIndex + 1 !== nextIndex) {
 			if (link !== NOTHING && this.replayPlainRecords(link)) continue;
 			const at = log.headOffset;
 			const rest = medium.sectorSize - at;

@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import type { Journal } from "../../../core/journal/journal";
+import { RECORD_HEADER_BYTES } from "../../../core/journal/medium/layout";
 import { RECORD_PACKED } from "../../../core/journal/medium/record";
 import { recordsOf } from "../../../sim/faults/rot-strikes";
 import { type MemoryFlash, PowerCut } from "../../../sim/flash/memory-flash";
@@ -44,6 +45,28 @@ function mend(journal: Journal, model: Model): void {
 }
 
 describe("rotten records", () => {
+	it("do not end a sector early if a repair has the name of the record that it repairs (seed 196003971)", () => {
+		const [flash, model] = [formatted(4096), new Model()];
+		let journal = opened(flash);
+		function add(): void {
+			const first = model.lastIndex + 1;
+			const entries = [entry(1, first, 0, 4)];
+			append(journal, first, entries);
+			model.append(first, entries);
+		}
+		for (let count = 0; count < 16; count++) add();
+		flash.bytes[recordsOf(journal, flash)[0].place + RECORD_HEADER_BYTES] ^= 1;
+		assert.equal(check(journal, model, "before the repair"), 1);
+		mend(journal, model);
+		const names = recordsOf(journal, flash).map(({ bytes, place }) =>
+			flash.bytes.slice(place + bytes - 4, place + bytes),
+		);
+		assert.deepEqual([names.length, names[16]], [17, names[0]]);
+		journal = opened(flash);
+		add();
+		assert.equal(check(opened(flash), model, "after two boots"), 0);
+	});
+
 	it("hide no index and no term, and their repairs last", () => {
 		const counts = { rotten: 0, found: 0, cuts: 0, boots: 0 };
 		for (let seed = 1; seed <= 60; seed++) {

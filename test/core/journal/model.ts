@@ -24,8 +24,8 @@ export const SECTORS = 6 + 8 + 6 + 2;
 export const IDENTITY: Identity = { clusterHigh: 0xfedcba98, clusterLow: 0x76543210, id: 3, incarnation: 2 };
 export const FIRST_STREAM = new TextEncoder().encode("the initial configuration");
 
-export function formatted(): MemoryFlash {
-	const flash = new MemoryFlash(SECTORS * SECTOR, SECTOR);
+export function formatted(sectorBytes = SECTOR): MemoryFlash {
+	const flash = new MemoryFlash(SECTORS * sectorBytes, sectorBytes);
 	format(flash, LIMITS, IDENTITY, FIRST_STREAM, 0xabcd);
 	return flash;
 }
