@@ -89,10 +89,15 @@ export class Attacker {
 	begin(world: World): void {
 		this.world = world;
 		const next = () => {
+			if (this.world === null) return;
 			this.strike(world);
 			world.after(world.random.below(PAUSE_MS) + 1, next);
 		};
 		next();
+	}
+
+	stop(): void {
+		this.world = null;
 	}
 
 	private strike(world: World): void {

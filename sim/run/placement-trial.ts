@@ -7,6 +7,7 @@ import { REPLICATE } from "../../core/raft/data/progress";
 import { PRE_CANDIDATE } from "../../core/raft/data/role";
 import type { Raft } from "../../core/raft/raft";
 import { mayLead } from "../../core/raft/rules/successors";
+import type { Attacker } from "../faults/attacker";
 import type { Options } from "../options/options";
 import type { SimulatedNode } from "../world/node";
 import type { World } from "../world/world";
@@ -24,13 +25,19 @@ interface Trial {
 	readonly others: readonly SimulatedNode[];
 }
 
-/** @returns true if a rule was tried @throws Error */
-export function tryPlacement(world: World, { hasJobs, hasSpare, priorities, quietAfterMs }: Options): boolean {
+/**
+ * @param attacker is stopped before a rule is tried, because it would deliver the datagrams that the trial withholds
+ * @returns true if a rule was tried
+ * @throws Error
+ */
+export function tryPlacement(world: World, options: Options, attacker: Attacker | null = null): boolean {
+	const { hasJobs, hasSpare, priorities, quietAfterMs } = options;
 	if (!hasJobs && !hasSpare) return false;
 	awaitRest(world);
 	// Priorities outrank some rules, and a quiescent cluster has no heartbeats.
 	const trial = priorities.length > 0 || quietAfterMs > 0 ? null : trialIn(world);
 	if (trial === null) return false;
+	attacker?.stop();
 	const jobRules = knowEachOther(world.nodes) ? [tryVotes, tryBadLink, tryJob] : [tryBadLink, tryJob];
 	const rules = [...(hasJobs ? jobRules : []), ...(hasSpare ? [tryRouter] : [])];
 	for (const node of world.nodes) {

@@ -168,7 +168,7 @@ export class Run implements Watcher {
 		this.quorum();
 		this.heal();
 		this.awaitRaise();
-		if (tryPlacement(this.world, this.options)) this.attendance.services.placementTrials++;
+		if (tryPlacement(this.world, this.options, this.attacker)) this.attendance.services.placementTrials++;
 		this.judgement();
 	}
 

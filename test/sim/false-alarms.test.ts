@@ -1,13 +1,15 @@
 import assert from "node:assert/strict";
 import { PROFILE_M } from "../../core/limits";
+import { NODE_CIPHER } from "../../platform/node/drivers/cipher";
 import { Invariants } from "../../sim/checks/invariants";
+import { Attacker } from "../../sim/faults/attacker";
 import { CALM } from "../../sim/options/links";
 import { drawOptions } from "../../sim/options/options";
 import { tryPlacement } from "../../sim/run/placement-trial";
 import { World } from "../../sim/world/world";
 
-function threeNodes(seed: number, hasJobs = false) {
-	return new World({ seed, nodes: 3, limits: PROFILE_M, flashBytes: 512 * 1024, network: CALM, hasJobs });
+function threeNodes(seed: number, hasJobs = false, more = {}) {
+	return new World({ seed, nodes: 3, limits: PROFILE_M, flashBytes: 512 * 1024, network: CALM, hasJobs, ...more });
 }
 
 function awaitLeader(world: World) {
@@ -36,6 +38,19 @@ describe("the checks of the simulator", () => {
 			}
 			assert.ok(tryPlacement(world, options), `seed ${seed} tried no rule`);
 		}
+	});
+
+	it("stop the attacker before a rule is tried, because it delivers lost heartbeats (seed 638826806 with a key)", () => {
+		const options = { ...drawOptions(1), hasJobs: true, hasSpare: false, priorities: [], quietAfterMs: 0 };
+		const attacker = new Attacker(NODE_CIPHER);
+		const world = threeNodes(1, true, attacker.options);
+		attacker.begin(world);
+		for (const node of world.nodes) world.boot(node);
+		awaitLeader(world);
+		assert.ok(tryPlacement(world, options, attacker));
+		const { attacks } = attacker;
+		world.run(world.nowMs + 1000);
+		assert.ok(attacks > 0 && attacker.attacks === attacks);
 	});
 
 	for (const hasStopped of [false, true])

@@ -16,7 +16,6 @@ export const TRUE_PAGE: SitePromise = {
 			judge.fail(`the page shows "All is well", although board ${dead[0].id} is dead`);
 		const { lastBoard, lastMs, running } = hours.pump;
 		const hasDied = lastBoard !== undefined && dead.includes(lastBoard);
-		// A board announces a start in the record, a moment before its pin rises.
 		if (running.length === 0 && (hasDied || nowMs >= lastMs + 30 * SECOND) && browser.saysRunning)
 			judge.allow(SECOND, `the page shows "Running" ${hasDied ? "for a dead board" : "without a pin that is on"}`);
 	},
