@@ -95,6 +95,9 @@ describe("the simulator of whole sites", function () {
 	it("follows an event that a restore makes active again, and that several boards then share", () =>
 		pass(siteOf(884823493, ["live replacement", "restore"], { seed: 1, freeKeys: 0, old: undefined })));
 
+	it("knows that a restored item is set aside if the power fails before the dose of its last try", () =>
+		pass(siteOf(187555847, ["restore", "ordinary"])));
+
 	it("keeps the contact of a joining board open during an alarm of the site", () =>
 		pass(siteOf(884823178, ["renumbering", "recovery on the console"], { old: undefined })));
 

@@ -102,8 +102,12 @@ export function isListed(world: World, subject: string, stands: boolean): boolea
 	return !sensor || endsOf(world) <= ENDS_AT_ONCE || !(sensor.chatters || ofSite.length > 16);
 }
 
-/** A crash or an outage may come between a dose and the end of its item, which fails that try. */
-export function mayBeSetAside({ plan }: World, { doses, isDisturbed, losses }: Order): boolean {
+/**
+ * A crash or an outage may come between a dose and the end of its item, which fails that try. A restored item has spent a
+ * try, and a power cut may take another before its dose.
+ */
+export function mayBeSetAside({ plan }: World, { doses, isDisturbed, losses, mayBeRestored }: Order): boolean {
+	if (mayBeRestored) return true;
 	return doses >= (plan.queue?.tries ?? 0) && (isDisturbed === true || losses > 0);
 }
 
@@ -124,8 +128,8 @@ export function isAllWell(world: World, boards: Boards): boolean {
 		boards.network.hasInternet &&
 		phone.answers &&
 		sensors.every(({ subject }) => truth.get(subject) === false && isListed(world, subject, false)) &&
-		orders.every((one) =>
-			one.doneMs ? one.doses === 1 && !mayBeSetAside(world, one) : !one.isAccepted && one.doses === 0,
+		orders.every(
+			(one) => !mayBeSetAside(world, one) && (one.doneMs ? one.doses === 1 : !one.isAccepted && one.doses === 0),
 		) &&
 		(garage?.hasRoomForAll ?? true)
 	);

@@ -43,6 +43,8 @@ export interface Order {
 	readonly jams: boolean;
 	isSeen?: boolean;
 	isAccepted?: boolean;
+	/** True if its item may have been in the copy from which the cluster was restored. */
+	mayBeRestored?: boolean;
 	/** When its last dose was given in full. */
 	doneMs?: number;
 	/** True if a board has dropped out, or the majority was missing, between its first dose and the end of its item. */
@@ -212,7 +214,11 @@ export class World {
 		for (const sensor of this.sensors) sensor.loseData();
 		this.readings.finished.clear();
 		for (const meter of Object.values(this.hours)) meter.loseAll();
-		for (const order of this.orders) [order.isAccepted, order.losses] = [false, order.losses + 1];
+		for (const order of this.orders) {
+			if (order.isAccepted && copiedMs < (order.doneMs ?? Infinity) + RECORDING_MS) order.mayBeRestored = true;
+			order.isAccepted = false;
+			order.losses++;
+		}
 		for (const phase of this.garage?.phases ?? []) phase.announce(FUSE_AMPERES);
 	}
 
