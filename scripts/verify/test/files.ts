@@ -73,13 +73,14 @@ export function wholeInQuick(): string[] {
 }
 
 /**
- * The slowest files of `--all`, in four groups of about the same time, which take turns. Each has fixed inputs, and quicker
+ * The slowest files of `--all`, in five groups of about the same time, which take turns. Each has fixed inputs, and quicker
  * tests cover most of the same code in every run.
  */
 export const TURNS: readonly (readonly string[])[] = [
 	[
 		...below("boards", "addresses application chaos update"),
 		"host/page/screenshots",
+		"host/testing/thorough-plant",
 		"scripts/verify/sim/command",
 		"sim/members",
 	],
@@ -87,10 +88,12 @@ export const TURNS: readonly (readonly string[])[] = [
 	[
 		...below("boards", "aged install monitoring restored true-pages"),
 		"firmware/board/recovery",
+		"host/testing/thorough-hardware",
 		"scripts/verify/sim-xs/",
 		"sim/levels",
 	],
 	[...below("boards", "adopt counter demo meter page programs rolling"), "host/mqtt/bridge-unattended", "sim/services"],
+	["boards/images", "host/build/moddable/translated", ...below("host/testing", "after-chatter chatter")],
 ];
 
 /** @returns the files that wait for another turn */
