@@ -9,6 +9,8 @@ export const ALARM_TEXT = "look at it";
 export const BEGINS_A_DAY = 10;
 /** An alarm that returns sooner may count as the same occurrence. */
 const GAP_MS = 120_000;
+/** An alarm of the site that returns sooner may end late. The end before it may have been a minute late too. */
+const QUICK_MS = 180_000;
 /** The manual lets a board miss a plain alarm of less than a second. It misses no alarm of the site. */
 const KNOWN_MS = 1500;
 /** A board has noted its post on its flash by then. */
@@ -30,8 +32,8 @@ interface Site {
 /** An alarm begins, however short the gap before. */
 interface Begin {
 	readonly atMs: number;
-	/** For how long no program had raised it before. */
-	readonly gapMs: number;
+	/** True if it has returned within QUICK_MS, or an outage has kept it from ending until then. */
+	readonly isQuick: boolean;
 	/** Those that have raised it; 0 for the site. */
 	readonly boards: Set<number>;
 }
@@ -90,7 +92,8 @@ export class Sensor {
 	#begin: Begin | undefined;
 	/** Its last post, and the board that must remember it. */
 	#post: { readonly atMs: number; readonly id: number } | undefined;
-	#raisedMs = -Infinity;
+	/** When it was last raised, or an outage last kept it from ending. */
+	#heldMs = -Infinity;
 	#clearedMs = 0;
 	/** The last times at which a working majority was not raising it, and not clearing it. */
 	#unraisedMs = 0;
@@ -121,9 +124,9 @@ export class Sensor {
 		}
 		// Any begin of a chattering alarm may be the one that lasts, so each needs its own reminder.
 		if (!this.#begin && this.current && this.chatters) this.current.isReminded = false;
-		if (!this.#begin)
-			this.begins.push((this.#begin = { atMs: nowMs, gapMs: nowMs - this.#raisedMs, boards: new Set() }));
-		this.#raisedMs = nowMs;
+		const isQuick = nowMs < this.#heldMs + QUICK_MS;
+		if (!this.#begin) this.begins.push((this.#begin = { atMs: nowMs, isQuick, boards: new Set() }));
+		this.#heldMs = nowMs;
 		if (!this.current) this.occurrences.push((this.current = new Occurrence(this.#begin, this.chatters)));
 		this.#begin.boards.add(this.isSiteWide ? 0 : id);
 		this.raisers.set(id, { firstMs: this.raisers.get(id)?.firstMs ?? nowMs, lastMs: nowMs });
@@ -143,6 +146,7 @@ export class Sensor {
 
 	step({ health, nowMs }: Site, { all }: Boards): void {
 		const { current, raisers } = this;
+		if (!health.hasMajority && nowMs < this.#heldMs + QUICK_MS) this.#heldMs = nowMs;
 		if (this.occurrences.length === 0) {
 			this.#unraisedMs = nowMs;
 			return;

@@ -98,6 +98,9 @@ describe("the simulator of whole sites", function () {
 	it("knows that a restored item is set aside if the power fails before the dose of its last try", () =>
 		pass(siteOf(187555847, ["restore", "ordinary"])));
 
+	it("lets an alarm end late that an outage has kept from ending before it returned", () =>
+		pass(siteOf(529114620, [])));
+
 	it("keeps the contact of a joining board open during an alarm of the site", () =>
 		pass(siteOf(884823178, ["renumbering", "recovery on the console"], { old: undefined })));
 

@@ -87,8 +87,7 @@ function endsOf({ sensors }: World): number {
 /** @returns the minute by which the manual lets an alarm of the site end late if it has returned quickly, or 0 */
 export function endLagMsOf(world: World, subject: string): number {
 	const sensor = world.sensors.find((one) => one.isSiteWide && one.subject === subject);
-	// The end before it may have been that minute late too.
-	return (sensor?.begins.at(-1)?.gapMs ?? Infinity) < 3 * 60_000 && endsOf(world) > ENDS_AT_ONCE ? 60_000 : 0;
+	return sensor?.begins.at(-1)?.isQuick && endsOf(world) > ENDS_AT_ONCE ? 60_000 : 0;
 }
 
 /**
