@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { Lease } from "../../../core/application/job/lease";
 import type { Runtime } from "../../../core/application/runtime";
-import { LEADER } from "../../../core/raft/data/role";
 import { OPERATION_GET, OPERATION_KEEP_ALIVE } from "../../../core/wire/client-messages";
 import { CLIENT_ID, SENDER_AT } from "../../../core/wire/frame";
 import { ClientStation, type Datagram, elected, Plant } from "./plant";
@@ -97,9 +96,10 @@ describe("a renewal", () => {
 		let requests = 0;
 		plant.passes = (datagram) => {
 			if (isRequest(datagram)) requests++;
-			return true;
+			// A quick election would leave no time to count.
+			return isRequest(datagram);
 		};
-		await plant.until(() => stations.slice(1).some(({ member }) => member.raft.role === LEADER), 900);
+		await plant.advance(900);
 		// Each board has two calls under way, and each backs off to four tries a second, with a request for the status.
 		assert.ok(requests <= 4 * 2 * 4 * 2, `${requests} requests`);
 	});
