@@ -101,6 +101,9 @@ describe("the simulator of whole sites", function () {
 	it("lets an alarm end late that an outage has kept from ending before it returned", () =>
 		pass(siteOf(529114620, [])));
 
+	it("knows that a seventeenth alarm of the site is plain, so that only its board ends it", () =>
+		pass(siteOf(653058140, ["late boot", "hang", "blackout", "unfit boards", "ordinary"])));
+
 	it("keeps the contact of a joining board open during an alarm of the site", () =>
 		pass(siteOf(884823178, ["renumbering", "recovery on the console"], { old: undefined })));
 
