@@ -77,8 +77,6 @@ export class Sensor {
 	readonly raisers = new Map<number, { readonly firstMs: number; lastMs: number }>();
 	/** The boards that must remember it, because it was posted since its cause came, as theirs or by them for the site. */
 	readonly posters = new Set<number>();
-	/** The boards that have raised it as a plain alarm, because the site had no room. Only they can clear it. */
-	readonly overflowed = new Set<number>();
 	current: Occurrence | undefined;
 	isBad = false;
 	/** True while a board of a working majority raises it. */
@@ -121,7 +119,6 @@ export class Sensor {
 	/** A program judges the sensor, and tells `alarm`. */
 	read(id: number, { health, nowMs, plan }: Site): void {
 		if (!this.isBad) {
-			this.overflowed.delete(id);
 			if (health.works(id)) this.#clearedMs = nowMs;
 			return;
 		}
@@ -134,7 +131,6 @@ export class Sensor {
 		this.#begin.boards.add(this.isSiteWide ? 0 : id);
 		this.raisers.set(id, { firstMs: this.raisers.get(id)?.firstMs ?? nowMs, lastMs: nowMs });
 		if (this.#isKept(plan)) this.current.knowers.add(id);
-		else if (this.isSiteWide && plan.alarms?.areOfHolder) this.overflowed.add(id);
 	}
 
 	/** A site keeps 16 alarms, and further ones are plain. */

@@ -101,7 +101,7 @@ describe("the simulator of whole sites", function () {
 	it("lets an alarm end late that an outage has kept from ending before it returned", () =>
 		pass(siteOf(529114620, [])));
 
-	it("knows that a seventeenth alarm of the site is plain, so that only its board ends it", () =>
+	it("ends a seventeenth alarm of the site that a former holder has raised", () =>
 		pass(siteOf(653058140, ["late boot", "hang", "blackout", "unfit boards", "ordinary"])));
 
 	it("keeps the contact of a joining board open during an alarm of the site", () =>

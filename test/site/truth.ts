@@ -56,13 +56,12 @@ export function truthOf(world: World, { network }: Boards): Map<string, boolean>
 	const truth = new Map(unfitnessOf(world));
 	const hasRoom = plan.freeKeys === undefined;
 	const hasHolder = hasRoom && health.working.some(({ id }) => !plan.watchdogMs || defects.isProven(id));
-	for (const { holder, isBad, isSiteWide, isRaised, isShared, overflowed, subject } of sensors) {
+	for (const { holder, isBad, isSiteWide, isRaised, isShared, subject } of sensors) {
 		// A removed board may keep the job, and is silent. No member then says that the cause is gone.
 		const isHeard = holder === undefined || network.members.some(({ id }) => id === holder);
-		const isOver = !isBad && overflowed.size === 0;
 		// Once it is stored, an alarm of the site stands until its cause is gone.
 		if (isRaised || (isShared && isSiteWide && hasRoom && sensors.length <= 16)) truth.set(subject, true);
-		else if (isOver && isHeard && health.isWhole && (hasHolder || !plan.alarms?.areOfHolder)) truth.set(subject, false);
+		else if (!isBad && isHeard && health.isWhole && (hasHolder || !plan.alarms?.areOfHolder)) truth.set(subject, false);
 	}
 	for (const id of mixer.latchedMs.keys()) if (health.works(id)) truth.set(`JOB_FAULT ${id} mixer`, true);
 	if (isStopped(world, (id) => mixer.latchedMs.has(id))) truth.set("JOB_FAULT 0 mixer", true);

@@ -59,6 +59,8 @@ class PlainAlarm extends AlarmSource implements ProblemSource, Finding {
 	declare isRestored?: true;
 	/** When the alarm ends, unless the program raises it again. */
 	declare endMs?: number;
+	/** Set if it found no room in the site, and this board no longer judges it. Other boards cannot end a plain alarm. */
+	declare awaitsSite?: true;
 
 	constructor(name: string, text: string) {
 		super();
@@ -151,7 +153,10 @@ export class Alarms extends AlarmSource implements ProblemSource {
 		return all;
 	}
 
-	/** Ends the alarms that have not been raised again since a person has reset them, or the program has cleared them. */
+	/**
+	 * Ends the alarms that have not been raised again since a person has reset them, or the program has cleared them. Passes
+	 * on those that wait for room in the site.
+	 */
 	private endDue(nowMs: number): void {
 		const { runtime } = this;
 		this.resetKey ??= new ResetKey();
@@ -162,7 +167,8 @@ export class Alarms extends AlarmSource implements ProblemSource {
 			const isReset = reset === "" || (reset !== undefined && shortName(reset) === alarm.name);
 			if (isReset) delete alarm.isRestored;
 			if (isReset || (mayMisjudge && alarm.isRestored && alarm.endMs)) alarm.endMs = nowMs + END_MS;
-			if (alarm.endMs && nowMs >= alarm.endMs) this.remove(alarm);
+			const { awaitsSite, endMs, name, text } = alarm;
+			if (endMs ? nowMs >= endMs : awaitsSite && this.site?.hold(name, text)) this.remove(alarm);
 		}
 	}
 
@@ -172,7 +178,7 @@ export class Alarms extends AlarmSource implements ProblemSource {
 		// If there is no room for another alarm of the site, it becomes an alarm of this board.
 		if ((isSiteWide && this.site?.say(name, text)) || text === undefined) this.clear(this.find(name));
 		else if (text !== null) this.raise(name, text);
-		else this.holdBack(this.find(name));
+		else this.holdBack(this.find(name), isSiteWide);
 	}
 
 	private shorten(name: string, isCleared: boolean): string {
@@ -198,6 +204,7 @@ export class Alarms extends AlarmSource implements ProblemSource {
 			alarm.text = text;
 			delete alarm.isRestored;
 			delete alarm.endMs;
+			delete alarm.awaitsSite;
 		} else if (this.plain.length < SOURCES_MAX + KEPT_MAX) this.add(name, text);
 	}
 
@@ -206,9 +213,10 @@ export class Alarms extends AlarmSource implements ProblemSource {
 		else if (alarm) this.remove(alarm);
 	}
 
-	/** Takes back the clearing of a restored alarm, because the program has found that it cannot judge. */
-	private holdBack(alarm: PlainAlarm | undefined): void {
+	/** The program has found that it cannot judge. That takes back the clearing of a restored alarm. */
+	private holdBack(alarm: PlainAlarm | undefined, isSiteWide: boolean): void {
 		if (alarm?.isRestored) delete alarm.endMs;
+		if (alarm && isSiteWide) alarm.awaitsSite = true;
 	}
 
 	private add(name: string, text: string): PlainAlarm {

@@ -109,8 +109,9 @@ class Contact extends Follower {
  * `balsa put balsa/reset 2` ends all of them. A board saves at least 22 alarms, and a process on a computer saves none.
  *
  * A plain alarm may be missed if it lasts less than a second. Up to 16 alarms can have the option `site`, and further
- * ones are plain. The 16 are kept in the store, or by their boards while there is no majority or no room. To spare the
- * flash, an alarm may end a minute late if it has returned quickly, and ten minutes or more once it chatters.
+ * ones are plain until one of those has ended. The 16 are kept in the store, or by their boards while there is no majority
+ * or no room. To spare the flash, an alarm may end a minute late if it has returned quickly, and ten minutes or more once
+ * it chatters.
  * @param name a name of more than 32 bytes is shortened. A board lists 16 alarms, and counts further ones in one entry
  * @param text says what is wrong, in up to 120 bytes. `undefined` says that the cause is gone. `null` says that this
  * board cannot judge, as before its first reading: it does not end the alarm, and no longer raises one of the site

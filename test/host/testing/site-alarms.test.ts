@@ -207,6 +207,25 @@ describe("an alarm of the site", () => {
 		await site.shows("", boards.all, MINUTE_MS);
 	});
 
+	it("passes from a board that no longer judges it to the site once there is room, so another board can end it", async () => {
+		const { alarm, alarms, boards, messages, site } = await startSite();
+		const names = Array.from({ length: 17 }, (_, at) => `room${at}`);
+		for (const name of names) alarm(2, name, "cold");
+		await boards.advance(30_000);
+		// As an `onStop` does, it says so only once.
+		for (const name of names) alarm(2, name, null);
+		await boards.advance(2000);
+		alarms.delete(2);
+		await site.shows(/room16 at 2$/, [boards.all[1]]);
+		for (const name of names.slice(0, 16)) alarm(1, name);
+		await site.shows("ALARM room16 at 0", boards.all, MINUTE_MS);
+		await boards.advance(5 * MINUTE_MS);
+		assert.ok(!messages().some((one) => one.startsWith("Over: room16")), messages().join("\n"));
+		alarm(1, "room16");
+		// After sixteen ends at once, the next one takes ten minutes from then.
+		await site.shows("", boards.all, 6 * MINUTE_MS);
+	});
+
 	for (const { members, rooms, raisers, clearers, isFull } of [
 		{ members: 5, rooms: 8, raisers: [1, 2, 3, 4, 5], clearers: [], isFull: false },
 		{ members: 7, rooms: 16, raisers: [1, 2], clearers: [3], isFull: false },
