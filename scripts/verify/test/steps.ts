@@ -1,7 +1,7 @@
 /** The checks of `npm test` and of `npm test -- --all`, and which of them run at the same time. */
 import { availableParallelism } from "node:os";
 import { below, files, QUICK_FILES } from "./files";
-import { SITES, SWEEPS } from "./sweeps";
+import { SWEEPS } from "./sweeps";
 
 export interface Step {
 	/** For `--only` and `--from`. */
@@ -158,8 +158,6 @@ const computing = (left: typeof files): Lane[] => [
 	[untimed("simulator", "the tests of the simulator", bundled(left(["sim/"])))],
 	// Only the mutants have a limit by the clock, and they run the tests of other steps.
 	SWEEPS.map((sweep) => (sweep.name === "mutants" ? { ...sweep, isRepeated: true } : { ...sweep, isUntimed: true })),
-	// It uses one processor, so at the end of a lane it would leave the others idle.
-	[{ ...SITES, isUntimed: true }],
 ];
 
 /** @param without paths of the files that the steps leave out */

@@ -19,6 +19,11 @@ export const SWEEPS: readonly { name: string; title: string; command: readonly s
 	seeds("seeds-hints", 1700, 150, "with all rules that move the leadership", "--hints"),
 	seeds("seeds-sealed", 1850, 150, "clusters with a key, and an attacker", "--sealed"),
 	{
+		name: "sites",
+		title: `120 seeds from ${FIRST_SITE}: whole sites keep their promises`,
+		command: `node --import tsx test/site/main.ts --seed ${FIRST_SITE} --seeds 120`.split(" "),
+	},
+	{
 		name: "mutants",
 		title: "the scenarios and tests of core/raft notice its mutants, as many as one minute allows",
 		command: script(
@@ -27,9 +32,3 @@ export const SWEEPS: readonly { name: string; title: string; command: readonly s
 		),
 	},
 ];
-
-export const SITES = {
-	name: "sites",
-	title: `120 seeds from ${FIRST_SITE}: whole sites keep their promises`,
-	command: `node --import tsx test/site/main.ts --seed ${FIRST_SITE} --seeds 120 --jobs 1`.split(" "),
-};
