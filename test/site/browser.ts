@@ -18,6 +18,8 @@ interface Press {
 
 interface Owner {
 	readonly nowMs: number;
+	/** The owner tries to change a setting, again and again if a full store refuses that. */
+	noteAttempt(): void;
 	/** The owner taps "Seen" below these problems. @returns what to call if the page confirms it */
 	tapSeen(problems: State["problems"]): () => void;
 }
@@ -87,6 +89,7 @@ export class Browser {
 			this.shown = state?.entities[0].value;
 			if (board && state && wish !== this.accepted) {
 				const line = `POST /control?token=${token}&key=${state.entities[0].key}&value=${wish}&seen=${state.uptimeMs}`;
+				this.#owner.noteAttempt();
 				this.accepted = (yield* request(board, line)) === undefined ? undefined : wish;
 			} else if (board && state) yield* this.#tap(board, state, `token=${token}&seen=${state.uptimeMs}`);
 			for (let step = 0; step < (state ? PAUSE_STEPS : 10); step++) yield;

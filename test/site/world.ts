@@ -183,6 +183,11 @@ export class World {
 		this.workMs = this.nowMs;
 	}
 
+	/** An attempt of the owner explains one write, also if the store refuses it. */
+	noteAttempt(): void {
+		this.idleWrites--;
+	}
+
 	/** Decides whether a restless program does something unusual now. */
 	hasWhim(perMille: number): boolean {
 		if (!(this.isLively && this.plan.isRestless && this.dice.chance(perMille))) return false;
