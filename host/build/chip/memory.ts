@@ -23,6 +23,8 @@ import { judgeStack, STACK_REPORTS, type Stack } from "./stack";
 const ROOM = { slots: 4096, chunkBytes: 131_072 };
 const PERIODS_PER_MINUTE = 4;
 const PERIOD_MS = 60_000 / PERIODS_PER_MINUTE;
+/** One slot of XS. A program without a leak varies by a few bytes too. */
+const LEAK_BYTES_MIN = 16;
 /** The emulator takes less than a second for a period. */
 const SILENCE_MS = 120_000;
 /** The pools of profile F, which fit those chips. */
@@ -63,7 +65,7 @@ export function shrinkage(all: readonly number[], periodMs = PERIOD_MS): number 
 	const periods = all.length * periodMs >= 2 * CALM_MS ? all.slice(CALM_MS / periodMs) : all;
 	const length = Math.floor(periods.length / 4);
 	const [second, third, last] = [1, 2, 3].map((at) => Math.max(...periods.slice(at * length, (at + 1) * length)));
-	if (!(second > third && third > last)) return 0;
+	if (!(second - third >= LEAK_BYTES_MIN && third - last >= LEAK_BYTES_MIN)) return 0;
 	return Math.ceil(((second - last) * 3_600_000) / (2 * length * periodMs));
 }
 

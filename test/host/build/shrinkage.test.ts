@@ -25,6 +25,9 @@ describe("the trend of a program's free memory", () => {
 		assert.equal(shrinkage(periods), 960);
 	});
 
+	it("is steady for a single step that a few bytes follow, as in the first minute of the well", () =>
+		assert.equal(shrinkage([178_164, 44_160, 43_688, 43_676]), 0));
+
 	it("is steady for a buffer that has filled, for a single step, and for a batch", () => {
 		assert.equal(
 			judged((minute) => 100 * Math.min(minute, 20)),
