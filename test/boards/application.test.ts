@@ -337,6 +337,8 @@ describe("the pump on five emulated boards", () => {
 
 	it("gives way to the greenhouse, whose fan follows the simulated thermometer", async () => {
 		await done("node", "analog", 1, 1, 3);
+		// Without a reading of the soil, the program sets a fault after five seconds, and the update is rolled back.
+		await done("node", "analog", 1, 0, 1);
 		await done("update", join(ROOT, "examples/greenhouse/main.ts"), "--only", 1, "--trial", 0);
 		await launcher.until(/board 1: pin 5 is 0\.5\n/);
 	});
