@@ -26,7 +26,8 @@ export const below = (folder: string, names: string): string[] => names.split(/\
 
 /** Each of these takes several seconds, even with a tenth of its random cases. */
 const LONG_IN_CORE = [
-	...below("core/application", "age counters fair-limits fair-loads fair-share hand-over scans tries"),
+	...below("core/application", "age alarm-setting counters fair-limits fair-loads fair-share fault-wear hand-over"),
+	...below("core/application", "job/drain last-known record.test scans tries"),
 	...below("core/client", "recipes/faults scout"),
 	...below("core/journal", "flash-damage power-cut slot-moves unsettled wear"),
 	...below("core/raft", "ends facade kinds"),
