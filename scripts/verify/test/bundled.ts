@@ -35,6 +35,9 @@ writeFileSync(outfile, withConstants(outputFiles[0].text));
 const mocha = join(ROOT, "node_modules/mocha/bin/mocha.js");
 const noTimeouts = join(ROOT, "scripts/verify/test/no-timeouts.mjs");
 const options = ["--no-config", "--reporter=list", `--require=${noTimeouts}`, "--forbid-pending"];
-const { status } = spawnSync(process.execPath, [mocha, ...options, outfile], { stdio: "inherit" });
+// Other steps keep all processors busy, so the collector's helper threads would only cost time.
+const { status } = spawnSync(process.execPath, ["--single-threaded-gc", mocha, ...options, outfile], {
+	stdio: "inherit",
+});
 rmSync(outfile);
 process.exitCode = status ?? 1;

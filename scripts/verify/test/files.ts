@@ -37,11 +37,13 @@ const LONG_IN_CORE = [
 /** About half of the core's time, for a second process. */
 const OF_REPLICAS = below("core", "lsm/ replica/ secure/ store/");
 
+/** They mostly wait for real timers. So they begin first, and wait while the other steps keep the processors busy. */
+const WAITING_ON_HOST = ["stored/golden", "host/connect/connect", "host/cli/command.test", "release/lists"];
+
 /** The main tests of each part outside the core. They need no browser, no other server and no further firmware. */
 const MAIN_ON_HOST = [
-	"release/lists",
-	...below("host/connect", "connect"),
-	...below("host/cli", "advice command.test completion each-store exit files format new.test parse restore"),
+	...WAITING_ON_HOST,
+	...below("host/cli", "advice completion each-store exit files format new.test parse restore"),
 	...below("host/cli", "status-json status-problems status-table store-commands transaction-text"),
 	...below("host/testing", "last-known moves outputs"),
 	...below("host/build", "firmware/formulas firmware/rewrite moddable/findings moddable/sdkconfig setup/"),
@@ -52,7 +54,7 @@ const MAIN_ON_HOST = [
 	...below("firmware/application", "id page/http start"),
 	...below("platform", "flash native/cipher-psa native/throttle"),
 	...below("platform/node", "cipher client clock durable-file network secret-file store"),
-	...below("stored", "files golden hashes"),
+	...below("stored", "files hashes"),
 	...below("migration", "golden reading"),
 	...below("docs", "architecture esp32 gateway links manual protocol reference store"),
 	...["architecture", "english", "examples/moddable", "scripts/verify/mutants/catalogue"],

@@ -37,7 +37,7 @@ const CORES = Math.min(availableParallelism(), 8);
 
 const step = (name: string, title: string, command: readonly string[]): Step => ({ name, title, command });
 const untimed = (...given: Parameters<typeof step>): Step => ({ ...step(...given), isUntimed: true });
-const tool = (...words: string[]) => ["npx", "--no-install", ...words];
+const tool = (name: string, ...words: string[]) => [`node_modules/.bin/${name}`, ...words];
 const script = (path: string, ...words: string[]) => ["node", "--import", "tsx", `scripts/${path}.ts`, ...words];
 /** With a tenth of the random cases (test/cases.ts). */
 const quick = (command: readonly string[]) => ["env", "BALSA_QUICK=1", ...command];
