@@ -5,7 +5,7 @@ import { dirname, join, relative } from "node:path";
 
 const ROOT = join(import.meta.dirname, "..");
 const SUFFIX = /\.(tsx?|mjs)$/;
-const SOURCES = ["core", "platform", "firmware", "sim", "host", "scripts"].flatMap(filesIn);
+const SOURCES = ["core", "application", "platform", "firmware", "sim", "host", "scripts"].flatMap(filesIn);
 
 function filesIn(folder: string): string[] {
 	return readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
@@ -109,21 +109,21 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 	],
 	"core/secure/": ["core/assert", "core/bytes", "core/columns", "core/limits", "core/ports", "core/wire/"],
 	"core/replica/": ["core/"],
-	"core/application/": ["core/"],
 	"core/text/": ["core/"],
 	"core/": [],
-	"platform/node/": ["core/", "node:"],
-	"platform/simulated/": ["core/application/host", "core/application/time/sntp"],
-	"platform/qemu/": ["core/", "platform/simulated/"],
+	"application/": ["core/"],
+	"platform/node/": ["core/", "application/", "node:"],
+	"platform/simulated/": ["application/access/host", "application/time/sntp"],
+	"platform/qemu/": ["core/", "application/", "platform/simulated/"],
 	"platform/moddable/": ["core/", "embedded:", "timer"],
-	"firmware/": ["core/", "platform/", "mc/", "pins/digital", "timer"],
-	"sim/": ["core/"],
+	"firmware/": ["core/", "application/", "platform/", "mc/", "pins/digital", "timer"],
+	"sim/": ["core/", "application/"],
 	"host/page/browser/": [
 		"core/client/keys",
-		"core/application/record/value",
-		"core/application/alerts/problem-words",
-		"core/application/page/",
-		"core/application/recipes/press",
+		"application/record/value",
+		"application/alerts/problem-words",
+		"application/page/",
+		"application/recipes/press",
 		"core/wire/problems",
 		"host/entities/events",
 		"host/entities/model",
@@ -131,8 +131,8 @@ const LAYERS: { readonly [folder: string]: readonly string[] } = {
 		"preact",
 		"preact/",
 	],
-	"host/": ["core/", "firmware/", "platform/", "sim/", LIBRARIES],
-	"scripts/": ["core/", "examples/", "firmware/", "host/", "platform/", "sim/", LIBRARIES],
+	"host/": ["core/", "application/", "firmware/", "platform/", "sim/", LIBRARIES],
+	"scripts/": ["core/", "application/", "examples/", "firmware/", "host/", "platform/", "sim/", LIBRARIES],
 };
 
 /**
@@ -159,7 +159,7 @@ function layerOf(path: string): string | undefined {
 }
 
 function isNamed(target: string, name: string): boolean {
-	if (name === LIBRARIES) return !/^(core|platform|firmware|sim|host|scripts|test|examples)\//.test(target);
+	if (name === LIBRARIES) return !/^(core|application|platform|firmware|sim|host|scripts|test|examples)\//.test(target);
 	return /[/:]$/.test(name) ? target.startsWith(name) : target === name;
 }
 
@@ -218,11 +218,11 @@ describe("architecture", () => {
 		);
 	});
 
-	it("watches, jobs and recipes know the node only through core/application/member", () => {
-		const hosts = ["member/", "host"].map((name) => `core/application/${name}`);
+	it("watches, jobs and recipes know the node only through application/member", () => {
+		const hosts = ["member/", "access/host"].map((name) => `application/${name}`);
 		const wrong = IMPORTS.filter(
 			({ from, target }) =>
-				from.startsWith("core/application/") &&
+				from.startsWith("application/") &&
 				!hosts.some((name) => isNamed(from, name)) &&
 				/^core\/(raft|store|replica|journal)\//.test(target),
 		);
@@ -230,7 +230,7 @@ describe("architecture", () => {
 	});
 
 	it("the application layer never reads the cluster's level, so that it has one behaviour", () => {
-		const isOfLayer = (path: string) => /^(core|firmware)\/application\//.test(path);
+		const isOfLayer = (path: string) => /^(firmware\/)?application\//.test(path);
 		const importers = IMPORTS.filter(({ from, target }) => isOfLayer(from) && /\/levels?$/.test(target));
 		const readsField = (path: string) =>
 			/\.level\b|\blevel\b[^{}\n]*\} = /.test(readFileSync(join(ROOT, path), "utf8"));
@@ -238,8 +238,8 @@ describe("architecture", () => {
 	});
 
 	it("only the runtime chooses between a member and a client, and all others ask its side", () => {
-		const isSide = (file: string) => /^core\/application\/(member\/|remote\/|runtime\b)/.test(file);
-		const users = SOURCES.filter((path) => path.startsWith("core/application/") && !isSide(path));
+		const isSide = (file: string) => /^application\/(member\/|remote\/|runtime\/runtime\b)/.test(file);
+		const users = SOURCES.filter((path) => path.startsWith("application/") && !isSide(path));
 		const reachesPast = /\.(node|remote)\b|\b(node|remote)\b[^{}\n]*\} = |\/(member|remote)\/(copy|side)"/;
 		assert.deepEqual(
 			users.filter((path) => reachesPast.test(readFileSync(join(ROOT, path), "utf8"))),
@@ -260,7 +260,7 @@ describe("architecture", () => {
 		const assignsName = (path: string) =>
 			/extends \w*Error \{(\n(\t.*)?)*?\n\t+this\.name = /.test(readFileSync(join(ROOT, path), "utf8"));
 		assert.deepEqual(
-			SOURCES.filter((path) => /^(core|firmware|platform\/moddable)\//.test(path) && assignsName(path)),
+			SOURCES.filter((path) => /^(core|application|firmware|platform\/moddable)\//.test(path) && assignsName(path)),
 			[],
 		);
 	});
@@ -285,7 +285,7 @@ describe("architecture", () => {
 		assert.deepEqual(wrong, []);
 	});
 
-	const frozen = SOURCES.filter((path) => /^(core|platform\/moddable|firmware)\//.test(path));
+	const frozen = SOURCES.filter((path) => /^(core|application|platform\/moddable|firmware)\//.test(path));
 
 	it("modules that are frozen into flash have no mutable state of their own", () => {
 		const wrong: string[] = [];
@@ -299,11 +299,11 @@ describe("architecture", () => {
 		assert.deepEqual(wrong, []);
 	});
 
-	it("core and sim use no clock, no random numbers and no arithmetic that differs between engines", () => {
+	it("core, application and sim use no clock, no random numbers and no arithmetic that differs between engines", () => {
 		const banned =
 			/\b(Date\b|performance\b|setTimeout|setInterval|setImmediate|process\.|console\.|Math\.(random|log\w*|exp\w*|pow|sin|cos|tan|a?sinh?|a?cosh?|a?tanh?2?|cbrt|hypot|fround))|\*\*/;
 		const wrong: string[] = [];
-		for (const path of SOURCES.filter((name) => /^(core|sim)\//.test(name))) {
+		for (const path of SOURCES.filter((name) => /^(core|application|sim)\//.test(name))) {
 			let inComment = false;
 			for (const [number, line] of readFileSync(join(ROOT, path), "utf8").split("\n").entries()) {
 				if (/^\s*\/\*/.test(line)) inComment = true;

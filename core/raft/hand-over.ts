@@ -3,7 +3,7 @@
  *
  * Draining: a node that is about to be stopped refuses leadership, so that its stop interrupts no client. The flag is
  * not durable. An operator clears it, or the node's restart does. The board's jobs follow the same flag
- * (core/application/job/drain.ts).
+ * (application/job/drain.ts).
  *
  * A drain order comes in a datagram, which may be late or duplicated. So each order has a number, and the node follows
  * it only if it is the latest number plus one. Odd numbers begin draining, even numbers end it. The client first reads

@@ -16,7 +16,7 @@ const RECORD_KEY = "receipt/t";
 /** Its value, "~". */
 const RECORD_VALUE = 0x7e;
 
-/** Recognizes the key and value with which a writer records a lease of values that expire (core/application/expiry.ts). */
+/** Recognizes the key and value with which a writer records a lease of values that expire (application/calls/expiry.ts). */
 export function recordsLease(
 	bytes: Uint8Array,
 	key: number,

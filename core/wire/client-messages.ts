@@ -185,7 +185,7 @@ export const OPERATION_WATCH = 33;
 export const OPERATION_TIME = 34;
 /** Gives the leader a member's report, and asks for all reports (core/wire/problems.ts). The limit is the member's id. */
 export const OPERATION_PROBLEMS = 35;
-/** The same for the posts that the store has not recorded (core/application/alerts/gossip.ts). */
+/** The same for the posts that the store has not recorded (application/alerts/gossip.ts). */
 export const OPERATION_GOSSIP = 36;
 /**
  * Asks the board that receives it for the names of its Wi-Fi networks. The first string may be an order

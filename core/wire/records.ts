@@ -84,7 +84,7 @@ export const PROGRAM_ENDED = 4;
 export const PROGRAM_LEFT_OUT = 5;
 
 /**
- * RECORDS with this limit: the jobs of the program beside the node (core/application/member/job-report.ts). The answer is
+ * RECORDS with this limit: the jobs of the program beside the node (application/member/job-report.ts). The answer is
  * empty if there is no program. The question also releases the jobs that an image on trial holds back.
  */
 export const RECORD_JOBS = 0xfffe;

@@ -1,5 +1,5 @@
 /** The module "balsa/alerts" on an ESP32. That name is in no folder, so its imports cannot be relative. */
-import { beginAlerts } from "core/application/alerts/sender";
+import { beginAlerts } from "application/alerts/sender";
 import { memberSupervisor } from "firmware/application/chip";
 import { noteCall } from "firmware/application/standby";
 import { postBegin, postOutcome } from "platform/moddable/alerts/natives";

@@ -1,9 +1,9 @@
 /** The whole firmware of an ESP32, as the host of an application. */
 import Timer from "timer";
-import type { Host, OutputDriver, TimeSocket } from "../../core/application/host";
-import type { ClusterOptions } from "../../core/application/options";
-import { lookForProblems } from "../../core/application/problems/reporter";
-import { Runtime } from "../../core/application/runtime";
+import type { Host, OutputDriver, TimeSocket } from "../../application/access/host";
+import type { ClusterOptions } from "../../application/options";
+import { lookForProblems } from "../../application/problems/reporter";
+import { Runtime } from "../../application/runtime/runtime";
 import { snapshotSectors } from "../../core/journal/medium/layout";
 import { READY } from "../../core/journal/status";
 import { Superblock } from "../../core/journal/superblock";

@@ -1,7 +1,7 @@
 /** Prepares an ESP32 for the user's program, which may fail or wait for good before it makes its `Cluster`. */
 import config from "mc/config";
 import Timer from "timer";
-import type { TimeSocket } from "../../core/application/host";
+import type { TimeSocket } from "../../application/access/host";
 import { lookForRejections, resetReason, startIpStack, timeReceive, timeSend } from "../../platform/moddable/natives";
 import { DeviceTextStore } from "../../platform/moddable/settings-store";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";

@@ -2,8 +2,8 @@
  * The base class of the default export of the module "balsa" on an ESP32. That module must only declare classes: a call at
  * its top level, or a static field, would keep every method of the node from being translated (host/build/natives/meaning.ts).
  */
-import { Cluster } from "../../core/application/cluster";
-import { type ClusterOptions, checkClusterOptions } from "../../core/application/options";
+import { Cluster } from "../../application/cluster";
+import { type ClusterOptions, checkClusterOptions } from "../../application/options";
 import type { Limits } from "../../core/limits";
 import type { Replica } from "../../core/replica/replica";
 import { isReserved } from "../board/serial/console";

@@ -1,6 +1,6 @@
 /** The port `Firmware` of a node beside an application. */
-import { releaseWork } from "../../core/application/member/job-report";
-import type { Runtime } from "../../core/application/runtime";
+import { releaseWork } from "../../application/member/job-report";
+import type { Runtime } from "../../application/runtime/runtime";
 import { FIRMWARE_PHASE, type Firmware, PHASE_RESTARTING } from "../../core/ports";
 import { NATIVE_FIRMWARE } from "../../platform/native/firmware";
 

@@ -1,5 +1,5 @@
 /** The native driver of the outputs, for members and for client boards. */
-import type { OutputDriver } from "../../core/application/host";
+import type { OutputDriver } from "../../application/access/host";
 import { chipName, outputDrive, outputOpen, outputsRestartAt } from "../../platform/moddable/natives";
 import { CHIP } from "./chip";
 import { consolePinNote } from "./console-pins";

@@ -1,8 +1,8 @@
 /** The boards' own page, on the TCP port and the mDNS of a chip. */
-import { Cluster } from "../../core/application/cluster";
-import { Changes } from "../../core/application/page/changes";
-import { type Entities, Overview } from "../../core/application/page/overview";
-import { type Port, Server } from "../../core/application/page/server";
+import { Cluster } from "../../application/cluster";
+import { Changes } from "../../application/page/changes";
+import { type Entities, Overview } from "../../application/page/overview";
+import { type Port, Server } from "../../application/page/server";
 import { multicastHear } from "../../platform/moddable/natives";
 import { pageEnd, pageFree, pageListen, pageRead, pageWrite } from "../../platform/moddable/page/natives";
 import type { ApplicationBoard } from "./board";

@@ -3,7 +3,7 @@ import { PROFILE_A } from "core/limits";
 import { Replica } from "core/replica/replica";
 import { MemberCluster } from "firmware/application/cluster";
 
-export { ClusterError } from "core/application/errors";
+export { ClusterError } from "application/runtime/errors";
 export default class extends MemberCluster {
 	/** @param {object} [options] */
 	constructor(options) {

@@ -7,7 +7,7 @@
  *   page0   ["pump"]                      the arguments between the `Cluster` and the last one
  *   page1   {"pump/mode":{…},…}           some fields of the last argument
  */
-import type * as Recipes from "../../core/application/recipes/all";
+import type * as Recipes from "../../application/recipes/all";
 import type { Crashes } from "../board/crashes";
 import type { TextStore } from "../board/settings";
 

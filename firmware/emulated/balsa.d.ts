@@ -1,5 +1,5 @@
-import type { Cluster } from "../../core/application/cluster";
-import type { ClusterOptions } from "../../core/application/options";
+import type { Cluster } from "../../application/cluster";
+import type { ClusterOptions } from "../../application/options";
 
 declare const ChipCluster: new (options?: ClusterOptions) => Cluster;
 export default ChipCluster;

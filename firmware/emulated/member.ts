@@ -1,5 +1,5 @@
 /** The first module of an emulated member with a program. */
-import { type ClusterOptions, checkClusterOptions } from "../../core/application/options";
+import { type ClusterOptions, checkClusterOptions } from "../../application/options";
 import { say } from "../../platform/qemu/application/wiring";
 import Timer from "../../platform/qemu/device/timer";
 import ChipCluster from "./balsa.js";

@@ -1,7 +1,7 @@
 /** Gives a user's program its modules and simulated hardware, and lets the chip's firmware start it. */
-import type { Cluster } from "../../core/application/cluster";
-import { ClusterError } from "../../core/application/errors";
-import { alarm } from "../../core/application/problems/recipes";
+import type { Cluster } from "../../application/cluster";
+import { alarm } from "../../application/problems/recipes";
+import { ClusterError } from "../../application/runtime/errors";
 import { seedRandom } from "../../platform/qemu/application/natives";
 import program from "../../platform/qemu/application/program";
 import { connectWiring, say, wiring } from "../../platform/qemu/application/wiring";

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { BuildOptions, OnLoadResult, Plugin } from "esbuild";
-import * as recipes from "../../core/application/recipes/all";
+import * as recipes from "../../application/recipes/all";
 import { ANY_CHIP, CHIP_MODELS } from "../../platform/simulated/chips";
 import { provided } from "../../platform/simulated/provided";
 import { ROOT } from "../paths";

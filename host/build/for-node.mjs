@@ -17,8 +17,8 @@ export const FOR_NODE = {
 	tsconfigRaw: { compilerOptions: { useDefineForClassFields: false } },
 };
 
-/** A module of core/ in a bundle: esbuild puts the path before each module. */
-const CORE_MODULE = /^\/\/ core\/.*\n(?:(?!\/\/ |export ).*\n)*/gm;
+/** A module of core/ or application/ in a bundle: esbuild puts the path before each module. */
+const CORE_MODULE = /^\/\/ (?:core|application)\/.*\n(?:(?!\/\/ |export ).*\n)*/gm;
 /**
  * The variables of a module that something imports on demand, and the function that gives them their values. Not all of its
  * lines are indented, because esbuild writes a newline in a string as it is.
@@ -27,9 +27,9 @@ const ON_DEMAND = /^var (?:[\w$]+, )*([\w$]+) = __esm\(\{\n.*\n((?:.*\n)*?) {2}\
 const FUNCTION = /^(?:async )?function\*? ([\w$]+)\(.*\n(?:(?!\}).*\n)*\}\n/gm;
 
 /**
- * Declares all that stands at the top of core's modules with `const`, where esbuild has written `var` or `function`.
- * Only then does V8 compile a table or a callee into its users. Core has no variables there and imports only itself
- * (test/architecture.test.ts), so its modules can also run at once, and not on demand.
+ * Declares all that stands at the top of those modules with `const`, where esbuild has written `var` or `function`.
+ * Only then does V8 compile a table or a callee into its users. They have no variables there and import only each other
+ * (test/architecture.test.ts), so they can also run at once, and not on demand.
  * @param {string} bundle with its white space, from esbuild in the repository's root
  * @returns {string}
  */

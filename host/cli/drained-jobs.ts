@@ -1,4 +1,4 @@
-/** Follows the jobs of a member that drains (core/application/job/drain.ts), to say where they have gone. */
+/** Follows the jobs of a member that drains (application/job/drain.ts), to say where they have gone. */
 import { setTimeout as pause } from "node:timers/promises";
 import { EXCLUDING, isInQueueOf, isWaiter, leaseIdBound, waiterRange } from "../../core/client/keys";
 import { DONE } from "../../core/reasons";

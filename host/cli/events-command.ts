@@ -1,6 +1,6 @@
 /** The command events: the list that `keepEvents` stores. */
 import type { Command } from "commander";
-import { EVENTS } from "../../core/application/events/lines";
+import { EVENTS } from "../../application/events/lines";
 import { DONE } from "../../core/reasons";
 import { withPrefix } from "../../platform/node/client/client";
 import { addConnectionOptions, type JsonOptions, withClient } from "../connect/connection";

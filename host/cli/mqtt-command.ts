@@ -1,7 +1,7 @@
 /** The command mqtt: a bridge to an MQTT broker and to Home Assistant. */
 import { X509Certificate } from "node:crypto";
 import { type Command, InvalidArgumentError } from "commander";
-import { isSensor } from "../../core/application/page/entity";
+import { isSensor } from "../../application/page/entity";
 import { type ClusterId, clusterIdText } from "../../platform/node/drivers/cluster-id";
 import { addConnectionOptions, type ConnectionOptions, withAwaitedClient } from "../connect/connection";
 import { readEntities } from "../entities/entities-file";

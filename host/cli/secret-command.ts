@@ -1,8 +1,8 @@
 /** The command secret: gives a running cluster another key. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
-import { URLS } from "../../core/application/alerts/records";
-import { isLasting } from "../../core/application/errors";
+import { URLS } from "../../application/alerts/records";
+import { isLasting } from "../../application/runtime/errors";
 import type { Secret } from "../../core/journal/secret";
 import { CONFLICT, DONE, FORBIDDEN, NO_SPACE } from "../../core/reasons";
 import { KEYS_ADD, KEYS_REMOVE, KEYS_USE } from "../../core/wire/client-messages";

@@ -1,6 +1,6 @@
 /** The way for a Node.js program to get a `Cluster` without being a member (docs/client.md). */
-import { checkOptions, checkRange } from "../../core/application/data";
-import { ClusterError } from "../../core/application/errors";
+import { checkOptions, checkRange } from "../../application/runtime/data";
+import { ClusterError } from "../../application/runtime/errors";
 import { members } from "../../core/client/administration";
 import { TIMEOUT_MS } from "../../core/client/timing";
 import { UNREACHABLE } from "../../core/reasons";

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 // The package's main file hides its imports from the bundler.
 import { getNodeValue, type Node, type ParseError, parseTree, printParseErrorCode } from "jsonc-parser/lib/esm/main.js";
-import { namesBoards } from "../../core/application/page/entity";
+import { namesBoards } from "../../application/page/entity";
 import type { Warn } from "../../platform/node/drivers/names";
 import { projectAround } from "../emulator/project";
 import { readText } from "../system/text-file";

@@ -1,5 +1,5 @@
 /** The rules for an entity: its fields, and what Home Assistant accepts in them. */
-import { completed, expectedInstead, recordedJob } from "../../core/application/page/entity";
+import { completed, expectedInstead, recordedJob } from "../../application/page/entity";
 import { BINARY_CLASSES, QUANTITIES, STATE_CLASSES, SWITCH_CLASSES, TEXT_CLASSES, UNITS } from "./device-classes";
 import type { Declaration, Entity } from "./model";
 

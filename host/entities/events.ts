@@ -1,5 +1,5 @@
 /** Puts the list of events into its order and into the owner's words, for the page and `balsa events`. */
-import { Wording } from "../../core/application/alerts/wording";
+import { Wording } from "../../application/alerts/wording";
 import {
 	BY_CRASH,
 	CHANGE,
@@ -12,7 +12,7 @@ import {
 	serialOf,
 	TAKEOVER,
 	utcMsOf,
-} from "../../core/application/events/lines";
+} from "../../application/events/lines";
 import type { Pair } from "../../core/client/keys";
 import { RESETS } from "../../core/text/resets";
 import { METER_CODES, PROBLEM_CODES, THE_SITE } from "../../core/wire/problems";

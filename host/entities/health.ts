@@ -1,5 +1,5 @@
 /** The health of each board, by the rules of `balsa status`. */
-import { stoppedJobs } from "../../core/application/problems/stopped-jobs";
+import { stoppedJobs } from "../../application/problems/stopped-jobs";
 import { type Problem, SILENT_MS, THE_SITE } from "../../core/wire/problems";
 import type { BalsaClient } from "../../platform/node/client/client";
 import { roleOf } from "../../sim/stream/views";
@@ -97,7 +97,7 @@ function problemsOf({ code, isOfSite, isWarning, members, name = "", text = "" }
 
 /**
  * @param last the previous result. The alarms of a board that has fallen silent stay, as the last that is known of it
- * @returns the list of problems in the form in which the boards keep theirs (core/application/problems/list.ts)
+ * @returns the list of problems in the form in which the boards keep theirs (application/problems/list.ts)
  */
 export function listOf(diagnoses: readonly Diagnosis[], last: readonly Problem[] = []): Problem[] {
 	const stopped = diagnoses.filter(({ isStopped }) => isStopped).flatMap(problemsOf);

@@ -1,6 +1,6 @@
 /** Finds the holder of each job in the keys that `lead`, elections and locks store (core/client/keys.ts). */
-import { type Entity, ETCD_LABEL, recordedJob } from "../../core/application/page/entity";
-import { frontFor, leaseOf, recordOf } from "../../core/application/record/value";
+import { type Entity, ETCD_LABEL, recordedJob } from "../../application/page/entity";
+import { frontFor, leaseOf, recordOf } from "../../application/record/value";
 import { isSharing, isWaiter, jobNameOf, possibleLease, spellingOf } from "../../core/client/keys";
 import { etcdNameOf } from "../../core/client/recipes/line";
 import { DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../core/reasons";

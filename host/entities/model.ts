@@ -1,5 +1,5 @@
 /** What the page, its server and the bridge share. Names and values are users' text, with escapes for all that is not plain. */
-import type { Entity } from "../../core/application/page/entity";
+import type { Entity } from "../../application/page/entity";
 import type { Problem } from "../../core/wire/problems";
 
 export type { Entity };

@@ -1,7 +1,7 @@
 /** Recognizes the keys that Balsa stores for itself (core/client/keys.ts), so that a person does not overwrite them. */
 
-import { LINKS_KEY } from "../../core/application/page/protocol";
-import { recordOf } from "../../core/application/record/value";
+import { LINKS_KEY } from "../../application/page/protocol";
+import { recordOf } from "../../application/record/value";
 import { isHidden, type Pair, spellingOf } from "../../core/client/keys";
 
 /**

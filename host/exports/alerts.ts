@@ -2,9 +2,9 @@
  * Sends the problems of a site to a phone, with no computer on the site. docs/alerts.md is the guide. The chip must be an
  * ESP32-C6 or ESP32-S3.
  */
-import { beginAlerts } from "../../core/application/alerts/sender";
-import type { AlertOptions } from "../../core/application/alerts/wording";
-import type { Cluster } from "../../core/application/cluster";
+import { beginAlerts } from "../../application/alerts/sender";
+import type { AlertOptions } from "../../application/alerts/wording";
+import type { Cluster } from "../../application/cluster";
 import { NodePoster } from "../system/post";
 
 export type { AlertOptions };

@@ -6,12 +6,12 @@
  * prints.
  */
 
-export type { CallOptions, Data } from "../../core/application/data";
-export { ClusterError } from "../../core/application/errors";
-export type { Job, Leadership, LeadOptions } from "../../core/application/job/campaign";
-export type { Output, OutputOptions } from "../../core/application/job/output";
-export type { ConsoleCommand } from "../../core/application/options";
-export type { Transaction } from "../../core/application/transaction";
+export type { Transaction } from "../../application/calls/transaction";
+export type { Job, Leadership, LeadOptions } from "../../application/job/campaign";
+export type { Output, OutputOptions } from "../../application/job/output";
+export type { ConsoleCommand } from "../../application/options";
+export type { CallOptions, Data } from "../../application/runtime/data";
+export { ClusterError } from "../../application/runtime/errors";
 export {
 	NodeCluster as default,
 	type NodeClusterOptions as ClusterOptions,

@@ -4,7 +4,7 @@
  *
  * In the examples, `cluster` is the result of `connect`.
  */
-export { ClusterError } from "../../core/application/errors";
+export { ClusterError } from "../../application/runtime/errors";
 export { SERIALIZABLE, SNAPSHOT_ISOLATION } from "../../core/client/optimistic";
 export * from "../../core/reasons";
 export {

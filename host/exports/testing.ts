@@ -5,7 +5,7 @@
  * "pump". Unless an example starts its own boards, `boards` is three boards that run this program, and one of them
  * already drives the pump. `assert` is that of `node:assert/strict`.
  */
-export type { Post } from "../../core/application/alerts/post";
+export type { Post } from "../../application/alerts/post";
 export type { Connections, DS18B20, I2CDevice, SerialDevice } from "../../platform/simulated/wiring";
 export { checkStateMachine } from "../conformance/check";
 export type { StateMachineOptions } from "../conformance/trial";

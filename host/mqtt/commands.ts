@@ -1,6 +1,6 @@
 /** Turns the messages on command topics into writes. */
 
-import { checkCommand } from "../../core/application/page/entity";
+import { checkCommand } from "../../application/page/entity";
 import type { Entity } from "../entities/model";
 import type { Writer } from "../entities/writer";
 import { keyAt, levelsOf } from "./topics";

@@ -1,7 +1,7 @@
 /** The messages by which Home Assistant discovers the cluster: https://www.home-assistant.io/integrations/mqtt/ */
 
-import { isSensor } from "../../core/application/page/entity";
-import { PRESS } from "../../core/application/recipes/press";
+import { isSensor } from "../../application/page/entity";
+import { PRESS } from "../../application/recipes/press";
 import { QUANTITIES } from "../entities/device-classes";
 import type { BoardNames, Entity } from "../entities/model";
 import { VERSION } from "../paths";

@@ -1,6 +1,6 @@
 /** Turns the keys, the jobs and the health of the boards into retained messages. */
 
-import { outputReading } from "../../core/application/record/value";
+import { outputReading } from "../../application/record/value";
 import { isHidden, possibleLease } from "../../core/client/keys";
 import { etcdNameOf } from "../../core/client/recipes/line";
 import type { Pair, WatchEvent } from "../../platform/node/client/client";

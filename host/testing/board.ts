@@ -1,10 +1,10 @@
 /** One simulated ESP32 with an application, as a test sees it. */
-import type { Post } from "../../core/application/alerts/post";
-import type { Cluster } from "../../core/application/cluster";
-import { checkOptions } from "../../core/application/data";
-import { excuseOf } from "../../core/application/errors";
-import type { Campaign } from "../../core/application/job/campaign";
-import type { Runtime } from "../../core/application/runtime";
+import type { Post } from "../../application/alerts/post";
+import type { Cluster } from "../../application/cluster";
+import type { Campaign } from "../../application/job/campaign";
+import { checkOptions } from "../../application/runtime/data";
+import { excuseOf } from "../../application/runtime/errors";
+import type { Runtime } from "../../application/runtime/runtime";
 import type { Member } from "../../core/replica/member";
 import { RESET_SOFTWARE } from "../../core/text/resets";
 import { consolePinNote } from "../../firmware/application/console-pins";

@@ -1,6 +1,7 @@
 /** The boards of a test that are only clients. Each gets its key and its settings as from `balsa adopt --client`. */
-import { checkOptions, checkRange } from "../../core/application/data";
-import type { promise } from "../../core/application/promised";
+
+import type { promise } from "../../application/calls/promised";
+import { checkOptions, checkRange } from "../../application/runtime/data";
 import { MAY_READ, MAY_WRITE, SALT_BYTES } from "../../core/replica/kv/users";
 import { keyOfUser } from "../../core/secure/keys";
 import { CONTACTS, ENROLMENT, enrolmentText } from "../../firmware/application/client/enrolment";

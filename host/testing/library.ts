@@ -27,6 +27,7 @@ const MODULES = [
 	"firmware/application/alerts.js",
 	"firmware/application/page.ts",
 	"firmware/application/recipes.js",
+	"application/calls/promised.ts",
 	"core/application/promised.ts",
 ];
 

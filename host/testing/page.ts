@@ -1,7 +1,7 @@
 /** The boards' own page in a test. */
-import { clusterKeysOf } from "../../core/application/member/roster";
-import { LINKS_KEY, type State, tokensOf } from "../../core/application/page/protocol";
-import { outputReading } from "../../core/application/record/value";
+import { clusterKeysOf } from "../../application/member/roster";
+import { LINKS_KEY, type State, tokensOf } from "../../application/page/protocol";
+import { outputReading } from "../../application/record/value";
 import { CURRENT } from "../../core/secure/keys";
 import type { Board } from "./board";
 

@@ -20,7 +20,7 @@ export function resetReason(): number;
 /** @param which 0: the heap that Wi-Fi can use; 1: its least since boot; 2: its largest block; 3: the least of the script's stack */
 export function freeBytes(which: number): number;
 
-/** As `OutputDriver` of core/application/host.ts. */
+/** As `OutputDriver` of application/access/host.ts. */
 export function outputOpen(pin: number, offLevel: number): boolean;
 export function outputDrive(pin: number, untilMs: number): boolean;
 export function outputsRestartAt(atMs: number): void;

@@ -1,5 +1,5 @@
 /*
- * The outputs of jobs on every board (`OutputDriver` of core/application/host.ts). Each pin has a deadline, and a timer
+ * The outputs of jobs on every board (`OutputDriver` of application/access/host.ts). Each pin has a deadline, and a timer
  * below the engine switches the pin off when that has passed. platform/simulated/outputs.ts is the twin for simulations.
  *
  * The file that includes this one defines `setLevel`, and keeps its timer from running during these functions.

@@ -1,6 +1,6 @@
 /** The time server of simulated and emulated boards. It answers at once, under any name. */
-import type { TimeSocket } from "../../core/application/host";
-import { FRACTIONS_PER_MS, ORIGINATE_AT, SECONDS_BEFORE_1970, TRANSMIT_AT } from "../../core/application/time/sntp";
+import type { TimeSocket } from "../../application/access/host";
+import { FRACTIONS_PER_MS, ORIGINATE_AT, SECONDS_BEFORE_1970, TRANSMIT_AT } from "../../application/time/sntp";
 import type { Platform } from "./wiring";
 
 /** Version 4, the mode of a server, and stratum 2. */

@@ -88,7 +88,7 @@ function findFieldOptions({ bytecode, environment, linked, makefile }: Build): s
 		/^tsc (.*)-p (\S+)/gm,
 	);
 	const wrong = Array.from(calls, ([call, options, path]) =>
-		options.includes("--useDefineForClassFields false") === assignsFields(path, join(bytecode, "core")) ? [] : call,
+		options.includes("--useDefineForClassFields false") === assignsFields(path, bytecode) ? [] : call,
 	);
 	return wrong.length === 0 ? ["make does not call tsc"] : wrong.flat().slice(0, 1);
 }

@@ -1,9 +1,10 @@
 /** Counts the flash that a program's calls read on a member of profile F, which has its keys there. */
-import { Cluster } from "../../core/application/cluster";
-import type { Host } from "../../core/application/host";
-import { lastKnown, Queue } from "../../core/application/recipes/all";
-import { Runtime } from "../../core/application/runtime";
-import { ignoring } from "../../core/application/waiting";
+
+import type { Host } from "../../application/access/host";
+import { ignoring } from "../../application/calls/waiting";
+import { Cluster } from "../../application/cluster";
+import { lastKnown, Queue } from "../../application/recipes/all";
+import { Runtime } from "../../application/runtime/runtime";
 import { sortable } from "../../core/client/recipes/names";
 import { Configuration, ROLE_VOTER } from "../../core/configuration";
 import { type Limits, PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../core/limits";

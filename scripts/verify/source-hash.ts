@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { ROOT } from "../../host/paths";
 
 /** The folders that decide what a run of the simulator does. */
-export const SIMULATOR = ["core", "sim"];
+export const SIMULATOR = ["core", "application", "sim"];
 /** The same for a program on the boards of `balsa/testing`. */
 export const SIMULATED_BOARDS = [...SIMULATOR, "firmware", "platform", "host/testing", "examples/pump"];
 

@@ -1,7 +1,8 @@
-/** The story of examples/pump. Each node has the real `Cluster` of core/application beside it. */
-import { Cluster } from "../../core/application/cluster";
-import type { Host } from "../../core/application/host";
-import { Runtime } from "../../core/application/runtime";
+/** The story of examples/pump. Each node has the real `Cluster` of application/ beside it. */
+
+import type { Host } from "../../application/access/host";
+import { Cluster } from "../../application/cluster";
+import { Runtime } from "../../application/runtime/runtime";
 import { DATAGRAM_BYTES, type Limits } from "../../core/limits";
 import type { Clock, Entropy, Network } from "../../core/ports";
 import type { Replica } from "../../core/replica/replica";

@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { sealUrl, URLS } from "../../core/application/alerts/records";
+import { sealUrl, URLS } from "../../application/alerts/records";
 import { main } from "../../host/cli/main";
 import { statePath } from "../../host/emulator/state";
 import { NODE_CIPHER } from "../../platform/node/drivers/cipher";

@@ -22,7 +22,15 @@ import { blocksOf, pumpsIn } from "./blocks";
 import { membersIn, Program } from "./program";
 
 /** What a Moddable project includes: the manifests, and the folders that they name. */
-const MODDABLE = ["manifest.json", "core", "firmware", "platform/moddable", "platform/native", "examples/moddable"];
+const MODDABLE = [
+	"manifest.json",
+	"core",
+	"application",
+	"firmware",
+	"platform/moddable",
+	"platform/native",
+	"examples/moddable",
+];
 
 /** @param type runs a line in the project, and returns its output */
 type Task = (type: (line: string) => Promise<string>, launcher: Program) => Promise<void>;

@@ -43,7 +43,7 @@ function examplesIn(folder: string): { title: string; code: string }[] {
 }
 
 describe("the examples in docstrings", () => {
-	const [programs, tests] = ["core/application", "host/testing"].map(examplesIn);
+	const [programs, tests] = ["application", "host/testing"].map(examplesIn);
 	programs.push(...examplesIn("host/exports").filter(({ title }) => /^(alerts|page)\.ts/.test(title)));
 	let folder: string;
 	let files = 0;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as messages from "../../core/raft/data/messages";
 import { page, ROOT } from "./references";
@@ -8,13 +8,10 @@ import { page, ROOT } from "./references";
 const TEXT = page("internals/protocol.md").replace(/^```$.*?^```$/gms, "");
 const TOKENS = Array.from(TEXT.matchAll(/`([^`]+)`/g), ([, token]) => token);
 
-/** The whole source of the core, to look up names. */
+/** The whole source of core/ and application/, to look up names. */
 function source(): string {
-	const folder = join(ROOT, "core");
-	const names = readdirSync(folder, { recursive: true, encoding: "utf8" });
-	return names
-		.filter((name) => name.endsWith(".ts"))
-		.map((name) => readFileSync(join(folder, name), "utf8"))
+	return globSync("{core,application}/**/*.ts", { cwd: ROOT })
+		.map((path) => readFileSync(join(ROOT, path), "utf8"))
 		.join("\n");
 }
 

@@ -25,7 +25,7 @@ const ONLY_MENTIONED = [
 
 /** @returns the names of the classes, functions and constants that Balsa's modules share with each other */
 function declaredNames(): Set<string> {
-	const sources = ["core", "platform/node"].flatMap((folder) =>
+	const sources = ["core", "application", "platform/node"].flatMap((folder) =>
 		readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
 			.filter((name) => name.endsWith(".ts"))
 			.map((name) => readFileSync(join(ROOT, folder, name), "utf8")),

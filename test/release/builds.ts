@@ -16,7 +16,7 @@ export const LEVELS = [1, 3, LAST_RELEASE.level];
 
 /** @returns a number that changes with today's code. Sweeps begin there */
 export function todaysSeed(): number {
-	return firstSeed(["core", "firmware", "host", "platform", "sim"]);
+	return firstSeed(["core", "application", "firmware", "host", "platform", "sim"]);
 }
 
 export interface Build {

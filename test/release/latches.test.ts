@@ -1,6 +1,6 @@
 /** Latched faults through the real `balsa update`, from the previous release and back to it. */
 import assert from "node:assert/strict";
-import type { Job } from "../../core/application/job/campaign";
+import type { Job } from "../../application/job/campaign";
 import type { Board } from "../../host/exports/testing";
 import { LAST_RELEASE } from "../stored/releases";
 import { inHistory } from "./builds";

@@ -1,5 +1,5 @@
 /** The boards' page, open in the owner's browser. Like the real page, it asks another board if one fails. */
-import type { State } from "../../core/application/page/protocol";
+import type { State } from "../../application/page/protocol";
 import { readingOf } from "../../host/page/browser/overview/readings";
 import { siteOf } from "../../host/page/browser/overview/site";
 import { boardsOf, keysOf } from "../../host/page/browser/overview/state";

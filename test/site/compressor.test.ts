@@ -1,6 +1,6 @@
 /** The manual's compressor on a Wi-Fi that keeps falling silent, as in home-assistant/core#61050. */
 import assert from "node:assert/strict";
-import { outputReading } from "../../core/application/record/value";
+import { outputReading } from "../../application/record/value";
 import { keysOf } from "../../host/page/browser/overview/state";
 import { Boards } from "../../host/testing/boards";
 import { askPage, tokensFor } from "../../host/testing/page";

@@ -1,7 +1,7 @@
 /** The promise about the list of events. It keeps a history of the site, and holds each new event against it. */
-import { EVENTS, linesIn, serialOf, textOfLine } from "../../core/application/events/lines";
-import type { ProblemList } from "../../core/application/problems/list";
-import { Reporter } from "../../core/application/problems/reporter";
+import { EVENTS, linesIn, serialOf, textOfLine } from "../../application/events/lines";
+import type { ProblemList } from "../../application/problems/list";
+import { Reporter } from "../../application/problems/reporter";
 import { DRIFT_PER_MILLE } from "../../core/configuration";
 import { RESET_POWER_ON, RESETS } from "../../core/text/resets";
 import { eventLinesAmong, eventsIn, type SiteEvent } from "../../host/entities/events";

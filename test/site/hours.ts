@@ -1,5 +1,5 @@
 /** An hour meter on each pin of a machine, to compare with the machine's record. */
-import type { OutputRecord } from "../../core/application/recipes/all";
+import type { OutputRecord } from "../../application/recipes/all";
 import type { Board } from "../../host/testing/board";
 import type { Health } from "./health";
 

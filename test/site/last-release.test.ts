@@ -1,7 +1,7 @@
 /** Boards with the real firmware of the last release share a site with today's. The site's promises are checked meanwhile. */
 import assert from "node:assert/strict";
-import { SENDERS } from "../../core/application/alerts/records";
-import { LOOK_MS } from "../../core/application/runtime";
+import { SENDERS } from "../../application/alerts/records";
+import { LOOK_MS } from "../../application/runtime/runtime";
 import { checkOut, inHistory } from "../release/builds";
 import { LAST_RELEASE } from "../stored/releases";
 import { scriptedNight } from "./aims";

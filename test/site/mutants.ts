@@ -352,9 +352,9 @@ export const FORGOTTEN_FAULT: Edit = { in: "SavedFaults.write", find: "this.all.
 export async function withMutant(edit: Edit, use: (sources: string) => Promise<void>): Promise<void> {
 	const root = mkdtempSync(join(tmpdir(), "balsa-mutant-"));
 	try {
-		for (const path of ["core", "firmware", "platform", "package.json", "tsconfig.json"])
+		for (const path of ["core", "application", "firmware", "platform", "package.json", "tsconfig.json"])
 			cpSync(join(ROOT, path), join(root, path), { recursive: true });
-		for (const [path, text] of applyEdits([edit], readSources("core", "firmware")))
+		for (const [path, text] of applyEdits([edit], readSources("core", "application", "firmware")))
 			writeFileSync(join(root, path), text);
 		await use(root);
 	} finally {

@@ -1,5 +1,5 @@
 /** The server that takes the boards' posts, and what the owner has read of them. */
-import { NO_STATUS, type Post } from "../../core/application/alerts/post";
+import { NO_STATUS, type Post } from "../../application/alerts/post";
 import type { Dice } from "./dice";
 import type { Plan } from "./plan";
 import type { ServerFault } from "./spells";

@@ -1,8 +1,8 @@
 /** The program of each board: the features that the plan has drawn, as the manual advises to use them. */
 import assert from "node:assert/strict";
 import type Timer from "timer";
-import type { Cluster } from "../../core/application/cluster";
-import type * as Recipes from "../../core/application/recipes/all";
+import type { Cluster } from "../../application/cluster";
+import type * as Recipes from "../../application/recipes/all";
 import { BAD_MODE, MODE } from "./boiler";
 import { FUSE_AMPERES, type Garage } from "./garage";
 import { plantedError } from "./health";

@@ -1,5 +1,5 @@
 /** Fills and counts a site's keys, through the client of a member. */
-import type { promise } from "../../core/application/promised";
+import type { promise } from "../../application/calls/promised";
 import type { Call } from "../../core/client/call";
 import type { Verb } from "../../core/client/recipes/driver";
 import { COUNT_ONLY } from "../../core/range-flags";

@@ -1,6 +1,6 @@
 /** Everything around the boards: the machines, the sensors and the owner. */
-import type { Post } from "../../core/application/alerts/post";
-import type { State } from "../../core/application/page/protocol";
+import type { Post } from "../../application/alerts/post";
+import type { State } from "../../application/page/protocol";
 import type { Board } from "../../host/testing/board";
 import type { Boards } from "../../host/testing/boards";
 import { checkOut } from "../release/builds";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { NO_STATUS } from "../../core/application/alerts/post";
+import { NO_STATUS } from "../../application/alerts/post";
 import { CLOSE, PUT } from "../../core/command";
 import { readSecrets } from "../../core/journal/secret";
 import { HIGHEST_LEVEL } from "../../core/level";

@@ -1,7 +1,7 @@
 /** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-owner.ts COMMIT` (README.md). */
 import { writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { TRIAL } from "../../core/application/alerts/records";
+import { TRIAL } from "../../application/alerts/records";
 import { PUT, REGISTER } from "../../core/command";
 import { HIGHEST_LEVEL } from "../../core/level";
 import { PROFILE_A } from "../../core/limits";

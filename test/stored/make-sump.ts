@@ -1,6 +1,6 @@
 /** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-sump.ts COMMIT` (README.md). */
 import { writeFileSync } from "node:fs";
-import { NO_STATUS } from "../../core/application/alerts/post";
+import { NO_STATUS } from "../../application/alerts/post";
 import { fill } from "../release/site";
 import { Golden } from "./golden";
 import { memoOf, putUrl } from "./owner";

@@ -1,8 +1,8 @@
 /** Writes golden files with the code of this checkout: `node --import tsx test/stored/make-well.ts COMMIT` (README.md). */
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
-import { POSTED } from "../../core/application/alerts/records";
-import { outputReading } from "../../core/application/record/value";
+import { POSTED } from "../../application/alerts/records";
+import { outputReading } from "../../application/record/value";
 import { readSecrets } from "../../core/journal/secret";
 import { checkedLine } from "../../firmware/board/serial/checked-line";
 import { sealOrder } from "../../host/admin/wifi-orders";

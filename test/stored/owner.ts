@@ -1,8 +1,8 @@
 /** The program "owner", whose boards serve the page and post their problems. */
 import { randomInt } from "node:crypto";
-import type { SavedPace } from "../../core/application/alerts/pace";
-import type { Post } from "../../core/application/alerts/post";
-import { type Purpose, sealUrl, URLS } from "../../core/application/alerts/records";
+import type { SavedPace } from "../../application/alerts/pace";
+import type { Post } from "../../application/alerts/post";
+import { type Purpose, sealUrl, URLS } from "../../application/alerts/records";
 import { readSecrets } from "../../core/journal/secret";
 import type * as Alerts from "../../host/exports/alerts";
 import type * as Page from "../../host/exports/page";

@@ -1,5 +1,5 @@
 /** The program "sump", with a job that can have a fault, and alarms of both kinds. */
-import type { Job } from "../../core/application/job/campaign";
+import type { Job } from "../../application/job/campaign";
 import type * as Alerts from "../../host/exports/alerts";
 import type { Board } from "../../host/exports/testing";
 import type { Kit } from "../release/site";

@@ -1,7 +1,7 @@
 /** Today's boards go on from what make-well.ts has stored with a release, and understand its orders for the Wi-Fi. */
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
-import { outputReading } from "../../core/application/record/value";
+import { outputReading } from "../../application/record/value";
 import { askPage } from "../../host/testing/page";
 import { Site } from "../release/site";
 import { fieldsOf } from "../release/surface/outputs";

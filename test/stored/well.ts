@@ -1,5 +1,5 @@
 /** The program "well", with alarms of the site, reminders, events, buttons and the record of an output. */
-import { EVENTS } from "../../core/application/events/lines";
+import { EVENTS } from "../../application/events/lines";
 import { checkedWords } from "../../firmware/board/serial/checked-line";
 import { eventsIn } from "../../host/entities/events";
 import type * as Alerts from "../../host/exports/alerts";

@@ -1,7 +1,7 @@
 /** The whole firmware of an ESP32 that is only a client. It has no journal, so it can ask the leader as soon as it has an address. */
 import config from "mc/config";
 import Timer from "timer";
-import type { OutputDriver, TimeSocket } from "../../../core/application/host";
+import type { OutputDriver, TimeSocket } from "../../../application/access/host";
 import { RESET_PIN, RESET_POWER_ON, RESET_SOFTWARE, RESET_USB } from "../../../core/text/resets";
 import { DeviceClock } from "../../../platform/moddable/clock";
 import { DeviceEntropy } from "../../../platform/moddable/entropy";

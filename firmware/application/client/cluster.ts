@@ -1,6 +1,6 @@
 /** The default export of the module "balsa" on an ESP32 that is only a client. */
-import { Cluster } from "../../../core/application/cluster";
-import { type ClusterOptions, checkClientOptions } from "../../../core/application/options";
+import { Cluster } from "../../../application/cluster";
+import { type ClusterOptions, checkClientOptions } from "../../../application/options";
 import { ClientBoard, clientSupervisor } from "./board";
 
 /** Modules are frozen into flash, so this is a global. */

@@ -1,9 +1,10 @@
 /** What a client board does on a chip and on an emulated board: its turn, and the end of its waking. */
-import { isGranting } from "../../../core/application/expiry";
-import { Farewell } from "../../../core/application/farewell";
-import type { Host, Remote } from "../../../core/application/host";
-import { RemoteLink } from "../../../core/application/remote/link";
-import { Runtime } from "../../../core/application/runtime";
+
+import type { Host, Remote } from "../../../application/access/host";
+import { isGranting } from "../../../application/calls/expiry";
+import { Farewell } from "../../../application/calls/farewell";
+import { RemoteLink } from "../../../application/remote/link";
+import { Runtime } from "../../../application/runtime/runtime";
 import { PROFILE_A } from "../../../core/limits";
 import type { Clock, Entropy } from "../../../core/ports";
 import type { Enrolment } from "./enrolment";

@@ -1,7 +1,7 @@
 /** The supervisor of a client board. After a failure, the board sleeps before it tries again, to spare its battery. */
 
-import type { ClusterOptions } from "../../../core/application/options";
-import type { Runtime } from "../../../core/application/runtime";
+import type { ClusterOptions } from "../../../application/options";
+import type { Runtime } from "../../../application/runtime/runtime";
 import { RESET_DEEP_SLEEP } from "../../../core/text/resets";
 import type { TextStore } from "../../board/settings";
 import { type Platform, Supervisor } from "../supervisor";

@@ -1,6 +1,6 @@
 /** The types of the module "balsa/alerts" on a board, for the SDK's build and for tsconfig-application.json. */
-import type { AlertOptions } from "../../../core/application/alerts/wording";
-import type { Cluster } from "../../../core/application/cluster";
+import type { AlertOptions } from "../../../application/alerts/wording";
+import type { Cluster } from "../../../application/cluster";
 
 export type { AlertOptions };
 

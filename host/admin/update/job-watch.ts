@@ -133,7 +133,7 @@ export class JobWatch {
 		}
 	}
 
-	/** Releases what the board holds back (core/application/job/trial.ts), unless it may have renamed a job. */
+	/** Releases what the board holds back (application/job/trial.ts), unless it may have renamed a job. */
 	async #admit(board: BoardWork): Promise<Doubt[]> {
 		const doubts: Doubt[] = [];
 		for (const task of board.tasks)

@@ -30,7 +30,7 @@ import { boardParameters } from "./emulator";
 const PRELOAD_TIMEOUT_MS = 60_000;
 
 /** As on a chip, a user's own code stays with the interpreter, so that a stack trace has its functions and lines. */
-const isBalsa = (title: string): boolean => /^(core|firmware|platform|scripts|sim)\//.test(title);
+const isBalsa = (title: string): boolean => /^(core|application|firmware|platform|scripts|sim)\//.test(title);
 
 export interface BuildOptions {
 	/** Path of the TypeScript file whose default export is called. */

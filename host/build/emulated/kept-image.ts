@@ -8,7 +8,7 @@ import { CORTEX_M } from "../toolchain/processors";
 
 /** The sources, and the programs that build them. An installed package has those in a bundle. */
 const INPUTS = [
-	...["core", "firmware", "platform", "host/build"].map((path) => join(ROOT, path)),
+	...["core", "application", "firmware", "platform", "host/build"].map((path) => join(ROOT, path)),
 	join(ROOT, IS_INSTALLED ? "build/balsa/launcher.cjs" : "package-lock.json"),
 	join(BUILD, "vendor"),
 ];

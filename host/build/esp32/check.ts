@@ -15,8 +15,8 @@ const TYPED = /^\$\(TMP_DIR\)(\/tsc\/\S+) : (\S+)/gm;
  */
 function compileTypeScript({ bytecode, environment, makefile }: Build, assigns: boolean): void {
 	const text = readFileSync(makefile, "utf8");
-	const core = resolve(`${/^BALSA_CORE = (.*)/m.exec(text)?.[1]}`);
-	const rules = Array.from(text.matchAll(TYPED)).filter(([, , source]) => assignsFields(source, core) === assigns);
+	const root = resolve(`${/^BALSA_CORE = (.*)/m.exec(text)?.[1]}`, "..");
+	const rules = Array.from(text.matchAll(TYPED)).filter(([, , source]) => assignsFields(source, root) === assigns);
 	const [work, base] = [dirname(makefile), join(bytecode, "tsconfig-base.json")];
 	if (rules.length < 2 || !existsSync(base)) return;
 	const compilerOptions = { rootDir: "/", outDir: join(work, "all"), sourceMap: false };

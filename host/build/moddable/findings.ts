@@ -2,7 +2,7 @@
 import { BOARD_MEMORY, POOL_BYTES_MAX, POOLS_BYTES_MAX, SLOT_BYTES, TREE_MEMORY } from "../toolchain/memory";
 
 /** Our own modules, by the folder at the beginning of their names. An application's program is `main`. */
-const OWN = /^((core|platform|firmware)\/|(main|balsa(-bundle|-install|\/recipes)?)$)/;
+const OWN = /^((core|application|platform|firmware)\/|(main|balsa(-bundle|-install|\/recipes)?)$)/;
 
 const ALIAS_BYTES = 4;
 const MEGABYTE = 1024 * 1024;

@@ -55,7 +55,7 @@ const RULE = /^\$\(MODULES_DIR\)\/(\S+)\.xsb: (?:\$\(TMP_DIR\)\/tsc\/\1(\S+)\.js
 const MODULE = /^(?!manifest.*\.json$).*(?<!\.d)\.(m?js|ts|json)$/;
 
 export const isBalsas = (path: string): boolean =>
-	/^(core|firmware|platform)\//.test(relative(realpathSync(ROOT), path));
+	/^(core|application|firmware|platform)\//.test(relative(realpathSync(ROOT), path));
 
 /** @param makefile what mcconfig has written for a manifest */
 export function contentsOf(makefile: string, sdk: string): Contents {

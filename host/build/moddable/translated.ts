@@ -21,9 +21,9 @@ const RUNTIME = join(ROOT, "platform/moddable/translated");
 const INNER = [
 	/^core\/(client|journal|lsm|raft|replica|secure|store|text|wire)\/(?!recipes)/,
 	/^core\/[\w-]+\.ts$/,
-	/^core\/application\/(alerts|events|member|page|problems|remote|time)\//,
-	/^core\/application\/(background-request|calls|expiry|key-set|presence|promised|token-bucket|waiting)\.ts/,
-	/^core\/application\/job\/(drain|fitness|guesses|lease|rests|saved-faults)\.ts/,
+	/^application\/(alerts|events|member|page|problems|remote|time)\//,
+	/^application\/\w+\/(background-request|call-queue|expiry|key-set|presence|promised|token-bucket|waiting)\.ts/,
+	/^application\/job\/(drain|fitness|guesses|lease|rests|saved-faults)\.ts/,
 ];
 
 /** A module with natives stays as it is. So does one without exports, which is there only for what its top level does. */
@@ -51,7 +51,7 @@ function byName({ modules }: Contents): Plugin {
 }
 
 /** The modules that run only with a state machine of one's own. */
-const OWN_MACHINE = /\/core\/.*\/(command-filter|own-machine|own-queries|state-size)\.ts$/;
+const OWN_MACHINE = /\/(core|application)\/.*\/(command-filter|own-machine|own-queries|state-size)\.ts$/;
 
 /** Empties those modules. The bundler then drops what only they need. */
 const STORE_ONLY: Plugin = {
@@ -63,7 +63,7 @@ const STORE_ONLY: Plugin = {
 const PLAIN_ALARMS: Plugin = {
 	name: "plain-alarms",
 	setup: ({ onLoad }) =>
-		onLoad({ filter: /\/core\/application\/problems\/site-list\.ts$/ }, () => ({
+		onLoad({ filter: /\/application\/problems\/site-list\.ts$/ }, () => ({
 			contents: "export function followList() {}",
 		})),
 };
@@ -179,7 +179,7 @@ export async function writeModules(folder: string, contents: Contents, program: 
 	const words = outside.flatMap((each) => [...each.words]);
 	const overrides = outside.flatMap((each) => each.overrides);
 	// A program that imports from the core holds its objects, and may call their methods by computed names.
-	const hasCore = Object.keys(modules).some((name) => /^(core|platform)\//.test(name));
+	const hasCore = Object.keys(modules).some((name) => /^(core|application|platform)\//.test(name));
 	const isInner = (file: string) => !hasCore && INNER.some((pattern) => pattern.test(file));
 	const natives = translateToNatives(bundled, chooses, isPreloaded, words, isInner);
 	const { c, code } = natives.withFewerNames();

@@ -10,7 +10,7 @@ import { classesOf, type Edit } from "../toolchain/source";
 import type { Declarations } from "./declarations";
 
 /** These files read and write JSON, whose names no source needs to have. */
-const WITH_JSON = /^core\/application\/(alerts|page)\//;
+const WITH_JSON = /^application\/(alerts|page)\//;
 /** The parts of the core that all others build on, such as the configuration. */
 const BASE = /^core\/[\w-]+\.ts$/;
 /** The engine makes objects with these properties: results of iterators, promises and patterns, errors, and descriptors. */

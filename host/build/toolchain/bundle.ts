@@ -69,8 +69,8 @@ export function nativeModules(modules: readonly NativeModule[], used = new Set<s
 const ASSIGNED_FIELDS: Plugin = {
 	name: "assigned-fields",
 	setup({ onLoad }) {
-		onLoad({ filter: /\/core\/.*\.ts$/ }, async ({ path }) => {
-			if (!assignsFields(path, join(ROOT, "core"))) return undefined;
+		onLoad({ filter: /\/(core|application)\/.*\.ts$/ }, async ({ path }) => {
+			if (!assignsFields(path, ROOT)) return undefined;
 			const tsconfigRaw = { compilerOptions: { useDefineForClassFields: false } };
 			const options = { loader: "ts", sourcefile: basename(path), sourcemap: "inline", tsconfigRaw } as const;
 			return { contents: (await transform(readFileSync(path), options)).code };

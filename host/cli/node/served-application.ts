@@ -1,8 +1,8 @@
 /** `balsa serve --app`: runs the file of a board's application beside the member, with simulated hardware whose pins print. */
-import { Cluster } from "../../../core/application/cluster";
-import { ClusterError } from "../../../core/application/errors";
-import { type ClusterOptions, checkClusterOptions } from "../../../core/application/options";
-import * as recipes from "../../../core/application/recipes/all";
+import { Cluster } from "../../../application/cluster";
+import { type ClusterOptions, checkClusterOptions } from "../../../application/options";
+import * as recipes from "../../../application/recipes/all";
+import { ClusterError } from "../../../application/runtime/errors";
 import { RESET_POWER_ON } from "../../../core/text/resets";
 import { Supervisor } from "../../../firmware/application/supervisor";
 import { framesOf, messageOf } from "../../../firmware/board/text";

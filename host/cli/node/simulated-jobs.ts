@@ -9,11 +9,12 @@
  * Only a queue in which another simulated holder runs ends that memory, as when the real holder was an older release of
  * this command.
  */
-import { Campaign } from "../../../core/application/job/campaign";
-import type { Place, Simulation } from "../../../core/application/job/place";
-import { isSimulated, waitersIn } from "../../../core/application/job/waiters";
-import type { Activity, Runtime } from "../../../core/application/runtime";
-import { NO_STATE } from "../../../core/application/view";
+
+import { NO_STATE } from "../../../application/access/view";
+import { Campaign } from "../../../application/job/campaign";
+import type { Place, Simulation } from "../../../application/job/place";
+import { isSimulated, waitersIn } from "../../../application/job/waiters";
+import type { Activity, Runtime } from "../../../application/runtime/runtime";
 import { EXCLUDING, isSharing, SHARING } from "../../../core/client/keys";
 import type { NoteFile } from "../../../platform/node/member/note-file";
 

@@ -4,7 +4,7 @@
  * exists with an earlier revision.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { isPassing } from "../../../core/application/errors";
+import { isPassing } from "../../../application/runtime/errors";
 import { RETRY_MS_MIN } from "../../../core/client/timing";
 import { DONE } from "../../../core/reasons";
 import { RECOVERY_STEP } from "../../../core/replica/recover";

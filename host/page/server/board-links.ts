@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { renderUnicodeCompact } from "uqr";
-import { LINKS_KEY, type State, tokensOf } from "../../../core/application/page/protocol";
+import { LINKS_KEY, type State, tokensOf } from "../../../application/page/protocol";
 import { DONE, KEY_NOT_FOUND } from "../../../core/reasons";
 import { clientKey } from "../../../core/secure/keys";
 import { inert } from "../../../firmware/board/text";

@@ -1,7 +1,7 @@
 /** Answers the overview page. It asks the cluster only while a page asks. */
 
-import { EVENTS } from "../../../core/application/events/lines";
-import { checkCommand, recordedJob } from "../../../core/application/page/entity";
+import { EVENTS } from "../../../application/events/lines";
+import { checkCommand, recordedJob } from "../../../application/page/entity";
 import { EXCLUDING, isHidden, leaseIdBound, waiterRange } from "../../../core/client/keys";
 import { DONE, FORBIDDEN } from "../../../core/reasons";
 import type { Problem } from "../../../core/wire/problems";

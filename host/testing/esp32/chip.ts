@@ -1,6 +1,6 @@
 /** A simulated ESP32 that runs the real firmware. Its power can fail in the middle of any write to flash or settings. */
 
-import type { Poster } from "../../../core/application/alerts/post";
+import type { Poster } from "../../../application/alerts/post";
 import type { Limits } from "../../../core/limits";
 import { FIRMWARE_RUNNING } from "../../../core/ports";
 import { atOnce } from "../../../core/slices";

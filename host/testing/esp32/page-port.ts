@@ -1,7 +1,7 @@
 /** The TCP port of a simulated chip, as platform/moddable/page/page-port.c. Its clients are objects of the test. */
 import { gzipSync } from "node:zlib";
-import { LINE_BYTES } from "../../../core/application/page/http";
-import { CONNECTIONS, ENDED, FREE, TAKEN } from "../../../core/application/page/server";
+import { LINE_BYTES } from "../../../application/page/http";
+import { CONNECTIONS, ENDED, FREE, TAKEN } from "../../../application/page/server";
 import type * as Page from "../../../platform/moddable/page/natives";
 import { boardPage } from "../../build/site-files";
 

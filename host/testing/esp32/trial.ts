@@ -8,7 +8,7 @@ import { isMistake, TRIAL_SECONDS } from "../../admin/update/verdict";
 /** As platform/native/update.c waits before a restart, and for the confirmation of an image. */
 const RESTART_MS = 100;
 const TRIAL_MS_MAX = 60_000;
-/** How often the command asks for the jobs, which releases them (core/application/job/trial.ts). */
+/** How often the command asks for the jobs, which releases them (application/job/trial.ts). */
 const LOOK_MS = 400;
 
 /** @param globals of the firmware in this boot */

@@ -1,5 +1,5 @@
 /** One run of `tryFaults`: lets time pass under the workload, checks the goal, and keeps the timeline. */
-import { LEASE_SECONDS } from "../../../core/application/job/lease";
+import { LEASE_SECONDS } from "../../../application/job/lease";
 import { Random } from "../../../sim/random";
 import { type Bench, type Board, NoCluster } from "../board";
 import type { Boards, BoardsOptions, Rule } from "../boards";

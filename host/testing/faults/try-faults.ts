@@ -1,6 +1,6 @@
 /** Runs an application under faults, once for each seed, and reports the faults that a failure needs. */
 import { relative } from "node:path";
-import { checkOptions, checkRange } from "../../../core/application/data";
+import { checkOptions, checkRange } from "../../../application/runtime/data";
 import { Random } from "../../../sim/random";
 import { quoted } from "../../terminal/help";
 import { BOARDS_OPTIONS, isExpected, type Programs, programsOf, STRICT_ADVICE } from "../boards";

@@ -1,6 +1,6 @@
 /** Notices writes that an output ignores, and a watchdog that the program feeds only while its board holds the job. */
-import type { Campaign } from "../../../core/application/job/campaign";
-import type { Output, OutputOptions, Outputs } from "../../../core/application/job/output";
+import type { Campaign } from "../../../application/job/campaign";
+import type { Output, OutputOptions, Outputs } from "../../../application/job/output";
 import type { Usage } from "./usage";
 
 /** Replaces a method of one object. Its prototype is frozen, as on a chip, so an assignment would throw. */

@@ -1,6 +1,7 @@
 /** Notices the calls that never reject with BUSY, and that a program makes again while the earlier ones still wait. */
-import type { Activity, Runtime } from "../../../core/application/runtime";
-import type { Waiter } from "../../../core/application/waiting";
+
+import type { Waiter } from "../../../application/calls/waiting";
+import type { Activity, Runtime } from "../../../application/runtime/runtime";
 
 /** A pile gets its note when it has grown at so many moments. Calls that begin together count as one. */
 const RISES = 5;

@@ -1,5 +1,5 @@
 /** Finds the places at which a program writes. Only a thorough test does this, because it needs a stack trace each time. */
-import type * as recipes from "../../../core/application/recipes/all";
+import type * as recipes from "../../../application/recipes/all";
 import { TIMEOUT_MS } from "../../../core/client/timing";
 import type { Program } from "../program";
 

@@ -1,5 +1,5 @@
 /** Sees all writes of a board, also those that jobs and recipes make without a call of the program. */
-import type { Runtime } from "../../../core/application/runtime";
+import type { Runtime } from "../../../application/runtime/runtime";
 import { COMPARE_AND_PUT, DELETE, PUT, PUT_LEASED, TRANSACTION } from "../../../core/command";
 import { DONE, KEY_NOT_FOUND } from "../../../core/reasons";
 

@@ -1,5 +1,5 @@
 /** Only a program with manifest-alerts.json has this module, because ESP-IDF's client and its certificates take flash. */
-import type { Poster } from "../../../core/application/alerts/post";
+import type { Poster } from "../../../application/alerts/post";
 
 export const postBegin: Poster["postBegin"];
 export const postOutcome: Poster["postOutcome"];

@@ -30,7 +30,7 @@ void esp_transport_ssl_crt_bundle_attach(esp_transport_handle_t transport, esp_e
 esp_err_t esp_crt_bundle_attach(void *configuration);
 int esp_crt_verify_callback(void *context, mbedtls_x509_crt *certificate, int depth, uint32_t *flags);
 
-/* As in core/application/alerts/post.ts. */
+/* As in application/alerts/post.ts. */
 enum { UNDER_WAY, NO_URL, NO_MEMORY, NO_CONNECTION, NO_TLS, NO_STATUS };
 
 #define STACK_BYTES 8192

@@ -1,4 +1,4 @@
-/** Only an image with manifest-page.json has this module. `Port` of core/application/page/server.ts documents the calls. */
+/** Only an image with manifest-page.json has this module. `Port` of application/page/server.ts documents the calls. */
 
 /** Opens or closes TCP port 80, and frees all slots. @returns true if the port is open */
 export function pageListen(isOn: boolean): boolean;

@@ -14,7 +14,7 @@
 #include "lwip/priv/tcpip_priv.h"
 #include "lwip/tcp.h"
 
-/* As in core/application/page. */
+/* As in application/page. */
 enum { PORT = 80, CONNECTIONS = 4, LINE_BYTES = 1024, FREE = -1, ENDED = -2, TAKEN = -1 };
 /* Browsers limit their cookies to less. */
 #define REQUEST_BYTES_MAX 65536U

@@ -1,6 +1,6 @@
 /** Reads a range as it was at one revision, even if others write so fast that the history does not last for all pages. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Entry } from "../../../core/application/view";
+import type { Entry } from "../../../application/access/view";
 import { TIMEOUT_MS } from "../../../core/client/timing";
 import { COMPACTED, DONE } from "../../../core/reasons";
 import type { Connection } from "./connection";

@@ -1,5 +1,5 @@
 /** Reads what a node records about itself: its metrics, and its ring buffers of events and writes (core/wire/records.ts). */
-import { JOB_FAILED, JOB_NEW_FAULT, JOB_OLD_FAULT, JOB_WELL } from "../../../core/application/member/job-report";
+import { JOB_FAILED, JOB_NEW_FAULT, JOB_OLD_FAULT, JOB_WELL } from "../../../application/member/job-report";
 import { askNode } from "../../../core/client/node-calls";
 import { DONE } from "../../../core/reasons";
 import { OPERATION_METRICS, OPERATION_RECORDS } from "../../../core/wire/client-messages";
@@ -63,7 +63,7 @@ function programFailureOf([kind, age = 0, ...codes]: readonly number[]): Program
 	return { name: `PROGRAM_${FAILURE_NAMES[kind] ?? "ERROR"}`, error, ageMs: Math.floor(age / 1000) };
 }
 
-/** One member's part in a job or a share (core/application/member/job-report.ts). */
+/** One member's part in a job or a share (application/member/job-report.ts). */
 export interface JobState {
 	readonly name: Buffer;
 	/** The id of the lease that the member's key in the queue spells; 0 before it has had a key. */

@@ -1,6 +1,7 @@
 /** The `Cluster` that `connect` returns (docs/client.md). It overrides the calls for which a board uses its copy of the store. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { Cluster } from "../../../core/application/cluster";
+import { draftOf, type Transaction } from "../../../application/calls/transaction";
+import { Cluster } from "../../../application/cluster";
 import {
 	type AsBytes,
 	bytesFrom,
@@ -10,9 +11,8 @@ import {
 	type ReadOptions,
 	textOf,
 	valueAs,
-} from "../../../core/application/data";
-import { CLOSED, ClusterError } from "../../../core/application/errors";
-import { draftOf, type Transaction } from "../../../core/application/transaction";
+} from "../../../application/runtime/data";
+import { CLOSED, ClusterError } from "../../../application/runtime/errors";
 import { isHidden } from "../../../core/client/keys";
 import type { Driver } from "../../../core/client/recipes/driver";
 import { Ownership } from "../../../core/client/recipes/line";

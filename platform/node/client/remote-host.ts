@@ -4,11 +4,11 @@
  */
 import { randomInt } from "node:crypto";
 import { hostname } from "node:os";
-import { type Caller, Calls, type Request } from "../../../core/application/calls";
-import { CLOSED, ClusterError } from "../../../core/application/errors";
-import type { Host, Remote } from "../../../core/application/host";
-import { Lease } from "../../../core/application/job/lease";
-import { Runtime } from "../../../core/application/runtime";
+import { type Caller, Calls, type Request } from "../../../application/access/call-queue";
+import type { Host, Remote } from "../../../application/access/host";
+import { Lease } from "../../../application/job/lease";
+import { CLOSED, ClusterError } from "../../../application/runtime/errors";
+import { Runtime } from "../../../application/runtime/runtime";
 import { COMMAND_OVERHEAD_BYTES } from "../../../core/client/limits";
 import { U48_MAX } from "../../../core/command";
 import { type Limits, PROFILE_L } from "../../../core/limits";

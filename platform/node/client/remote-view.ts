@@ -9,8 +9,8 @@
  *   watch   from 21 on:  b changes at 31, which is applied;  h changes at 44, which its page already has
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { isPassing } from "../../../core/application/errors";
-import { type Entry, type Listener, NO_STATE, type View } from "../../../core/application/view";
+import { type Entry, type Listener, NO_STATE, type View } from "../../../application/access/view";
+import { isPassing } from "../../../application/runtime/errors";
 import { LEASE_ID_MAX, possibleLease, spellingOf } from "../../../core/client/keys";
 import { timeToLive } from "../../../core/client/leases";
 import { RETRY_MS_MIN } from "../../../core/client/timing";

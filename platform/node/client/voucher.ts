@@ -3,7 +3,7 @@
  * lease, it asks the leader for the store's revision. The leader has vouched for the view once the view has reached the
  * answer. The answers of a watch would not do, because they may come from a member that lags.
  */
-import { SHORTEST_LEASE_SECONDS } from "../../../core/application/view";
+import { SHORTEST_LEASE_SECONDS } from "../../../application/access/view";
 import { timeToLive } from "../../../core/client/leases";
 import { DONE, FORBIDDEN, LEASE_NOT_FOUND } from "../../../core/reasons";
 import type { Connection } from "./connection";

@@ -2,12 +2,12 @@
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
-import { Cluster } from "../../../core/application/cluster";
-import { excuseOf } from "../../../core/application/errors";
-import type { Host, OutputDriver } from "../../../core/application/host";
-import { type ClusterOptions, checkClusterOptions } from "../../../core/application/options";
-import { lookForProblems } from "../../../core/application/problems/reporter";
-import { Runtime } from "../../../core/application/runtime";
+import type { Host, OutputDriver } from "../../../application/access/host";
+import { Cluster } from "../../../application/cluster";
+import { type ClusterOptions, checkClusterOptions } from "../../../application/options";
+import { lookForProblems } from "../../../application/problems/reporter";
+import { excuseOf } from "../../../application/runtime/errors";
+import { Runtime } from "../../../application/runtime/runtime";
 import { TIMEOUT_MS } from "../../../core/client/timing";
 import type { Limits } from "../../../core/limits";
 import type { NodePorts } from "../../../core/replica/node-ports";

@@ -25,7 +25,7 @@ export function hostSeconds(): number;
 /** @returns the word of that name in board/control.h */
 export function postAnswer(): number;
 
-/** As `OutputDriver` of core/application/host.ts. */
+/** As `OutputDriver` of application/access/host.ts. */
 export function outputOpen(pin: number, offLevel: number): void;
 export function outputDrive(pin: number, untilMs: number): boolean;
 export function outputsRestartAt(atMs: number): void;

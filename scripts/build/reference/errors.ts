@@ -85,7 +85,7 @@ function messageTable(messages: readonly Message[]): string {
 
 /** @returns the list in the docstring of `ClusterError.code` */
 function clusterErrorCodes(): string {
-	const declaration = exportsOf(sourceOf("core/application/errors.ts")).get("ClusterError")!;
+	const declaration = exportsOf(sourceOf("application/runtime/errors.ts")).get("ClusterError")!;
 	const { docstring } = membersOf(declaration).find(({ name }) => name === "code")!;
 	return prose(docstring.slice(docstring.indexOf("\n- ") + 1));
 }

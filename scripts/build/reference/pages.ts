@@ -10,7 +10,7 @@ export const FOLDER = join(ROOT, "docs/reference");
 
 /** Puts the name of a module in quotes, as an import has it, so that it does not look like the path of a file. */
 function withQuotedModules(text: string): string {
-	return text.replace(/`((?:core|firmware|platform)\/[\w/-]+)`/g, (all, name) =>
+	return text.replace(/`((?:core|application|firmware|platform)\/[\w/-]+)`/g, (all, name) =>
 		existsSync(join(ROOT, name)) ? all : `\`"${name}"\``,
 	);
 }

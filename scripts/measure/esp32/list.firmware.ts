@@ -1,5 +1,5 @@
 /** Counts the instructions of `Cluster.list` in the ESP32's whole firmware, beside examples/pump. */
-import type { Cluster } from "../../../core/application/cluster";
+import type { Cluster } from "../../../application/cluster";
 import { microseconds, print, stopWatchdog } from "../../../platform/qemu/board";
 import { besidePump, fill } from "./pump.firmware";
 

@@ -1,7 +1,7 @@
 /** Counts the instructions of the longest turn while five boards have many alarms, beside examples/pump. */
-import { beginAlerts } from "../../../core/application/alerts/sender";
-import { Cluster } from "../../../core/application/cluster";
-import { alarm, problems } from "../../../core/application/problems/recipes";
+import { beginAlerts } from "../../../application/alerts/sender";
+import { Cluster } from "../../../application/cluster";
+import { alarm, problems } from "../../../application/problems/recipes";
 import { bytesOf } from "../../../core/client/recipes/names";
 import type { Relay } from "../../../core/replica/calls/problem-relay";
 import { encodeReport } from "../../../core/text/problem-report";

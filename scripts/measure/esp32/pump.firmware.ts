@@ -1,5 +1,5 @@
 /** Runs examples/pump with the ESP32's whole firmware, fills its store, and counts what it allocates while nothing changes. */
-import type { Cluster } from "../../../core/application/cluster";
+import type { Cluster } from "../../../application/cluster";
 import pump from "../../../examples/pump/main.js";
 import { state } from "../../../firmware/emulated/chip/stand-ins";
 import {

@@ -26,7 +26,9 @@ export function namesOf(balsa: string, program: string): Plugin {
 		setup(builder) {
 			builder.onResolve({ filter: /examples\/pump\/main\.js$/ }, () => ({ path: join(ROOT, program) }));
 			builder.onResolve({ filter: /^balsa$/ }, () => ({ path: join(ROOT, `${balsa}.js`) }));
-			builder.onResolve({ filter: /^(core|firmware)\// }, ({ path }) => ({ path: join(ROOT, `${path}.ts`) }));
+			builder.onResolve({ filter: /^(core|application|firmware)\// }, ({ path }) => ({
+				path: join(ROOT, `${path}.ts`),
+			}));
 		},
 	};
 }

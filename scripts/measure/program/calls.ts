@@ -1,7 +1,7 @@
 /** The rows for the calls of `Cluster`. */
-import { Cluster } from "../../../core/application/cluster";
-import { lastKnown } from "../../../core/application/recipes/last-known";
-import { Watcher } from "../../../core/application/watcher";
+import { Cluster } from "../../../application/cluster";
+import { lastKnown } from "../../../application/recipes/last-known";
+import { Watcher } from "../../../application/watch/watcher";
 import { bytesOf } from "../../../core/client/recipes/names";
 import { JSON_TEXT, KEY, LONGEST_KEY, TEXTS } from "./inputs";
 import { type Meter, sleep } from "./meter";

@@ -1,5 +1,5 @@
 /** What the measured board is connected to: inputs at rest, one browser, and a server that accepts each post. */
-import { ENDED, FREE, TAKEN } from "../../../core/application/page/server";
+import { ENDED, FREE, TAKEN } from "../../../application/page/server";
 import { copy } from "../../../core/bytes";
 import { state } from "../../../firmware/emulated/chip/stand-ins";
 import { flashSize } from "../../../platform/qemu/board";

@@ -49,7 +49,7 @@ export function buildProgram(): Promise<BuildResult> {
 		memory: { ...KEYED_MEMORY, ...poolsOf("A", "esp32/esp32c6"), slots: SLOTS, names: 256, isLarge: true },
 		processor: RISCV,
 		// As on a chip, the program stays with the interpreter.
-		chooses: (title) => /^(core|firmware|platform)\/|\/devices\.ts /.test(title),
+		chooses: (title) => /^(core|application|firmware|platform)\/|\/devices\.ts /.test(title),
 		modules: [
 			{ name: "collection", javascript: `${COLLECTION}.js`, sources: [`${COLLECTION}.c`], replaces: [COLLECTION] },
 		],

@@ -1,6 +1,6 @@
 /** Boots the ESP32's whole firmware, and runs the suite that the flash names. */
-import type { Cluster } from "../../../core/application/cluster";
-import { textOf } from "../../../core/application/data";
+import type { Cluster } from "../../../application/cluster";
+import { textOf } from "../../../application/runtime/data";
 import { PROFILE_A } from "../../../core/limits";
 import { Replica } from "../../../core/replica/replica";
 import { MemberCluster } from "../../../firmware/application/cluster";

@@ -1,5 +1,5 @@
 /** The rows for "balsa/recipes". */
-import type { Cluster } from "../../../core/application/cluster";
+import type { Cluster } from "../../../application/cluster";
 import {
 	add,
 	ageOf,
@@ -16,8 +16,8 @@ import {
 	share,
 	timeOfDay,
 	update,
-} from "../../../core/application/recipes/all";
-import { PRESS } from "../../../core/application/recipes/press";
+} from "../../../application/recipes/all";
+import { PRESS } from "../../../application/recipes/press";
 import { KEY, TEXTS } from "./inputs";
 import { type Meter, sleep } from "./meter";
 

@@ -1,20 +1,12 @@
 /** The rows for the page and the alerts. Each includes the board's idle work for as long as it lasts. */
-import { sealUrl, URLS } from "../../../core/application/alerts/records";
-import { beginAlerts } from "../../../core/application/alerts/sender";
-import { Cluster } from "../../../core/application/cluster";
-import {
-	CHANGE,
-	EVENTS,
-	SHARD_BYTES,
-	SHARDS,
-	STANDING,
-	stampOf,
-	textOfLine,
-} from "../../../core/application/events/lines";
-import { keepEvents } from "../../../core/application/events/recorder";
-import { clusterKeysOf } from "../../../core/application/member/roster";
-import { LINKS_KEY, tokensOf } from "../../../core/application/page/protocol";
-import { problems } from "../../../core/application/problems/recipes";
+import { sealUrl, URLS } from "../../../application/alerts/records";
+import { beginAlerts } from "../../../application/alerts/sender";
+import { Cluster } from "../../../application/cluster";
+import { CHANGE, EVENTS, SHARD_BYTES, SHARDS, STANDING, stampOf, textOfLine } from "../../../application/events/lines";
+import { keepEvents } from "../../../application/events/recorder";
+import { clusterKeysOf } from "../../../application/member/roster";
+import { LINKS_KEY, tokensOf } from "../../../application/page/protocol";
+import { problems } from "../../../application/problems/recipes";
 import { bytesOf } from "../../../core/client/recipes/names";
 import { SECRET_BYTES } from "../../../core/journal/secret";
 import { CURRENT, type Keys } from "../../../core/secure/keys";

@@ -17,7 +17,7 @@ import {
 import { type Edit, type Mutant, MutantDrift, ROOT, type TextEdit } from "./mutant";
 import { type Place, readSources, type Sources } from "./sources";
 
-const CORE = readSources("core");
+const CORE = readSources("core", "application");
 
 /** Text that replaces the source between two offsets. */
 interface Splice {

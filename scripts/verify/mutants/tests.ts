@@ -9,17 +9,7 @@ import { type Mutant, MutantDrift, ROOT, rowOf } from "./mutant";
 import type { Found } from "./results";
 
 /** Folders of `test/core`, in the order in which they run; the folder of the mutant's file comes first. */
-const FOLDERS = [
-	"raft",
-	"journal",
-	"lsm",
-	"store",
-	"secure",
-	"replica",
-	"client",
-	"client/recipes",
-	"application",
-] as const;
+const FOLDERS = ["raft", "journal", "lsm", "store", "secure", "replica", "client", "client/recipes"] as const;
 const MOCHA = join(ROOT, "node_modules/mocha/bin/mocha.js");
 const SCENARIOS = "test/core/raft/scenario.test.ts";
 /** The start of a suite's title, as far as it is plain text. */
@@ -29,7 +19,7 @@ const SILENCE_SECONDS = 400;
 /** Always the same folder, so that the engine is compiled only once. It holds one mutant at a time. */
 const COPY = join(ROOT, "build/translator-mutants");
 const COPIED = [
-	...["core", "firmware", "host", "platform", "scripts", "sim", "test"],
+	...["core", "application", "firmware", "host", "platform", "scripts", "sim", "test"],
 	// The settings of the tools, and the manifests, which the tests with a real SDK read.
 	...readdirSync(ROOT).filter((name) => name.endsWith(".json")),
 ];

@@ -26,8 +26,8 @@ export const below = (folder: string, names: string): string[] => names.split(/\
 
 /** Each of these takes several seconds, even with a tenth of its random cases. */
 const LONG_IN_CORE = [
-	...below("core/application", "age alarm-setting counters fair-limits fair-loads fair-share fault-wear hand-over"),
-	...below("core/application", "job/drain last-known record.test scans tries"),
+	...below("application", "age alarm-setting counters fair-limits fair-loads fair-share fault-wear hand-over"),
+	...below("application", "job/drain last-known record.test scans tries"),
 	...below("core/client", "recipes/faults scout"),
 	...below("core/journal", "flash-damage power-cut slot-moves unsettled wear"),
 	...below("core/raft", "ends facade kinds"),
@@ -62,7 +62,7 @@ const MAIN_ON_HOST = [
 
 export const QUICK_FILES = {
 	boards: files(["boards/failover"]),
-	core: files(["core/"], [...LONG_IN_CORE, ...OF_REPLICAS]),
+	core: files(["core/", "application/"], [...LONG_IN_CORE, ...OF_REPLICAS]),
 	replica: files(OF_REPLICAS, LONG_IN_CORE),
 	host: files(MAIN_ON_HOST),
 	simulator: files(below("sim", "explore/sessions history/history history/linearizability world")),

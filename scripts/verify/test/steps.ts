@@ -48,7 +48,7 @@ const lacking = (needs: string) => ["--forbid-pending", "--invert", `--grep=\\(n
 const bundled = (paths: readonly string[]) => script("verify/test/bundled", ...paths);
 
 /** The tests in these folders only compute. */
-const COMPUTING = ["core/", "sim/"];
+const COMPUTING = ["core/", "application/", "sim/"];
 /** The step that measures coverage runs these. */
 export const COVERED = "core/raft/";
 /** These tests keep both processors busy, and some fail if an election begins. So no other boards run beside them. */
@@ -153,7 +153,7 @@ const withBoards = (left: typeof files): Lane => [
 ];
 
 const computing = (left: typeof files): Lane[] => [
-	[untimed("core", "unit and property tests of the core", bundled(left(["core/"], [COVERED])))],
+	[untimed("core", "unit and property tests of the core", bundled(left(["core/", "application/"], [COVERED])))],
 	[untimed("raft", "the tests of core/raft, and their branch coverage", script("verify/coverage"))],
 	[untimed("simulator", "the tests of the simulator", bundled(left(["sim/"])))],
 	// Only the mutants have a limit by the clock, and they run the tests of other steps.

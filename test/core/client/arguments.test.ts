@@ -1,6 +1,6 @@
 /** Odd arguments for the portable client, its recipes and the module of an application, each beside a good call. */
 import assert from "node:assert/strict";
-import { Cluster } from "../../../core/application/cluster";
+import { Cluster } from "../../../application/cluster";
 import * as administration from "../../../core/client/administration";
 import { Client } from "../../../core/client/client";
 import * as commands from "../../../core/client/commands";
@@ -19,8 +19,8 @@ import { BAD_REQUEST, DONE } from "../../../core/reasons";
 import { OPERATION_RANGE, OPERATION_STATUS } from "../../../core/wire/client-messages";
 import { Random } from "../../../sim/random";
 import { World } from "../../../sim/world/world";
+import { Plant } from "../../application/plant";
 import { cases } from "../../cases";
-import { Plant } from "../application/plant";
 import { ask, OPTIONS, started } from "../replica/asked-world";
 import { callsOf, SAMPLES_FILE } from "../store/command-samples";
 import { invoke, methodsOf, oddArguments, type Sample } from "./odd";

@@ -1,7 +1,7 @@
 /** The scout in the link of a client board, against whole nodes with a key in the simulator. */
 import assert from "node:assert/strict";
-import type { Host } from "../../../core/application/host";
-import { RemoteLink } from "../../../core/application/remote/link";
+import type { Host } from "../../../application/access/host";
+import { RemoteLink } from "../../../application/remote/link";
 import type { Client } from "../../../core/client/client";
 import { DATAGRAM_BYTES, PROFILE_M } from "../../../core/limits";
 import type { Network } from "../../../core/ports";
@@ -47,7 +47,7 @@ class Site {
 		this.link.open(host as Host, end, NODE_CIPHER, { ...CLUSTER, key: KEY }, contacts);
 		this.link.isOnline = true;
 		this.client = this.link.client as Client;
-		// As a board's calls do (core/application/calls.ts). With pauses of 4 s, four lost datagrams would use up a call.
+		// As a board's calls do (application/access/call-queue.ts). With pauses of 4 s, four lost datagrams would use up a call.
 		this.client.attempts.patienceMsMax = 500;
 		const step = () => {
 			this.#turn();

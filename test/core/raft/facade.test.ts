@@ -18,7 +18,7 @@ function filesIn(folder: string): string[] {
 }
 
 describe("the façade of consensus", () => {
-	const product = ["core", "platform", "firmware", "host"]
+	const product = ["core", "application", "platform", "firmware", "host"]
 		.flatMap(filesIn)
 		.filter((path) => !path.includes("/core/raft/"));
 	let inProduct: string[];

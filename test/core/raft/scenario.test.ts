@@ -14,7 +14,7 @@ const names = readdirSync(folder)
 	.filter((name) => name.endsWith(".txt"))
 	.sort((one, other) => Number(other.startsWith(first)) - Number(one.startsWith(first)) || (one < other ? -1 : 1));
 
-/** Events of whole replicas; the tests of core/replica and core/application cover them. */
+/** Events of whole replicas; the tests of core/replica and application/ cover them. */
 const OF_REPLICAS: readonly number[] = [
 	events.EVENT_ADDRESS,
 	events.EVENT_AMNESIA,

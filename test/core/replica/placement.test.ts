@@ -1,4 +1,4 @@
-/** The rules of core/replica/placement. Those that need a program are tested in test/core/application. */
+/** The rules of core/replica/placement. Those that need a program are tested in test/application. */
 import assert from "node:assert/strict";
 import { EVENT_TRANSFER_BEGIN } from "../../../core/events";
 import { PROFILE_S } from "../../../core/limits";

@@ -9,7 +9,7 @@ describe("a bundle for Node.js", () => {
 		["on demand", 'const { crc32c } = await import("./core/bytes");'],
 		[
 			"on demand, beside newlines in strings",
-			'await import("./core/application/events/recorder"); const { crc32c } = await import("./core/bytes");',
+			'await import("./application/events/recorder"); const { crc32c } = await import("./core/bytes");',
 		],
 	])
 		it(`has constants in a module of core that is imported ${how}, and keeps the variables of others`, async () => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Socket } from "node:dgram";
 import { existsSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Cluster } from "../../../core/application/cluster";
+import type { Cluster } from "../../../application/cluster";
 import { DEFAULT_PORT } from "../../../firmware/board/identity";
 import { adopt, keyWord } from "../../../host/cli/boards/adopt/adopt";
 import { compileFirmware } from "../../../host/testing/esp32/firmware";

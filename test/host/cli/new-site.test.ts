@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { EVENTS, linesIn, TAKEOVER, utcMsOf } from "../../../core/application/events/lines";
+import { EVENTS, linesIn, TAKEOVER, utcMsOf } from "../../../application/events/lines";
 import { checkModules } from "../../../host/build/esp32/check";
 import { findSdk } from "../../../host/build/moddable/installed";
 import { ROOT, VERSION } from "../../../host/paths";

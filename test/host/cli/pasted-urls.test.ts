@@ -1,7 +1,7 @@
 /** Copying a URL from a page or a chat adds characters that nobody sees. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { openUrl, URLS } from "../../../core/application/alerts/records";
+import { openUrl, URLS } from "../../../application/alerts/records";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";
 import { writeSecretFile } from "../../../platform/node/files/secret-file";
 import { HostCluster } from "./host-cluster";

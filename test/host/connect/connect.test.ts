@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { add, update } from "../../../core/application/recipes/all";
+import { add, update } from "../../../application/recipes/all";
 import { ClusterError, type ConnectOptions, connect, Lock, type RemoteCluster } from "../../../host/exports/client";
 import { secretText } from "../../../platform/node/files/secret-file";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { add, Queue, share, timeOfDay } from "../../../core/application/recipes/all";
+import { add, Queue, share, timeOfDay } from "../../../application/recipes/all";
 import { Scout } from "../../../core/client/scout";
 import { PROFILE_A } from "../../../core/limits";
 import { connect, Lock, type RemoteCluster } from "../../../host/exports/client";
 import { PROFILES } from "../../../platform/node/member/profile";
-import { runEverywhere } from "../../core/application/everywhere";
+import { runEverywhere } from "../../application/everywhere";
 import { CLUSTER_ID, HostCluster } from "../cli/host-cluster";
 
 describe("the Cluster of connect()", () => {

@@ -1,6 +1,6 @@
 /** What a computer does in a restored cluster, whose revisions and ids of leases have up to 48 bits. */
 import assert from "node:assert/strict";
-import { Queue } from "../../../core/application/recipes/all";
+import { Queue } from "../../../application/recipes/all";
 import { backupText, readBackupFile } from "../../../host/admin/backup/file";
 import { waitersOf } from "../../../host/admin/update/job-site";
 import { connect, type RemoteCluster } from "../../../host/exports/client";

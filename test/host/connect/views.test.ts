@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Socket } from "node:dgram";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Queue } from "../../../core/application/recipes/all";
+import { Queue } from "../../../application/recipes/all";
 import { sortable } from "../../../core/client/recipes/names";
 import { type Limits, PROFILE_A, PROFILE_F, PROFILE_L } from "../../../core/limits";
 import { connect, type RemoteCluster } from "../../../host/exports/client";

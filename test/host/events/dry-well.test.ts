@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { EVENTS } from "../../../core/application/events/lines";
+import { EVENTS } from "../../../application/events/lines";
 import { eventLinesAmong, eventsIn } from "../../../host/entities/events";
 import { VERSION } from "../../../host/paths";
 import { Boards } from "../../../host/testing/boards";

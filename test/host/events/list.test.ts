@@ -1,7 +1,7 @@
 /** The list of events on simulated boards. test/site/events.ts has it under random faults. */
 import assert from "node:assert/strict";
-import { EVENTS, type Line, SHARD_BYTES, STANDING, stampOf } from "../../../core/application/events/lines";
-import { bytesOfLines, linesOf, withLine } from "../../../core/application/events/room";
+import { EVENTS, type Line, SHARD_BYTES, STANDING, stampOf } from "../../../application/events/lines";
+import { bytesOfLines, linesOf, withLine } from "../../../application/events/room";
 import { THE_SITE } from "../../../core/wire/problems";
 import { eventsIn, withPowerCuts } from "../../../host/entities/events";
 import type { Board } from "../../../host/testing/board";

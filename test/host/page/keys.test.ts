@@ -1,7 +1,7 @@
 /** What the page's server reads and writes in a real store. */
 import assert from "node:assert/strict";
 import * as fc from "fast-check";
-import { recordText } from "../../../core/application/record/value";
+import { recordText } from "../../../application/record/value";
 import { DONE } from "../../../core/reasons";
 import { entityOf } from "../../../host/entities/entities";
 import { Overview } from "../../../host/page/server/overview";

@@ -1,7 +1,7 @@
 /** The words of the overview, without a browser. */
 import assert from "node:assert/strict";
-import type { State } from "../../../core/application/page/protocol";
-import { recordText, type StoredState } from "../../../core/application/record/value";
+import type { State } from "../../../application/page/protocol";
+import { recordText, type StoredState } from "../../../application/record/value";
 import { type Finding, PROBLEM_CODES, type Problem } from "../../../core/wire/problems";
 import { workProblems } from "../../../host/admin/work-problems";
 import { BINARY_CLASSES } from "../../../host/entities/device-classes";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { NO_CONNECTION, NO_STATUS, NO_TLS } from "../../../core/application/alerts/post";
+import { NO_CONNECTION, NO_STATUS, NO_TLS } from "../../../application/alerts/post";
 import { post } from "../../../host/system/post";
 
 function endless(head: string, piece: string) {

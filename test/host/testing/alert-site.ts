@@ -1,7 +1,7 @@
 /** Simulated boards that post their problems, and the server that gets the posts. */
-import { NO_STATUS, type Post } from "../../../core/application/alerts/post";
-import { SENDERS } from "../../../core/application/alerts/records";
-import type { State } from "../../../core/application/page/protocol";
+import { NO_STATUS, type Post } from "../../../application/alerts/post";
+import { SENDERS } from "../../../application/alerts/records";
+import type { State } from "../../../application/page/protocol";
 import type { AlertOptions, sendAlerts } from "../../../host/exports/alerts";
 import type { servePage } from "../../../host/exports/page";
 import type { Board } from "../../../host/testing/board";

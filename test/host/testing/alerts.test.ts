@@ -1,8 +1,8 @@
 /** `sendAlerts` on simulated boards. BALSA_ALERT_SEEDS=100 gives the test with random faults more seeds. */
 import assert from "node:assert/strict";
-import { NO_STATUS } from "../../../core/application/alerts/post";
-import { POSTED, SENDERS, sealUrl, TRIAL, URLS } from "../../../core/application/alerts/records";
-import { clusterKeysOf } from "../../../core/application/member/roster";
+import { NO_STATUS } from "../../../application/alerts/post";
+import { POSTED, SENDERS, sealUrl, TRIAL, URLS } from "../../../application/alerts/records";
+import { clusterKeysOf } from "../../../application/member/roster";
 import type { sendAlerts } from "../../../host/exports/alerts";
 import type { Board } from "../../../host/testing/board";
 import { NODE_CIPHER } from "../../../platform/node/drivers/cipher";

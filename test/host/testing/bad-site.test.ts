@@ -1,7 +1,7 @@
 /** The job keeps running, and the healthy boards keep writing, while other boards are sick but not dead. */
 import assert from "node:assert/strict";
-import type { Cluster } from "../../../core/application/cluster";
-import type { Queue } from "../../../core/application/recipes/all";
+import type { Cluster } from "../../../application/cluster";
+import type { Queue } from "../../../application/recipes/all";
 import type { Board } from "../../../host/testing/board";
 import { Boards, type BoardsOptions } from "../../../host/testing/boards";
 import { libraryOf } from "../../../host/testing/library";

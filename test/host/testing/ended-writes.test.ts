@@ -1,6 +1,6 @@
 /** Outputs whose writes stop: after an uncaught error of an outage or a full store, or with the job. */
 import assert from "node:assert/strict";
-import type { Output } from "../../../core/application/job/output";
+import type { Output } from "../../../application/job/output";
 import type { Boards } from "../../../host/testing/boards";
 import { ALONE, type Main, PIN, startSite } from "./output-site";
 

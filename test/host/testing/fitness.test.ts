@@ -1,7 +1,7 @@
 /** Boards that are alive, but cannot do their job. */
 import assert from "node:assert/strict";
-import type { Job } from "../../../core/application/job/campaign";
-import type { Output } from "../../../core/application/job/output";
+import type { Job } from "../../../application/job/campaign";
+import type { Output } from "../../../application/job/output";
 import type { Board } from "../../../host/testing/board";
 import type { BoardsOptions } from "../../../host/testing/boards";
 import { CONTACT, type Kit, ProblemSite } from "./problem-site";

@@ -1,6 +1,6 @@
 /** Boards whose store is full tell each other what they have posted. */
 import assert from "node:assert/strict";
-import { NO_CONNECTION } from "../../../core/application/alerts/post";
+import { NO_CONNECTION } from "../../../application/alerts/post";
 import { MINUTE_MS, start } from "./alert-site";
 
 async function startFull(boards = 3, remindMinutes = 2) {

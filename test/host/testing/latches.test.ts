@@ -1,6 +1,6 @@
 /** Latched faults beside other causes, other loads and full settings. */
 import assert from "node:assert/strict";
-import type { Job } from "../../../core/application/job/campaign";
+import type { Job } from "../../../application/job/campaign";
 import type { Board } from "../../../host/testing/board";
 import { type Kit, ProblemSite } from "./problem-site";
 

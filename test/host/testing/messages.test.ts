@@ -1,7 +1,7 @@
 /** What the owner is told is true, comes in time, and keeps to its rate. */
 import assert from "node:assert/strict";
-import { NO_CONNECTION, NO_STATUS } from "../../../core/application/alerts/post";
-import { checkAlertOptions } from "../../../core/application/alerts/wording";
+import { NO_CONNECTION, NO_STATUS } from "../../../application/alerts/post";
+import { checkAlertOptions } from "../../../application/alerts/wording";
 import { Configuration, ROLE_VOTER } from "../../../core/configuration";
 import { MINUTE_MS, start } from "./alert-site";
 import { CONTACT } from "./problem-site";

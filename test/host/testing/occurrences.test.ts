@@ -1,7 +1,7 @@
 /** The owner hears of each occurrence of an alarm, whatever else has been posted or has failed. */
 import assert from "node:assert/strict";
-import { NO_CONNECTION, NO_STATUS } from "../../../core/application/alerts/post";
-import { POSTED } from "../../../core/application/alerts/records";
+import { NO_CONNECTION, NO_STATUS } from "../../../application/alerts/post";
+import { POSTED } from "../../../application/alerts/records";
 import { MINUTE_MS, start } from "./alert-site";
 import type { Kit } from "./problem-site";
 

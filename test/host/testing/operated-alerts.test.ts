@@ -1,7 +1,7 @@
 /** `sendAlerts` while the cluster gets a new key, and after a restore or a recovery. */
 import assert from "node:assert/strict";
-import { NO_URL } from "../../../core/application/alerts/post";
-import { sealUrl, TRIAL, URLS } from "../../../core/application/alerts/records";
+import { NO_URL } from "../../../application/alerts/post";
+import { sealUrl, TRIAL, URLS } from "../../../application/alerts/records";
 import { ROLE_WITNESS } from "../../../core/configuration";
 import type { Secret } from "../../../core/journal/secret";
 import { leaveCluster, RECOVERY_STEP, readSurvivor, type Survivor } from "../../../core/replica/recover";

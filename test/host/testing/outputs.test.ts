@@ -1,8 +1,8 @@
 /** The outputs of a job, on simulated boards. */
 import assert from "node:assert/strict";
-import type { Cluster } from "../../../core/application/cluster";
-import type { Job } from "../../../core/application/job/campaign";
-import type { Output } from "../../../core/application/job/output";
+import type { Cluster } from "../../../application/cluster";
+import type { Job } from "../../../application/job/campaign";
+import type { Output } from "../../../application/job/output";
 import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
 import type { Timers } from "../../../platform/simulated/timers";

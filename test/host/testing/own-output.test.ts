@@ -1,7 +1,7 @@
 /** `cluster.output`: a pin of one board, without a job. */
 import assert from "node:assert/strict";
-import type { Cluster } from "../../../core/application/cluster";
-import type { Output, OutputOptions, OutputRecord } from "../../../core/application/job/output";
+import type { Cluster } from "../../../application/cluster";
+import type { Output, OutputOptions, OutputRecord } from "../../../application/job/output";
 import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
 import { start as startAlertSite } from "./alert-site";

@@ -1,6 +1,6 @@
 /** Simulated boards whose programs follow the list of problems, and drive a fault contact. */
-import type { Cluster } from "../../../core/application/cluster";
-import type * as Recipes from "../../../core/application/recipes/all";
+import type { Cluster } from "../../../application/cluster";
+import type * as Recipes from "../../../application/recipes/all";
 import { LEADER } from "../../../core/raft/data/role";
 import type { Board } from "../../../host/testing/board";
 import { Boards, type BoardsOptions } from "../../../host/testing/boards";

@@ -1,6 +1,6 @@
 /** During an update by cable, a leader of the previous release may refuse to relay until the cluster has been raised. */
 import assert from "node:assert/strict";
-import type { TimeOfDay } from "../../../core/application/recipes/all";
+import type { TimeOfDay } from "../../../application/recipes/all";
 import { LEVEL_NOT_SPOKEN } from "../../../core/reasons";
 import {
 	OPERATION_GOSSIP,

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { indexOfSource } from "../../../core/application/problem-sources";
-import type { Runtime } from "../../../core/application/runtime";
+import { indexOfSource } from "../../../application/runtime/problem-sources";
+import type { Runtime } from "../../../application/runtime/runtime";
 import { bundleProgram } from "../../../host/build/emulated/program";
 import { type Board, Boards, type BoardsOptions } from "../../../host/exports/testing";
 import { tryQuietly } from "../../../host/testing/faults/try-faults";

@@ -1,6 +1,6 @@
 /** What the owner is told when boards cannot do a job. */
 import assert from "node:assert/strict";
-import type { Job } from "../../../core/application/job/campaign";
+import type { Job } from "../../../application/job/campaign";
 import type { Board } from "../../../host/testing/board";
 import { Boards } from "../../../host/testing/boards";
 import { MINUTE_MS, start } from "./alert-site";

@@ -1,7 +1,7 @@
 /** `timeOfDay` on simulated boards. Their clocks are up to 1 % off. */
 import assert from "node:assert/strict";
-import type { promise } from "../../../core/application/promised";
-import type { TimeOfDay } from "../../../core/application/recipes/all";
+import type { promise } from "../../../application/calls/promised";
+import type { TimeOfDay } from "../../../application/recipes/all";
 import { writeIntegers } from "../../../core/bytes";
 import { OPERATION_TIME } from "../../../core/wire/client-messages";
 import type { Board } from "../../../host/testing/board";

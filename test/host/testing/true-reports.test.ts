@@ -1,8 +1,8 @@
 /** What the boards list, post and show is true, also if a board knows only a part. */
 import assert from "node:assert/strict";
-import { sealUrl, URLS } from "../../../core/application/alerts/records";
-import { EVENTS } from "../../../core/application/events/lines";
-import { LINKS_KEY, type LoneState } from "../../../core/application/page/protocol";
+import { sealUrl, URLS } from "../../../application/alerts/records";
+import { EVENTS } from "../../../application/events/lines";
+import { LINKS_KEY, type LoneState } from "../../../application/page/protocol";
 import { decodeReport } from "../../../core/text/problem-report";
 import { eventsIn } from "../../../host/entities/events";
 import type { sendAlerts } from "../../../host/exports/alerts";

@@ -1,6 +1,6 @@
 /** Which members a board's list says there is no word of. BALSA_LOSS_MINUTES=120 makes the lossy time longer. */
 import assert from "node:assert/strict";
-import { ProblemList } from "../../../core/application/problems/list";
+import { ProblemList } from "../../../application/problems/list";
 import type { Board } from "../../../host/testing/board";
 import { MINUTE_MS, start } from "./alert-site";
 import { CONTACT } from "./problem-site";

@@ -1,6 +1,6 @@
 /** What a program writes to an output before its board has a copy of the store. */
 import assert from "node:assert/strict";
-import type { Output } from "../../../core/application/job/output";
+import type { Output } from "../../../application/job/output";
 import { Boards } from "../../../host/testing/boards";
 import { ALONE, type Main, PIN, startSite } from "./output-site";
 import type { Kit } from "./problem-site";

@@ -1,6 +1,6 @@
 /** The real `balsa update` with three simulated members, whose images are functions of a test. */
 import assert from "node:assert/strict";
-import type { Cluster } from "../../../core/application/cluster";
+import type { Cluster } from "../../../application/cluster";
 import { BASE_LEVEL } from "../../../core/level";
 import type { Board } from "../../../host/exports/testing";
 import { type Library, UpdateSite } from "../../release/update-site";

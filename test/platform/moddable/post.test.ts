@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { NO_CONNECTION, NO_MEMORY, NO_STATUS, NO_TLS, NO_URL } from "../../../core/application/alerts/post";
+import { NO_CONNECTION, NO_MEMORY, NO_STATUS, NO_TLS, NO_URL } from "../../../application/alerts/post";
 import { ROOT } from "../../../host/paths";
 import { cProgram } from "../c-program";
 

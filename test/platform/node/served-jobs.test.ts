@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { share } from "../../../core/application/recipes/all";
+import { share } from "../../../application/recipes/all";
 import { main } from "../../../host/cli/main";
 import Cluster from "../../../host/exports/application";
 import { profileNamed } from "../../../platform/node/member/profile";

@@ -1,7 +1,7 @@
 /** Makes calls, and reports the memory in use. The last two bytes of the flash are an outage's minutes and the script. */
-import { Cluster } from "../../../core/application/cluster";
-import { ClusterError } from "../../../core/application/errors";
-import { add, pulseCounter, Queue, update } from "../../../core/application/recipes/all";
+import { Cluster } from "../../../application/cluster";
+import { add, pulseCounter, Queue, update } from "../../../application/recipes/all";
+import { ClusterError } from "../../../application/runtime/errors";
 import { PROFILE_A } from "../../../core/limits";
 import { Replica } from "../../../core/replica/replica";
 import pump from "../../../examples/pump/main.js";

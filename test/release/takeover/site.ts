@@ -1,5 +1,5 @@
 /** What the parts of `npm run check -- takeover` share. */
-import type { LeadOptions } from "../../../core/application/job/campaign";
+import type { LeadOptions } from "../../../application/job/campaign";
 import { LEADER } from "../../../core/raft/data/role";
 import type { Board } from "../../../host/exports/testing";
 import type { Release } from "../../stored/releases";

@@ -1,6 +1,6 @@
 /** A client asks a lone member for each operation, in memory. Time stands still, so each byte is the same in each run. */
 import assert from "node:assert/strict";
-import { jobReport } from "../../../core/application/member/job-report";
+import { jobReport } from "../../../application/member/job-report";
 import { writeIntegers } from "../../../core/bytes";
 import { change, members, membersOfAny } from "../../../core/client/administration";
 import { Client } from "../../../core/client/client";

@@ -1,5 +1,5 @@
-/** Gives the overview the answers of `balsa view` from the state of any living board (core/application/page/protocol.ts). */
-import type { LoneState, State } from "../../../../core/application/page/protocol";
+/** Gives the overview the answers of `balsa view` from the state of any living board (application/page/protocol.ts). */
+import type { LoneState, State } from "../../../../application/page/protocol";
 import type { Outage } from "./lone";
 import { LINK, NO_ANSWER, type Outcome, request } from "./request";
 import { boardsOf, keysOf } from "./state";

@@ -1,7 +1,7 @@
 /** The entities: switches, numbers, choices and readings. A control shows what the boards have stored, not what was tapped. */
 import { useState } from "preact/hooks";
-import { isSensor } from "../../../../core/application/page/entity";
-import { PRESS } from "../../../../core/application/recipes/press";
+import { isSensor } from "../../../../application/page/entity";
+import { PRESS } from "../../../../application/recipes/press";
 import type { EntityRow, KeysReply } from "../../../entities/model";
 import { isInTrouble, isUnexpected, readingOf, storedReading, totalsOf } from "./readings";
 import { Receipt, useSaving } from "./saving";

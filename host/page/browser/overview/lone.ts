@@ -1,5 +1,5 @@
 /** Words what boards without a majority know by themselves. */
-import type { LoneState } from "../../../../core/application/page/protocol";
+import type { LoneState } from "../../../../application/page/protocol";
 import { type BoardRow, visible } from "../../../entities/model";
 import { named, type Site, silentBoards } from "./site";
 import { problemOf } from "./state";

@@ -1,7 +1,7 @@
 /** Words the value of an entity, and tells whether it means trouble. */
 
-import { expectedInstead, isSensor, recordedJob } from "../../../../core/application/page/entity";
-import { outputReading, recordOf } from "../../../../core/application/record/value";
+import { expectedInstead, isSensor, recordedJob } from "../../../../application/page/entity";
+import { outputReading, recordOf } from "../../../../application/record/value";
 import { type EntityRow, type KeysReply, visible } from "../../../entities/model";
 import { isHeard, type Site } from "./site";
 

@@ -1,6 +1,6 @@
-/** Turns a board's state (core/application/page/protocol.ts) into the answers that `balsa view` gives. */
-import { recordedJob } from "../../../../core/application/page/entity";
-import type { State } from "../../../../core/application/page/protocol";
+/** Turns a board's state (application/page/protocol.ts) into the answers that `balsa view` gives. */
+import { recordedJob } from "../../../../application/page/entity";
+import type { State } from "../../../../application/page/protocol";
 import type { Problem } from "../../../../core/wire/problems";
 import type { BoardsReply, KeysReply } from "../../../entities/model";
 

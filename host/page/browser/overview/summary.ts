@@ -1,5 +1,5 @@
 /** Says in everyday words whether all is well, and what has stopped if not. */
-import { phraseOf, WORDS, type Words } from "../../../../core/application/alerts/problem-words";
+import { phraseOf, WORDS, type Words } from "../../../../application/alerts/problem-words";
 import { type Problem, THE_SITE } from "../../../../core/wire/problems";
 import { isProgramFailure, type KeysReply, visible } from "../../../entities/model";
 import { isBlind, isInTrouble, isUnexpected, storedReading } from "./readings";

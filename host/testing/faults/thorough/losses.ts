@@ -2,8 +2,8 @@
  * Loses the calls of a board's program, while its leases go on. A fault of the whole link would move the board's job, and
  * the next holder would hide what the failed call has done to this board.
  */
-import type { Request } from "../../../../core/application/calls";
-import type { Runtime } from "../../../../core/application/runtime";
+import type { Request } from "../../../../application/access/call-queue";
+import type { Runtime } from "../../../../application/runtime/runtime";
 import type { Call } from "../../../../core/client/call";
 import { GRANT } from "../../../../core/command";
 import { NO_LEADER, OUTCOME_UNKNOWN } from "../../../../core/reasons";

@@ -4,7 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Entity } from "../../../../core/application/page/entity";
+import type { Entity } from "../../../../application/page/entity";
 import { shortened } from "../../observed";
 import { DAY_MS } from "../duration";
 import { type Outcome, run } from "../run";

@@ -1,7 +1,7 @@
 /** Chooses the values of a program's entities that a thorough test tries. */
 
-import { type Entity, isSensor, namesBoards } from "../../../../core/application/page/entity";
-import { PRESS } from "../../../../core/application/recipes/press";
+import { type Entity, isSensor, namesBoards } from "../../../../application/page/entity";
+import { PRESS } from "../../../../application/recipes/press";
 import { entityOf } from "../../../entities/entities";
 import { readText } from "../../../system/text-file";
 

@@ -36,7 +36,7 @@ export async function measureStack(isInterpreted = false): Promise<{ stages: Sta
 		processor: RISCV,
 		isInterpreted,
 		// The scenario stands in for the SDK's event loop. As compact code, it would add passages that a chip does not have.
-		chooses: (title) => /^(core|firmware|platform)\//.test(title),
+		chooses: (title) => /^(core|application|firmware|platform)\//.test(title),
 		modules: [
 			{ name: "collection", javascript: `${COLLECTION}.js`, sources: [`${COLLECTION}.c`], replaces: [COLLECTION] },
 		],

@@ -3,8 +3,8 @@
  * each stage. The size of the flash chooses the profile.
  */
 
-import { Cluster } from "../../../../core/application/cluster";
-import type { Leadership } from "../../../../core/application/job/campaign";
+import { Cluster } from "../../../../application/cluster";
+import type { Leadership } from "../../../../application/job/campaign";
 import { Command, DELETE_RANGE, PUT, REGISTER } from "../../../../core/command";
 import { PROFILE_A, PROFILE_F, PROFILE_F_PARTITION_BYTES } from "../../../../core/limits";
 import { NO_CALL } from "../../../../core/raft/data/proposals";

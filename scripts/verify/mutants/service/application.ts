@@ -1,4 +1,4 @@
-/** Mistakes in `lead`, in the recipes and in the copy of an application (core/application). */
+/** Mistakes in `lead`, in the recipes and in the copy of an application (application). */
 import type { Mutant } from "../mutant";
 
 const WITHOUT_FLOOR = {

@@ -1,4 +1,4 @@
-/** The conditions of core/application/recipes/fair/campaign.ts. */
+/** The conditions of application/recipes/fair/campaign.ts. */
 import type { Mutant } from "../mutant";
 
 export const FAIR_SHARE_MUTANTS: readonly Mutant[] = [

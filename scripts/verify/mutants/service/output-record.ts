@@ -1,4 +1,4 @@
-/** The rules of core/application/record/record.ts. */
+/** The rules of application/record/record.ts. */
 import type { Mutant } from "../mutant";
 
 export const OUTPUT_RECORD_MUTANTS: readonly Mutant[] = [

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { hkdfSync } from "node:crypto";
-import { LINE_BYTES, parseRequest, Refusal } from "../../../../core/application/page/http";
-import { tokensOf } from "../../../../core/application/page/protocol";
+import { LINE_BYTES, parseRequest, Refusal } from "../../../../application/page/http";
+import { tokensOf } from "../../../../application/page/protocol";
 import { NODE_CIPHER } from "../../../../platform/node/drivers/cipher";
 import { Random } from "../../../../sim/random";
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { decode, encode } from "dns-packet";
-import { LINKS_KEY, type State } from "../../../../core/application/page/protocol";
+import { LINKS_KEY, type State } from "../../../../application/page/protocol";
 import { boardPage } from "../../../../host/build/site-files";
 import type { Board } from "../../../../host/testing/board";
 import { Boards, type BoardsOptions } from "../../../../host/testing/boards";

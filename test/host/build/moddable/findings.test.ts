@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { PROFILE_F_PARTITION_BYTES } from "../../../../core/limits";
@@ -159,13 +159,11 @@ describe("what a build for Moddable must hold", () => {
 		];
 		for (const manifest of [firmware, library, lsm, ...others.map((name) => ROOT + name)])
 			assert.deepEqual(preloadOf(manifest), modulesOf(manifest));
-		const files = readdirSync(`${ROOT}core`, { recursive: true, encoding: "utf8" }).filter((name) =>
-			name.endsWith(".ts"),
-		);
+		const files = globSync("{core,application}/**/*.ts", { cwd: ROOT });
 		const all = ["firmware/manifests/manifest-library.json", "firmware/manifests/manifest-lsm.json", ...others]
 			.map(read)
 			.join();
-		for (const folder of new Set(files.map((name) => dirname(`core/${name}`))))
+		for (const folder of new Set(files.map(dirname)))
 			assert.equal(
 				all.includes(`"${folder}/*"`),
 				folder !== "core/twin",

@@ -80,7 +80,7 @@ describe("the fields of the core's classes, which the plain image assigns", () =
 	}
 
 	it("hide nothing of a prototype, because that is frozen on a chip", () => {
-		const core = classesIn("core");
+		const core = [...classesIn("core"), ...classesIn("application")];
 		const all = [...core, ...classesIn("firmware"), ...classesIn("platform/moddable")];
 		const hidden = all.flatMap((node) => {
 			const line = new Set([node]);

@@ -13,7 +13,7 @@ import { propertyOf } from "../../../../scripts/verify/sim/property";
 import { commandOf } from "../../../../sim/options/command";
 
 const ROOT = join(import.meta.dirname, "../../../..");
-const SOURCES = readSources("core", "sim");
+const SOURCES = readSources("core", "application", "sim");
 
 /** Entries are acknowledged before they are durable (pitfall 26): every run shows this mistake. */
 const EARLY_ACKNOWLEDGEMENT: Edit = {

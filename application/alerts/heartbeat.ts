@@ -1,0 +1,23 @@
+/**
+ * The sign of life, which says that all is well. Each board posts its own, because agreeing on one sender would need a
+ * write to the store for each.
+ */
+import { doubled } from "../runtime/background-request";
+import { FAILING_MS, RETRY_MS_MAX } from "./backoff";
+import type { Courier } from "./courier";
+import { isDelivered, type Post } from "./post";
+import type { Url } from "./urls";
+
+const PERIOD_MS = 300_000;
+
+export class Heartbeat {
+	dueMs = 0;
+	private backoffMs = 0;
+
+	send(courier: Courier, url: Url, post: Post, startMs: number): void {
+		courier.send(url, post, startMs, (outcome, nowMs) => {
+			this.backoffMs = isDelivered(outcome) ? 0 : doubled(this.backoffMs, FAILING_MS, RETRY_MS_MAX);
+			this.dueMs = nowMs + (this.backoffMs || PERIOD_MS);
+		});
+	}
+}

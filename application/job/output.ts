@@ -1,0 +1,419 @@
+/**
+ * The pins that belong to a job. The program sets each pin's wanted level. The job gives the time until which the board
+ * may rely on its lease, and the platform switches the pin off at that time, whatever the program does meanwhile.
+ */
+import { DRIFT_PER_MILLE } from "../../core/configuration";
+import type { OutputDriver } from "../access/host";
+import { checkOptions, checkRange, WEEK_MS } from "../runtime/data";
+import type { Activity, Runtime } from "../runtime/runtime";
+import { guessesOf } from "./guesses";
+import { Habit } from "./habit";
+
+/** The options of `Job.output` and `Cluster.output`. */
+export interface OutputOptions {
+	/** With `true`, the pin is low while it is on, and high otherwise. */
+	readonly activeLow?: boolean;
+	/**
+	 * After the output has gone off, no board switches it on again within this many milliseconds. A board that gets the
+	 * job waits for the whole time, unless a `record` tells it when the output went off.
+	 */
+	readonly restMs?: number;
+	/**
+	 * What `outputRecord` of "balsa/recipes" has returned. The output then keeps its state, its running hours and its
+	 * number of starts in that record.
+	 */
+	readonly record?: OutputRecord;
+	/**
+	 * If the program does not call `write` for this many milliseconds, from 1000 on, the pin goes off and the board has a fault
+	 * at the job until the next `write` (see `Job.setFault`). Standby boards are watched too, so write on every board. The
+	 * first `write` is due this long after the pin was opened. An output of `Cluster.output` lists the same problem.
+	 */
+	readonly watchdogMs?: number;
+}
+
+/** An output pin's state, running hours and number of starts, as stored in the cluster. `outputRecord` returns it. */
+export interface OutputRecord {
+	/**
+	 * The output's state; "resting" means within its minimum off time. It is "unknown" while this board has no leader,
+	 * and after a board has lost or given up the job without recording "off".
+	 */
+	readonly state: "on" | "off" | "resting" | "unknown";
+	/** The hours that the output has been on, at all boards together. Undefined until the cluster has stored them. */
+	readonly hours: number | undefined;
+	/** How many times the output was switched on. Undefined until the cluster has stored a record of the output. */
+	readonly starts: number | undefined;
+}
+
+/**
+ * The internal type of what `outputRecord` returns: an output's stored state and counters, plus a factory for the pin
+ * object that updates them. Only the factory refers to that object's class, so firmware that never calls `outputRecord`
+ * omits the class.
+ */
+export interface OutputMaker extends OutputRecord {
+	makeOutput(outputs: Outputs, pin: number, offLevel: number, restMs: number): RestingOutput;
+}
+
+/** A pin that Balsa switches off if the program fails. `Job.output` and `Cluster.output` return it. */
+export interface Output {
+	/**
+	 * Says whether the device on the pin should be on. The level is remembered, and applies whenever this board holds the
+	 * job. These are the exceptions:
+	 *
+	 * - A level that follows a `get` or `list` without a copy of the store is void if the copy then has the key. A later
+	 *   write, which may have used that answer through a variable, starts nothing for about 15 s after the copy has
+	 *   arrived, unless the program has read and written again. Write a constant as `1`, and before any `get`.
+	 * - If a job has `onStart`, and the program writes only while it holds the job, the output begins off each time.
+	 * - If the program keeps repeating its level, and stops after an uncaught error of an outage or a full store, the output
+	 *   behaves as if its watchdog had expired. Unless the job has `allowManyHoldersAfterMs`, that also holds for a level that
+	 *   only changes, if the program had awaited the failed call.
+	 * @param level 1 or `true` for on, and 0 or `false` for off, also if the pin is active low
+	 */
+	write(level: number | boolean): void;
+	/** True while this board holds the job, and the option `restMs` keeps the pin off. */
+	readonly isResting?: boolean;
+	/** True while the pin really is on, so that the machine should run. Compare it with a contact for run feedback. */
+	readonly isOn: boolean;
+}
+
+/** An erase of the flash can hold the program up for much of a second. */
+const WATCHDOG_MS_MIN = 1000;
+
+/** The job whose pins these are, or its stand-in for a pin of this board (own-output.ts). */
+export interface Owner {
+	readonly options: { readonly onStart?: unknown; readonly allowManyHoldersAfterMs?: number };
+	readonly heldToken: number;
+	readonly isOpen: boolean;
+	/** Is called when a pin has been opened whose deadline an interrupt keeps. */
+	noteInterrupt?(): void;
+}
+
+export class JobOutput extends Habit implements Output {
+	readonly pin: number;
+	readonly offLevel: number;
+	isWanted = false;
+	/** When the watchdog expires. Without `watchdogMs` it is Infinity, unless an error may have ended the writes. */
+	fedUntilMs = Infinity;
+	declare watchdogMs?: number;
+	/** True if a `write` has come after the watchdog had expired, and the job has not noticed that yet. */
+	declare wasLate?: boolean;
+	declare readonly record?: OutputRecord;
+	/** When the pin switches off by itself unless it is driven again; 0 once it has been switched off. */
+	protected onUntilMs = 0;
+	readonly outputs: Outputs;
+
+	constructor(outputs: Outputs, pin: number, offLevel: number) {
+		super(outputs.runtime.nowMs);
+		this.outputs = outputs;
+		this.pin = pin;
+		this.offLevel = offLevel;
+	}
+
+	write(level: number | boolean): void {
+		// Reject strings: a program may pass a value from the store, and "0" or "off" is truthy and would switch the pin
+		// on.
+		if (typeof level !== "number" && typeof level !== "boolean")
+			throw new TypeError(`the level of pin ${this.pin} must be 0, 1, false or true, and not of type ${typeof level}`);
+		const { outputs } = this;
+		const { runtime } = outputs;
+		if (!runtime.isTurning) {
+			const isRepeat = this.noteLevel(runtime, level);
+			const isHolding = outputs.untilMs !== 0;
+			// A single number is a constant, whenever it is written.
+			if (outputs.hasOnStart && (!isHolding || isRepeat || typeof level === "boolean")) this.noteRole(isHolding);
+		}
+		// A watch that still writes does not show that the loop has survived.
+		if (this.fedUntilMs !== Infinity && (this.watchdogMs || !runtime.isTurning)) this.feed();
+		this.want(guessesOf(runtime)?.allows(this, level) ?? Boolean(level));
+	}
+
+	want(isOn: boolean): void {
+		this.isWanted = isOn;
+		this.outputs.apply(this);
+	}
+
+	private feed(): void {
+		const { host, nowMs } = this.outputs.runtime;
+		if (nowMs >= this.fedUntilMs) {
+			this.wasLate = true;
+			host.wake();
+		}
+		this.fedUntilMs = nowMs + (this.watchdogMs ?? Infinity);
+	}
+
+	/** True if the program writes only from a loop that ends with `onStop`. Its level and its silence end there too. */
+	get endsWithJob(): boolean {
+		return this.outputs.hasOnStart && this.isOnlyWhileHolding;
+	}
+
+	/** Sets a deadline for the next write, if the uncaught error at `errorMs` may have ended the loop that writes. */
+	expectWrite(errorMs: number): void {
+		const { runtime, untilMs } = this.outputs;
+		if (this.fedUntilMs !== Infinity || (untilMs === 0 && this.endsWithJob)) return;
+		this.fedUntilMs = runtime.nowMs + this.patienceMs(runtime, errorMs);
+	}
+
+	/** Says why the watchdog has expired. */
+	get stallText(): string {
+		const cause = this.watchdogMs ? "in time" : `since an uncaught ${this.outputs.runtime.excused?.code}`;
+		return `the program does not write pin ${this.pin} ${cause}`;
+	}
+
+	get isOn(): boolean {
+		return this.outputs.runtime.nowMs < this.onUntilMs;
+	}
+
+	get restMs(): number {
+		return 0;
+	}
+
+	/** When the output's minimum off time ends; 0 if no minimum off time is running. */
+	get restedMs(): number {
+		return 0;
+	}
+
+	get isResting(): boolean {
+		return this.outputs.untilMs !== 0 && this.outputs.runtime.nowMs < this.restedMs;
+	}
+
+	/** Starts the minimum off time, if the output has one. */
+	rest(): void {}
+
+	cut(driver: OutputDriver): void {
+		this.setPin(driver, 0);
+	}
+
+	/**
+	 * Sets the pin to the level that the program last wrote. A pin that is on switches off by itself at `untilMs`.
+	 * @returns false if this call is too late: the pin's previous switch-off deadline has already passed
+	 */
+	drive(driver: OutputDriver, untilMs: number): boolean {
+		return this.setPin(driver, this.isWanted ? untilMs : 0);
+	}
+
+	protected setPin(driver: OutputDriver, untilMs: number): boolean {
+		const deadlineMs = Math.min(untilMs, this.fedUntilMs);
+		const isInTime = driver.drive(this.pin, deadlineMs);
+		this.onUntilMs = isInTime ? deadlineMs : 0;
+		return isInTime;
+	}
+}
+
+/**
+ * An output with a minimum off time, which the code calls its rest. It is a subclass, so that other outputs need no RAM
+ * for the extra fields.
+ */
+export class RestingOutput extends JobOutput {
+	private readonly lengthMs: number;
+	protected endMs = 0;
+	protected isDriven = false;
+
+	constructor(outputs: Outputs, pin: number, offLevel: number, restMs: number) {
+		super(outputs, pin, offLevel);
+		this.lengthMs = restMs;
+		this.rest();
+	}
+
+	override get restMs(): number {
+		return this.lengthMs;
+	}
+
+	override get restedMs(): number {
+		return this.endMs;
+	}
+
+	/** Whether the pin may switch on once its minimum off time is over. A subclass overrides it to add conditions. */
+	protected get mayStart(): boolean {
+		return true;
+	}
+
+	/** @returns when a minimum off time that starts at `offMs` ends, with a margin for clock drift and rounding */
+	restEndMs(offMs: number): number {
+		return offMs + Math.ceil((this.lengthMs * (1000 + DRIFT_PER_MILLE)) / 1000) + 2;
+	}
+
+	override rest(): void {
+		this.isDriven = false;
+		this.endMs = this.restEndMs(this.outputs.runtime.nowMs);
+	}
+
+	override cut(driver: OutputDriver): void {
+		super.cut(driver);
+		if (this.isDriven) this.rest();
+	}
+
+	override drive(driver: OutputDriver, untilMs: number): boolean {
+		return this.driveIfRested(driver, untilMs);
+	}
+
+	/**
+	 * Sets the pin to the wanted level, but keeps it off during its minimum off time. Subclasses call this instead of
+	 * `super.drive`, because the build cannot optimize a method that uses `super`.
+	 */
+	protected driveIfRested(driver: OutputDriver, untilMs: number): boolean {
+		const wasOn = this.isDriven;
+		if (this.endMs !== 0 && this.outputs.runtime.nowMs >= this.restedMs) this.endMs = 0;
+		this.isDriven = this.isWanted && this.endMs === 0 && (wasOn || this.mayStart);
+		const isInTime = this.setPin(driver, this.isDriven ? untilMs : 0);
+		if (wasOn && !this.isDriven) this.rest();
+		return isInTime;
+	}
+}
+
+/** @returns what an activity uses a pin for, and what to do about it */
+function useOf(user: Activity): string {
+	if ("place" in user) return "an output of another job; close that job first, or choose another pin";
+	return `${"outputs" in user ? "an output of this board" : "a fault contact"}; choose another pin`;
+}
+
+/** All outputs of one job. Only `open` and `forget` allocate. */
+export class Outputs {
+	/** Until when the outputs may be on; 0 while the board does not hold the job. */
+	untilMs = 0;
+	readonly runtime: Runtime;
+	readonly owner: Owner;
+	all: JobOutput[] = [];
+	private readonly driver: OutputDriver;
+
+	constructor(runtime: Runtime, owner: Owner) {
+		const driver = runtime.host.outputs;
+		if (!driver) throw new TypeError("output needs the pins of a board; in a process, use onStart and onStop");
+		this.runtime = runtime;
+		this.owner = owner;
+		this.driver = driver;
+	}
+
+	get hasOnStart(): boolean {
+		return this.owner.options.onStart !== undefined;
+	}
+
+	/** When the program last opened one of the outputs, or wrote one outside the callbacks of watches and jobs. */
+	get writtenMs(): number {
+		let lastMs = 0;
+		for (let at = 0; at < this.all.length; at++) lastMs = Math.max(lastMs, this.all[at].writtenMs);
+		return lastMs;
+	}
+
+	/**
+	 * Call it in each turn once an error of an outage or a full store has gone uncaught, because it may have ended a loop.
+	 * @returns true if an output has a deadline for its next write
+	 */
+	expectWrites(): boolean {
+		const errorMs = this.runtime.excused?.atMs ?? -1;
+		for (let at = 0; at < this.all.length; at++) this.all[at].expectWrite(errorMs);
+		return this.mostUrgent() !== undefined;
+	}
+
+	/**
+	 * The earliest time at which the minimum off time of one of these outputs ends; Infinity if no such time is running.
+	 */
+	get restedMs(): number {
+		let firstMs = Infinity;
+		for (let at = 0; at < this.all.length; at++) firstMs = Math.min(firstMs, this.all[at].restedMs || Infinity);
+		return firstMs;
+	}
+
+	/** @returns the output whose watchdog expires first, or one that was written too late */
+	mostUrgent(): JobOutput | undefined {
+		let first: JobOutput | undefined;
+		for (let at = 0; at < this.all.length; at++) {
+			const output = this.all[at];
+			if (output.wasLate) return output;
+			if (output.fedUntilMs < (first?.fedUntilMs ?? Infinity)) first = output;
+		}
+		return first;
+	}
+
+	/**
+	 * Enables the outputs when the job starts.
+	 * @param takesOver true if another board may have had the outputs on until now, so that their minimum off times start
+	 * again
+	 */
+	begin(untilMs: number, takesOver: boolean): void {
+		this.untilMs = untilMs;
+		for (let at = 0; at < this.all.length; at++) if (this.all[at].endsWithJob) this.all[at].isWanted = false;
+		if (takesOver) for (let at = 0; at < this.all.length; at++) this.all[at].rest();
+	}
+
+	find(pin: number): JobOutput | undefined {
+		return this.all.find((output) => output.pin === pin);
+	}
+
+	/**
+	 * Opens a pin as an output. A pin that is already open stays as it is, so a program may open it in each `onStart`.
+	 * @param isStalled true if a watchdog begins expired
+	 */
+	open(pin: number, options: OutputOptions, isStalled = false): Output {
+		if (!(Number.isInteger(pin) && pin >= 0)) throw new TypeError("output needs the number of a pin, such as 4");
+		checkOptions(options, { activeLow: "boolean", restMs: "number", record: "object", watchdogMs: "number" });
+		const { activeLow, restMs = 0, watchdogMs } = options;
+		const record = options.record as OutputMaker | undefined;
+		if (record && !record.makeOutput) throw new TypeError("the option record must come from outputRecord");
+		checkRange(restMs, "restMs", 0, WEEK_MS);
+		if (watchdogMs !== undefined) checkRange(watchdogMs, "watchdogMs", WATCHDOG_MS_MIN, WEEK_MS);
+		const offLevel = activeLow ? 1 : 0;
+		const known = this.find(pin);
+		if (known) {
+			const other =
+				(known.offLevel !== offLevel && "activeLow") ||
+				(known.restMs !== restMs && "restMs") ||
+				(known.record !== record && "record") ||
+				(known.watchdogMs !== watchdogMs && "watchdogMs");
+			if (other) throw new Error(`pin ${pin} is open already with another ${other}; give the same option each time`);
+			return known;
+		}
+		const others = this.runtime.activities as (Activity & { readonly outputs?: Outputs })[];
+		const user = others.find((one) => one.usesPin?.(pin));
+		if (user) throw new Error(`pin ${pin} is ${useOf(user)}`);
+		if (this.driver.open(pin, offLevel)) this.owner.noteInterrupt?.();
+		const Kind = restMs > 0 ? RestingOutput : JobOutput;
+		const output = record?.makeOutput(this, pin, offLevel, restMs) ?? new Kind(this, pin, offLevel, restMs);
+		if (watchdogMs !== undefined) {
+			output.watchdogMs = watchdogMs;
+			output.fedUntilMs = isStalled ? 0 : this.runtime.nowMs + watchdogMs;
+		}
+		// A job that is closed, but has not stopped yet, must leave the pin alone.
+		for (const { outputs } of others) outputs?.forget(pin);
+		this.all.push(output);
+		guessesOf(this.runtime)?.noteOpening();
+		return output;
+	}
+
+	noteUncaught(error: unknown): void {
+		for (const output of this.all) output.noteUncaught(error);
+	}
+
+	/** Removes a pin from this job's outputs, because another job has opened the pin. */
+	forget(pin: number): void {
+		if (this.find(pin)) this.all = this.all.filter((output) => output.pin !== pin);
+	}
+
+	/**
+	 * Postpones the time at which the job's pins switch off by themselves, after the job's lease has been renewed.
+	 * @returns false if a pin's previous deadline has already passed, so that the job must stop
+	 */
+	extend(untilMs: number): boolean {
+		if (this.untilMs === 0) return true;
+		this.untilMs = untilMs;
+		for (let at = 0; at < this.all.length; at++) if (!this.all[at].drive(this.driver, untilMs)) return false;
+		return true;
+	}
+
+	/** Switches all pins off until the job starts again. */
+	cut(): void {
+		if (this.untilMs === 0) return;
+		for (let at = 0; at < this.all.length; at++) {
+			const output = this.all[at];
+			output.cut(this.driver);
+			if (!output.watchdogMs && output.endsWithJob) output.fedUntilMs = Infinity;
+		}
+		this.untilMs = 0;
+	}
+
+	/**
+	 * Drives an output's pin, but only while the job runs, because the pin may otherwise belong to another job by now.
+	 */
+	apply(output: JobOutput): boolean {
+		const { all, driver, untilMs } = this;
+		return untilMs === 0 || !all.includes(output) || output.drive(driver, untilMs);
+	}
+}

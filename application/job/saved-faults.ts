@@ -1,0 +1,253 @@
+/**
+ * The faults of all jobs of a board: one for each load and cause. They outlast restarts and updates (fault-setting.ts).
+ *
+ * The beginning of a fault is always saved at once. So are its end and a new text, unless that same change keeps coming.
+ * It is then saved once it has lasted, which bounds the wear of the flash, and at worst brings an ended fault back:
+ *
+ *   fault   ──┐█┌─┐█┌─ … ─┐█┌─┐█┌─┐█┌───────────────
+ *   saved   ──┐█┌─┐█┌─ … ─┐█████████████████████┌───
+ *             ├─ a burst ─┤         ├─ LASTING ─┤
+ */
+import { bytesOf } from "../../core/client/recipes/names";
+import { FIRMWARE_INCOMING, FIRMWARE_PHASE, PHASE_CONFIRMED } from "../../core/ports";
+import type { Activity, Runtime } from "../runtime/runtime";
+import { TokenBucket } from "../runtime/token-bucket";
+import {
+	checksumOf,
+	NO_PIN,
+	readFaults,
+	runningImage,
+	type SavedFault,
+	SETTING,
+	WATCHDOG,
+	writeFaults,
+} from "./fault-setting";
+import type { Outputs } from "./output";
+import { ResetKey } from "./reset-key";
+import { isOnTrial } from "./trial";
+
+/** Each kind of change is saved at once this many times in a row, and then once in PAUSE_MS. */
+const BURST = 8;
+const PAUSE_MS = 4 * 3_600_000;
+const LASTING_MS = 600_000;
+/** Further kinds of change share the limit of the last one. */
+const KINDS_MAX = 32;
+const NOT_IN_THIS_BOOT = -1;
+
+/** What this file needs of a `Campaign`. */
+export interface Load {
+	readonly name: Uint8Array;
+	readonly slot?: number;
+	readonly isExclusive: boolean;
+	readonly outputs?: Outputs;
+}
+
+export interface Fault extends SavedFault {
+	/** undefined if the fault has ended, but is still in the setting. */
+	text: string | undefined;
+	/** undefined while the program has no job for the fault's load. */
+	owner: Load | undefined;
+	/** When the program has last set the fault, or NOT_IN_THIS_BOOT. */
+	setMs: number;
+	/** When `text` has last changed. */
+	changedMs: number;
+}
+
+/** To save RAM, a board has the field only once it has had a fault. */
+type WithFaults = Runtime & { faults?: SavedFaults };
+
+/** @returns true if the fault is from before this boot, and the program has not set it again */
+export function isRestored({ setMs, text }: Fault): boolean {
+	return setMs === NOT_IN_THIS_BOOT && Boolean(text);
+}
+
+function pinOf({ outputs }: Load): number {
+	return outputs?.all[0]?.pin ?? NO_PIN;
+}
+
+/**
+ * A load is known by its pin, also if its job has been renamed. Without pins to compare, the order in which the program
+ * has asked for its jobs decides. That holds for `lead` with another pin too, while a share then has another load.
+ */
+function ownerOf({ name, pin, slot }: Fault, loads: readonly Load[]): Load | undefined {
+	const named = loads.filter((load) => checksumOf(load.name) === name);
+	const mayHavePin = (load: Load) => pin === NO_PIN || pinOf(load) === NO_PIN || load.isExclusive;
+	return (
+		(named.length > 0 ? named : loads).find(({ outputs }) => outputs?.find(pin)) ??
+		named.find((load) => (load.slot ?? 0) === slot && mayHavePin(load))
+	);
+}
+
+/** A latch goes first, because only the first fault of a job gets a line. A program repeats the faults that pass. */
+function byAge(one: Fault, other: Fault): number {
+	return Number(!one.text) - Number(!other.text) || one.setMs - other.setMs;
+}
+
+export class SavedFaults implements Activity {
+	isOver = true;
+	readonly isPassive = true;
+	all: Fault[];
+	/** When to repeat a write that has failed; Infinity if the last one has succeeded. */
+	retryMs = Infinity;
+	private readonly runtime: Runtime;
+	private limits: { readonly kind: string; readonly bucket: TokenBucket }[] = [];
+	private readonly resetKey = new ResetKey();
+	/** True if what has begun under the running image ends when another image boots. */
+	private isTentative: boolean;
+	private isRefused = false;
+
+	private constructor(runtime: Runtime) {
+		this.runtime = runtime;
+		this.isTentative = isOnTrial(runtime.host);
+		const unowned = { owner: undefined, setMs: NOT_IN_THIS_BOOT, changedMs: 0 };
+		this.all = readFaults(runtime.host).map((one) => ({ ...one, ...unowned, text: one.saved }));
+		this.write();
+	}
+
+	get outlivesProgram(): boolean {
+		return true;
+	}
+
+	static of(runtime: WithFaults): SavedFaults {
+		runtime.faults ??= new SavedFaults(runtime);
+		return runtime.faults;
+	}
+
+	/** @returns undefined if the board has had no fault */
+	static find(runtime: WithFaults): SavedFaults | undefined {
+		return runtime.faults ?? (runtime.host.memos?.read(SETTING) ? SavedFaults.of(runtime) : undefined);
+	}
+
+	/** Call it when the program has made a job. */
+	add(load: Load, others: readonly Load[]): void {
+		const { slot = 0 } = load;
+		const named = this.all.filter(({ name }) => name === checksumOf(load.name));
+		if (!named.some((one) => one.slot === slot))
+			for (const one of named)
+				if (one.isOfAnyLoad && isRestored(one)) this.all.push({ ...one, slot, pin: NO_PIN, isOfAnyLoad: false });
+		this.assign([...others, load]);
+	}
+
+	/** Gives the faults to their loads. Call it when the program has opened an output. */
+	assign(loads: readonly Load[]): void {
+		for (const fault of this.all) {
+			if (fault.setMs === NOT_IN_THIS_BOOT || !loads.includes(fault.owner as Load)) fault.owner = ownerOf(fault, loads);
+			if (fault.owner && fault.pin === NO_PIN) fault.pin = pinOf(fault.owner);
+		}
+		if (this.retryMs === Infinity) this.write();
+	}
+
+	/** @param cause undefined for any of the program's. @returns the load's latest fault that stands */
+	standing(load: Load, cause?: string): Fault | undefined {
+		for (let at = this.all.length - 1; at >= 0; at--) {
+			const fault = this.all[at];
+			const fits = cause === undefined ? fault.cause !== WATCHDOG : fault.cause === cause;
+			if (fits && fault.owner === load && fault.text !== undefined) return fault;
+		}
+		return undefined;
+	}
+
+	/** It allocates nothing if nothing changes. @param text undefined ends the fault */
+	set(load: Load, cause: string, text: string | undefined): void {
+		const { all } = this;
+		let isKnown = false;
+		for (let at = 0; at < all.length; at++) {
+			if (all[at].owner !== load || all[at].cause !== cause) continue;
+			isKnown = true;
+			this.change(all[at], text);
+		}
+		if (isKnown || text === undefined) return;
+		const { host, nowMs } = this.runtime;
+		const reader = all[0]?.reader ?? runningImage(host);
+		const whose = { owner: load, name: checksumOf(load.name), slot: load.slot ?? 0, pin: pinOf(load) };
+		all.push({ ...whose, cause, reader, text, saved: text, inherited: undefined, setMs: nowMs, changedMs: nowMs });
+		this.write();
+	}
+
+	endAll(load: Load): void {
+		for (const fault of this.all) if (fault.owner === load) this.change(fault, undefined);
+	}
+
+	private change(fault: Fault, text: string | undefined): void {
+		const { nowMs } = this.runtime;
+		if (text !== undefined) fault.setMs = nowMs;
+		if (text === fault.text) return;
+		fault.text = text;
+		fault.changedMs = nowMs;
+		if (text !== fault.saved && this.maySave(fault, nowMs)) this.save(fault);
+	}
+
+	/** Each text has limits of its own, so that one that flaps never delays a latch or its reset. Numbers do not count. */
+	private maySave({ cause, name, saved, slot, text }: Fault, nowMs: number): boolean {
+		const kind = `${name} ${slot} ${cause} ${(text ?? `end of ${saved}`).slice(0, 120).replace(/[-.\d]+/g, "")}`;
+		this.limits = this.limits.filter(({ bucket }) => bucket.paidMs > nowMs);
+		const { limits } = this;
+		if (limits.length < KINDS_MAX && !limits.some((one) => one.kind === kind))
+			limits.push({ kind, bucket: new TokenBucket(PAUSE_MS) });
+		const { bucket } = limits.find((one) => one.kind === kind) ?? limits[KINDS_MAX - 1];
+		if (nowMs < bucket.freeMs(BURST)) return false;
+		bucket.spend(nowMs);
+		return true;
+	}
+
+	private save(fault: Fault): void {
+		fault.saved = fault.text;
+		this.all = this.all.filter(({ saved }) => saved !== undefined);
+		this.write();
+	}
+
+	private write(): void {
+		const { runtime } = this;
+		if (this.isConfirmed) this.isTentative = false;
+		const isSaved = writeFaults(runtime.host, this.all.slice().sort(byAge), this.isTentative);
+		if (!isSaved && this.retryMs === Infinity)
+			runtime.host.print(
+				"the settings have no room for the faults of the jobs, so a restart would undo the last change",
+			);
+		this.retryMs = isSaved ? Infinity : runtime.nowMs + LASTING_MS;
+		this.isOver = runtime.closings > 0 || (isSaved && this.all.length === 0);
+		if (!this.isOver && !runtime.activities.includes(this)) runtime.begin(this);
+	}
+
+	private get isConfirmed(): boolean {
+		return !this.isRefused && this.runtime.host.firmware?.state(FIRMWARE_PHASE) === PHASE_CONFIRMED;
+	}
+
+	turn(nowMs: number): number {
+		const { all } = this;
+		const incoming = this.runtime.host.firmware?.state(FIRMWARE_INCOMING);
+		let mustWrite = nowMs >= this.retryMs || (this.isTentative && this.isConfirmed);
+		for (let at = 0; at < all.length; at++) {
+			const fault = all[at];
+			if (fault.text !== fault.saved && nowMs >= fault.changedMs + LASTING_MS) this.save(fault);
+			if (!incoming || fault.reader === incoming) continue;
+			fault.reader = incoming;
+			mustWrite = true;
+		}
+		if (mustWrite) this.write();
+		if (this.runtime.side.isMember) this.lookForReset();
+		return Infinity;
+	}
+
+	/** A person can end the faults that a job has kept from before the boot. */
+	private lookForReset(): void {
+		const job = this.resetKey.poll(this.runtime);
+		if (job === undefined) return;
+		const name = checksumOf(bytesOf(job));
+		for (const fault of this.all)
+			if (isRestored(fault) && (fault.owner ? checksumOf(fault.owner.name) : fault.name) === name)
+				this.change(fault, undefined);
+		this.runtime.host.wake();
+	}
+
+	close(): void {
+		for (const fault of this.all) if (fault.text !== fault.saved) this.save(fault);
+		this.isOver = true;
+	}
+
+	/** Lets the faults that began under the running image end when another image boots. */
+	refuseImage(): void {
+		this.isRefused = this.isTentative = true;
+		this.write();
+	}
+}

@@ -1,0 +1,42 @@
+/** Which faults an image finds in the settings. */
+import assert from "node:assert/strict";
+import { checksumOf } from "../../application/job/fault-setting";
+import { SavedFaults } from "../../application/job/saved-faults";
+import type { Runtime } from "../../application/runtime/runtime";
+import { FIRMWARE_RUNNING } from "../../core/ports";
+
+const PUMP = Object.freeze({ name: Uint8Array.of(1), isExclusive: true });
+
+describe("the saved faults", () => {
+	let setting: string;
+
+	/** Boots a confirmed image, whose program asks for the pump. */
+	function boot(image: number): SavedFaults {
+		const memos = { read: () => setting, write: (_: string, text: string) => (setting = text) };
+		const firmware = { state: (which: number) => (which === FIRMWARE_RUNNING ? image : 0) };
+		const runtime = { host: { memos, firmware }, nowMs: 0, closings: 0, activities: [], begin() {} };
+		const faults = SavedFaults.of(runtime as unknown as Runtime);
+		faults.add(PUMP, []);
+		return faults;
+	}
+	const textsIn = (image: number) => boot(image).all.map(({ text }) => text);
+
+	it("lose only what began under a confirmed image that is given up, and only once another image boots", () => {
+		const line = `1 ${checksumOf(PUMP.name)} jammed`;
+		setting = line;
+		const faults = boot(2);
+		faults.set(PUMP, "", "no sensor");
+		faults.set(PUMP, "bus", "no bus");
+		faults.refuseImage();
+		const refused = setting;
+		assert.deepEqual(refused.split("\n").slice(1), [line]);
+		assert.deepEqual(textsIn(1), ["jammed"]);
+		setting = refused;
+		assert.deepEqual([2, 3].map(textsIn), Array(2).fill(["no sensor", "no bus"]));
+	});
+
+	it("keep the lines of each earlier image, because the last one may have been refused", () => {
+		setting = `1 ${checksumOf(PUMP.name)} jammed\n2 7 no sensor`;
+		assert.deepEqual([3, 4].map(textsIn), Array(2).fill(["jammed", "no sensor"]));
+	});
+});
